@@ -24,7 +24,7 @@ ARCHIVE = Path(__file__).resolve().parents[1] / "tests/sim/incident/incidents.ta
 INCIDENT = "4.1.1-combined-roll"
 STAMP = re.compile(r"^\[2026-12-27 00:(?=1)", re.MULTILINE)
 EPOCH = re.compile(r"(epoch[= ])(1[56])\b")
-CPU_SECONDS, MEMORY_MIB = 15, 200
+CPU_SECONDS, MEMORY_MIB = 8, 128
 
 
 def as_json(text: str) -> str:

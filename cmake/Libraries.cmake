@@ -1,6 +1,7 @@
 # Where the libraries come from: the system's packages; or, for a wheel that others install, the folder that
 # KRAFTSIM_LIBRARIES names. tools/wheel makes it: headers in include/, and the sources of Boost.Program_options,
-# yaml-cpp, zlib, Mbed TLS and mimalloc, which are compiled here, so that no shared library is needed that a user may lack.
+# yaml-cpp, zlib, libarchive, Mbed TLS and mimalloc, which are compiled here, so that no shared library is needed that a
+# user may lack.
 set(KRAFTSIM_LIBRARIES "" CACHE PATH "Headers and sources of the libraries (tools/wheel); empty: the system's")
 
 if(KRAFTSIM_WEB)
@@ -46,6 +47,13 @@ if(KRAFTSIM_LIBRARIES AND NOT KRAFTSIM_WEB)
   endif()
   target_include_directories(kraftsim_zlib SYSTEM PUBLIC ${KRAFTSIM_LIBRARIES}/zlib)
   add_library(ZLIB::ZLIB ALIAS kraftsim_zlib)
+  file(GLOB sources ${KRAFTSIM_LIBRARIES}/libarchive/*.c)
+  add_library(kraftsim_libarchive STATIC ${sources})
+  target_compile_options(kraftsim_libarchive PRIVATE -w)
+  target_compile_definitions(kraftsim_libarchive PRIVATE HAVE_CONFIG_H PUBLIC LIBARCHIVE_STATIC)
+  target_include_directories(kraftsim_libarchive SYSTEM PUBLIC ${KRAFTSIM_LIBRARIES}/libarchive)
+  target_link_libraries(kraftsim_libarchive PRIVATE kraftsim_zlib)
+  add_library(LibArchive::LibArchive ALIAS kraftsim_libarchive)
 endif()
 if(NOT KRAFTSIM_LIBRARIES)
   set(crypto_library ${MBEDCRYPTO_LIBRARY})

@@ -32,7 +32,7 @@ from .explaining import Explanation, explain
 from .explorations import Exploration, FailingWindow, FailureGroup, WorstInstant
 from .exploring import explore
 from .failures import CheckFailed, NotHeld
-from .incidents import Incident, InferredFault, LeaderChange, incident
+from .incidents import Disruption, Incident, InferredFault, LeaderChange, LoggedError, incident
 from .merging import merge
 from .results import Interrupted, Run
 from .scenarios import Diagnostic, Scenario, ScenarioError, load
@@ -53,5 +53,6 @@ __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "I
            "run", "shrink", "swarm", "sweep", "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report",
            "RunDiff", "Tuning", "calibrate", "diff", "explain_sweep", "import_cluster", "plan_migration", "replay",
            "tune", "CheckFailed", "AssessedFailure", "Assessment", "FailureImpact", "Suggestion", "assess",
-           "EngineError", "engine", "Incident", "InferredFault", "LeaderChange", "incident", "spec", "seconds",
+           "EngineError", "engine", "Incident", "InferredFault", "LeaderChange", "Disruption", "LoggedError",
+           "incident", "spec", "seconds",
            "Exploration", "FailingWindow", "FailureGroup", "WorstInstant", "explore"]

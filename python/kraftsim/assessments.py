@@ -35,6 +35,7 @@ class FailureImpact:
     lost_acks_1_records: int = 0  #: acknowledged records of the scenario's acks=1 producers
     java_outage_ns: int = 0  #: client_outage_ns for the Java client; 0 if no client uses it
     librdkafka_outage_ns: int = 0  #: the same for librdkafka
+    failed_records: int = 0  #: records that producers gave up on, without an acknowledgement
 
 
 @dataclasses.dataclass(frozen=True)

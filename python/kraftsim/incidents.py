@@ -44,10 +44,37 @@ class LeaderChange:
     node_id: int
 
 
+@dataclasses.dataclass(frozen=True)
+class Disruption:
+    """A period in which the logs show that a part of the cluster did not work. Times are in UTC."""
+
+    kind: str
+    text: str
+    at: datetime.datetime
+    until: datetime.datetime | None  #: None if it does not end within the logs
+
+
+@dataclasses.dataclass(frozen=True)
+class LoggedError:
+    """The ERROR and FATAL lines, or the exceptions, that have one template. Times are in UTC."""
+
+    status: str  #: how the error is accounted for; "unexplained" prevents an all-clear
+    message: str  #: of the first line, without secrets
+    root_cause: str | None
+    count: int
+    first: datetime.datetime
+    last: datetime.datetime
+
+
 class Incident(Report):
     """The result of `incident`. `str()` gives the text report, and a notebook shows the HTML report."""
 
     summary: str
+    verdict: str  #: "all_clear", "incident", "inconclusive" or "inconsistent"
+    final_state: str  #: when the logs end: "working", "unknown", "stopped", "degraded" or "broken"
+    disruptions: list[Disruption]
+    errors: list[LoggedError]
+    gaps: list[str]  #: what the logs lack for an all-clear
     consistent: bool  #: False if the logs contradict each other; no faults are then inferred
     faults: list[InferredFault]
     leaders: list[LeaderChange]  #: of the KRaft quorum, or the controllers in ZooKeeper mode
@@ -60,6 +87,9 @@ class Incident(Report):
         self._page, self._scenario = page, scenario
         found = self.to_dict()
         self.summary, self.consistent, self.notes = found["summary"], found["consistent"], found["notes"]
+        self.verdict, self.final_state, self.gaps = found["verdict"], found["final_state"], found["gaps"]
+        self.disruptions = [_disruption(each) for each in found["disruptions"]]
+        self.errors = [_error(each) for each in found["errors"]]
         self.faults = [_fault(fault) for fault in found["faults"]]
         self.leaders = [_leader(leader) for leader in found["leaders"]]
         self.ensemble_leaders = [_leader(leader) for leader in found["ensemble_leaders"]]
@@ -109,7 +139,7 @@ def incident(
         found = kraftsim.incident("logs", replay=True)
         kraftsim.sweep(found.scenario, seeds=range(100))
 
-    - path, more: log files, or directories of them. `path` can be a list.
+    - path, more: log files, exports, archives, or directories of them. `path` can be a list.
     - since, until: other lines are ignored.
     - time_zone: of times without an offset, such as "Europe/Berlin" or "+02:00".
     - replay: also simulate the inferred faults, and compare the runs with the logs.
@@ -150,6 +180,16 @@ def _fault(fault: dict[str, Any]) -> InferredFault:
         evidence=evidence,
         **times,
     )
+
+
+def _disruption(found: dict[str, Any]) -> Disruption:
+    until = found["until"] and datetime.datetime.fromisoformat(found["until"])
+    return Disruption(found["kind"], found["text"], datetime.datetime.fromisoformat(found["at"]), until)
+
+
+def _error(found: dict[str, Any]) -> LoggedError:
+    first, last = (datetime.datetime.fromisoformat(found[key]) for key in ("first", "last"))
+    return LoggedError(found["status"], found["message"], found["root_cause"], found["count"], first, last)
 
 
 def _leader(leader: dict[str, Any]) -> LeaderChange:

@@ -994,7 +994,11 @@ class Deployment(SpecObject):
       count is correct. Default: false.
     - gate_assumed: The input did not show what the rolling restart waits for. Remove this key once the gate is
       correct. Default: false.
+    - wait_assumed: The `wait` of the rolling restart is the minReadySeconds of a Parallel StatefulSet, which
+      Kubernetes ignores before 1.34. Remove this key if the cluster runs a later release. Default: false.
+    - topic_parts: The real names of topics that had to be divided.
     - assumptions: Assumptions that the assessment lists with its verdict.
+    - conditions: Assumptions on which a pass depends. They are printed in the line of the verdict.
     - weaknesses: An assessment does not pass while this list has an entry.
     """
 
@@ -1005,9 +1009,12 @@ class Deployment(SpecObject):
     rolling_restart: Sequence[RollingRestart] | None = None
     voters_assumed: bool | None = None
     gate_assumed: bool | None = None
+    wait_assumed: bool | None = None
+    topic_parts: Sequence[TopicPart] | None = None
     assumptions: Sequence[str] | None = None
+    conditions: Sequence[str] | None = None
     weaknesses: Sequence[Weakness] | None = None
-    _classes = {"rolling_restart": "RollingRestart", "weaknesses": "Weakness"}
+    _classes = {"rolling_restart": "RollingRestart", "topic_parts": "TopicPart", "weaknesses": "Weakness"}
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
@@ -1016,10 +1023,24 @@ class Weakness(SpecObject):
 
     - text: Its description.
     - fix: The settings that remove it, each as "KEY=VALUE".
+    - certain: The cluster certainly fails or loses data because of it, so the verdict is FAIL. Default: false.
     """
 
     text: str
     fix: Sequence[str] | None = None
+    certain: bool | None = None
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class TopicPart(SpecObject):
+    """A simulated topic that stands for some partitions of a real one.
+
+    - name: The name of the simulated topic.
+    - title: What an assessment calls it.
+    """
+
+    name: str
+    title: str
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
@@ -1866,7 +1887,7 @@ class RollingRestart(Fault):
       Default: "active_controller_last".
     - gate: The check before and after each restart. `in_sync`: no partition is under-replicated, or all voters have
       caught up. `min_isr`: the restart leaves min.insync.replicas, or a majority of voters, as Strimzi checks.
-      `port`: the nodes accept connections, as a StatefulSet checks. `controller_port`: the same, but a combined
+      `port`: the nodes accept connections, as a readiness probe checks. `controller_port`: the same, but a combined
       node is checked only at its controller listener. Default: "in_sync".
     - initial_delay: Time from the start of a process to the first check of the gate, as a readiness probe's
       initialDelaySeconds.
@@ -1876,8 +1897,13 @@ class RollingRestart(Fault):
     - downtime: Time from the exit of a process to its start. Defaults to 0s.
     - timeout: The longest wait for a node's shutdown or for a gate, after which the rolling restart gives up. By
       default it waits until the end of the run.
-    - down_nodes: The treatment of target nodes that are down or cannot finish starting: wait for them, or restart
-      them first, without the gate. Default: "wait".
+    - down_nodes: The treatment of target nodes that are down or cannot finish starting. `wait` for them, or
+      `restart` them first, without the gate. `ignore`: restart them in their turn, and let a port gate check only
+      the nodes that have been restarted, as a StatefulSet with `podManagementPolicy: Parallel` does. Default:
+      "wait".
+    - blocked_nodes: The treatment of a node that the gate does not allow to stop. `wait` for it. `retry`: go on to
+      other nodes of the same rank in the order, and check it again after 250 ms, doubling up to 64 s, as Strimzi
+      does. Default: "wait".
     - wipe: The nodes that return with an empty disk, as pods with ephemeral storage do (kraft only).
     - config: Configuration keys to change. Other keys keep their values.
     - kafka: The Kafka release that the node runs from this start on, with that release's behaviour and defaults.
@@ -1906,7 +1932,8 @@ class RollingRestart(Fault):
     grace: Duration | None = None
     downtime: Duration | None = None
     timeout: Duration | None = None
-    down_nodes: Literal["wait", "restart"] | None = None
+    down_nodes: Literal["wait", "restart", "ignore"] | None = None
+    blocked_nodes: Literal["wait", "retry"] | None = None
     wipe: str | Sequence[str] | None = None
     config: AnyConfig | None = None
     kafka: Literal["1.0", "1.1", "2.0", "2.1", "2.2", "2.3", "2.4", "2.5", "2.6", "2.7", "2.8", "3.0", "3.1", "3.2", "3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"] | str | None = None

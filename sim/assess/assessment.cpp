@@ -60,6 +60,7 @@ ModeAssessment assess_mode(const Subject& subject, Batches& batches) {
     assessment.reasons.emplace_back(batches.interrupted() ? "the assessment was interrupted"
                                                           : "none of the selected failures applies to this cluster");
   }
+  if (options.only.empty() && assessment.verdict == Verdict::kPass) find_conditions(subject, surveyed, batches);
   if (options.only.empty() && !assessment.rows.empty() && assessment.verdict != Verdict::kPass) {
     batches.begin_reruns();
     weigh_assumptions(subject, scope, surveyed, batches);

@@ -113,6 +113,7 @@ struct Figures {
   std::int64_t lost_acks_1_records = 0;   // of the scenario's own producers
   Duration java_outage{};                 // the part of client_outage for each library
   Duration librdkafka_outage{};
+  std::int64_t failed_records = 0;  // that producers gave up on (delivery.timeout.ms)
   bool operator==(const Figures&) const = default;
 
   [[nodiscard]] bool loses_data() const {
@@ -277,7 +278,8 @@ struct Suggestion {
   std::string trade_off{};
   std::vector<Effect> improved{};  // empty if it only removes weaknesses
   std::vector<Effect> worsened{};
-  Verdict verdict{};  // with the changes
+  Verdict verdict{};                      // with the changes
+  std::vector<std::string> conditions{};  // of that verdict, as in ModeAssessment
 };
 
 struct ClusterSummary {
@@ -296,6 +298,8 @@ struct ModeAssessment {
   Verdict verdict = Verdict::kPass;
   std::vector<std::string> reasons{};      // for any verdict but kPass: one sentence each
   std::vector<std::string> weaknesses{};   // problems of the cluster that no run can show; each withholds a pass
+  std::vector<std::string> defects{};      // those weaknesses that are certain; each fails the verdict
+  std::vector<std::string> conditions{};   // a pass depends on them, and the input does not show that they hold
   std::string deciding_assumption{};       // rows fail only because of it; it names the value at which they pass
   std::string baseline_command{};          // the run without failures
   std::vector<std::string> assumptions{};  // facts that the input does not state, the most important first

@@ -207,7 +207,7 @@ Candidate fix_weaknesses(const Subject& subject) {
       }
       all.add(change);
     }
-    if (!is_fixed) remaining.push_back({{"text", weakness.text}});
+    if (!is_fixed) remaining.push_back({{"text", weakness.text}, {"certain", weakness.is_certain}});
   }
   if (!all.changes.empty()) all.overrides.push_back({"/deployment/weaknesses", remaining.dump()});
   if (!storage_weakness(subject).empty()) all.add(use_persistent_storage());

@@ -58,7 +58,7 @@ class CauseFinder {
     explain_collateral_fencing();
     if (figures_.loses_data()) explain_data_loss();
     if (figures_.quorum_lasting) explain_quorum();
-    if (outcome_.under_min_isr > 0) explain_roll_gate();
+    if (outcome_.outruns_replicas()) explain_roll_gate();
     if (figures_.partitions_lasting > 0) explain_partitions();
     explain_supervisor();
     if (!outcome_.blocked_roll.empty() && causes_.empty()) add_entry(CauseKind::kOther, measure::Kind::kProcessEnded);
@@ -153,8 +153,7 @@ class CauseFinder {
     }
     add(CauseKind::kRollGate,
         fmt::format("the rolling restart does not wait until a broker is in sync before it stops the next one ({}{})",
-                    procedure.gates(),
-                    is_scenario ? "" : "; a StatefulSet waits only for readiness and minReadySeconds"));
+                    procedure.gates(), is_scenario ? "" : "; a StatefulSet waits only for readiness"));
   }
 
   /// "topic orders has", "topics a, b and others have".
@@ -165,7 +164,8 @@ class CauseFinder {
     bool has_more = false;
     for (const measure::PartitionOutage& outage : measures_.availability->outages) {
       if (outage.group.replicas != risk.replicas || outage.group.min_isr != risk.min_isr) continue;
-      names.insert(outage.group.topics.begin(), outage.group.topics.end());
+      for (const std::string& name : outage.group.topics)
+        names.insert(evidence_.subject.deployment().topic_title(name));
       has_more = has_more || outage.group.has_more_topics;
     }
     for (; names.size() > kMostNames; has_more = true) names.erase(std::prev(names.end()));
@@ -254,7 +254,7 @@ class CauseFinder {
     if (figures_.quorum_lasting && figures_.partitions_lasting > evidence_.of.exposure.partitions_at_risk()) {
       add(CauseKind::kOther, "leaders and ISRs cannot change without an active controller");
     }
-    if (outcome_.under_min_isr > 0) return;
+    if (outcome_.outruns_replicas()) return;
     if (causes_.size() == before) explain_transient_outages();
     if (causes_.size() == before) add_entry(CauseKind::kOther, measure::Kind::kPartitionsUnserved);
   }

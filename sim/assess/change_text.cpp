@@ -63,8 +63,14 @@ constexpr Place kPlaces[] = {
     {Kind::kGrace, Format::kHelm, "terminationGracePeriodSeconds in the values"},
     {Kind::kGrace, Format::kStrimzi, "template.pod.terminationGracePeriodSeconds"},
     {Kind::kGrace, Format::kConfluentOperator, "podTemplate.terminationGracePeriodSeconds"},
-    {Kind::kRollWait, Format::kKubernetes, "spec of each StatefulSet"},
-    {Kind::kRollWait, Format::kHelm, "under `controller` and `broker` in the values"},
+    {Kind::kRollWait, Format::kKubernetes, "of each StatefulSet"},
+    {Kind::kRollWait, Format::kHelm, 
+     "each readinessProbe in the values; if the chart has none, patch its StatefulSet"},
+    {Kind::kDnsTtl, Format::kCompose, "KAFKA_OPTS of each service"},
+    {Kind::kDnsTtl, Format::kKubernetes, "KAFKA_OPTS of each container"},
+    {Kind::kDnsTtl, Format::kHelm, "KAFKA_OPTS in extraEnvVars, or in customEnv of the cp-kafka chart"},
+    {Kind::kDnsTtl, Format::kStrimzi, "jvmOptions.javaSystemProperties"},
+    {Kind::kDnsTtl, Format::kConfluentOperator, "spec.configOverrides.jvm"},
     {Kind::kRollGate, Format::kScenario, "rolling_restart.gate"},
 };
 // clang-format on
@@ -111,12 +117,8 @@ std::string action_text(const Change& change, const scenario::DeploymentFacts& d
       return fmt::format("use a startup probe with periodSeconds: 10 and failureThreshold: {}", value);
     case Kind::kLivenessDelay: return fmt::format("set initialDelaySeconds: {} in the liveness probe", value);
     case Kind::kGrace: return fmt::format("allow {} s for a shutdown", value);
-    case Kind::kRollWait: return fmt::format("set minReadySeconds: {}", value);
-    case Kind::kDnsTtl:
-      return fmt::format(
-          "start every node and client with -Dsun.net.inetaddr.ttl={0}, or set networkaddress.cache.ttl={0} in "
-          "java.security",
-          value);
+    case Kind::kRollWait: return fmt::format("set initialDelaySeconds: {} in the readiness probe", value);
+    case Kind::kDnsTtl: return fmt::format("start every node and client with -Dsun.net.inetaddr.ttl={}", value);
     case Kind::kReadinessProbe: return "add a readiness probe that connects to the node's port";
     case Kind::kRollGate: return fmt::format("use the gate {}", value);
   }

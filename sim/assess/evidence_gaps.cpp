@@ -134,6 +134,16 @@ std::vector<std::string> weaknesses_of(const Subject& subject) {
   return texts;
 }
 
+std::vector<std::string> defects_of(const Subject& subject) {
+  std::vector<std::string> texts;
+  for (const scenario::Weakness& weakness : subject.deployment().weaknesses) {
+    if (weakness.is_certain) texts.push_back(weakness.text);
+  }
+  std::string refusal = subject.is_imported() ? "" : scenario::refusal_to_start(subject.spec());
+  if (!refusal.empty()) texts.push_back(std::move(refusal));
+  return texts;
+}
+
 void describe_limits(const Subject& subject, const Scope& scope, Survey& surveyed) {
   ModeAssessment& assessment = surveyed.assessment;
   assessment.notes = subject.notes();

@@ -17,4 +17,7 @@ namespace kraftsim::assess {
 /// Sets the assumptions, notes and caveats of the survey's assessment.
 void describe_limits(const Subject& subject, const Scope& scope, Survey& surveyed);
 
+/// The weaknesses that make the cluster fail for certain.
+[[nodiscard]] std::vector<std::string> defects_of(const Subject& subject);
+
 }  // namespace kraftsim::assess

@@ -96,7 +96,8 @@ void measure_partitions(const Evidence& evidence, const std::vector<Window>& win
   const auto mark_topics = [&](const measure::PartitionGroup& group, bool TopicImpact::* flag) {
     outcome.has_more_topics = outcome.has_more_topics || group.has_more_topics;
     for (const std::string& name : group.topics) {
-      TopicImpact& topic = topics.try_emplace(name, TopicImpact{.topic = name}).first->second;
+      TopicImpact& topic =
+          topics.try_emplace(name, TopicImpact{.topic = evidence.subject.deployment().topic_title(name)}).first->second;
       if (flag != nullptr) topic.*flag = true;
     }
   };
@@ -201,19 +202,42 @@ std::string unmodelled_in(const measure::Measures& measures) {
   return {};
 }
 
-/// Partitions without a spare replica fall below their minimum in any rolling restart, so they are left out.
+/// Such partitions fall below their minimum in any rolling restart, whatever its gate.
+bool lacks_spare_replica(const Evidence& evidence) {
+  return std::ranges::any_of(
+      evidence.run.result.measures.availability->outages,
+      [](const measure::PartitionOutage& outage) { return outage.group.replicas <= outage.group.min_isr; });
+}
+
 std::int64_t under_min_isr_in_roll(const Evidence& evidence) {
   const measure::Availability& availability = *evidence.run.result.measures.availability;
-  const auto has_no_spare = [](const measure::PartitionOutage& outage) {
-    return outage.group.replicas <= outage.group.min_isr;
-  };
-  if (!procedure_of(evidence.subject).ignores_replicas() || std::ranges::any_of(availability.outages, has_no_spare))
-    return 0;
+  if (!procedure_of(evidence.subject).ignores_replicas() || lacks_spare_replica(evidence)) return 0;
   std::int64_t most = 0;
   for (const measure::AvailabilitySample& sample : availability.samples) {
     most = std::max(most, sample.partitions[static_cast<std::size_t>(measure::PartitionCondition::kUnderMinIsr)]);
   }
   return most;
+}
+
+/// Whether partitions then lose their last in-sync replica or fall below their minimum is a matter of timing, so the
+/// early stop itself counts.
+void measure_roll_margin(const Evidence& evidence, Outcome& outcome) {
+  if (!procedure_of(evidence.subject).ignores_replicas()) return;
+  const cluster::Naming naming = evidence.subject.spec().naming();
+  for (const measure::RollResult& roll : evidence.run.result.measures.rolls) {
+    const cluster::RollStep* previous = nullptr;
+    for (const cluster::RollStep& step : roll.steps) {
+      if (!cluster::is_broker(step.node)) continue;
+      for (const auto& [from, to] : evidence.run.witnessed.degraded) {
+        if (previous == nullptr || from >= step.stopped || to <= previous->stopped) continue;
+        const Duration margin = step.stopped - std::min(to, step.stopped);
+        outcome.roll_margin = std::min(outcome.roll_margin.value_or(margin), margin);
+        if (to <= step.stopped || !outcome.early_stop.empty()) continue;
+        outcome.early_stop = cluster::names({step.node}, naming) + " is stopped before all replicas are in sync again";
+      }
+      previous = &step;
+    }
+  }
 }
 
 }  // namespace
@@ -254,6 +278,7 @@ Outcome evaluate(const Evidence& evidence) {
   Figures& figures = outcome.trial.figures;
   figures.lost_records = evidence.run.witnessed.lost_records;
   figures.lost_acks_1_records = evidence.run.witnessed.lost_acks_1_records;
+  figures.failed_records = evidence.run.witnessed.failed_records;
   figures.metadata_lost = measures.metadata_lost;
   measure_clients(measures, outcome);
   if (result.began) {
@@ -261,6 +286,7 @@ Outcome evaluate(const Evidence& evidence) {
     measure_controller(evidence, windows, outcome);
     measure_partitions(evidence, windows, outcome);
     if (is_roll) outcome.under_min_isr = under_min_isr_in_roll(evidence);
+    if (is_roll && !lacks_spare_replica(evidence)) measure_roll_margin(evidence, outcome);
   }
   figures.recovery = recovery_time(evidence, outcome);
   if (!figures.recovery) outcome.lost_voters = cluster::names(evidence.run.witnessed.lost_voters, naming);

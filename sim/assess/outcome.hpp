@@ -30,9 +30,14 @@ struct Outcome {
   std::string lost_voters{};       // which controllers have returned as observers
   std::string unmodelled{};        // a mechanism that the run lacks, and that could worsen its outcome
   std::int64_t under_min_isr = 0;  // partitions, because a rolling restart did not wait for their replicas
+  std::string early_stop{};        // such a restart stopped a broker before the previous one was in sync
+  /// Of such a restart: the shortest time from full replication to the next stop.
+  std::optional<Duration> roll_margin{};
   bool has_started = false;
   bool ends_unavailable = false;    // the quorum or a partition was still unavailable when the run ended
   bool killed_during_roll = false;  // a broker's shutdown outlasted its grace period
+
+  [[nodiscard]] bool outruns_replicas() const { return under_min_isr > 0 || !early_stop.empty(); }
 };
 
 /// Everything that is known about one run.

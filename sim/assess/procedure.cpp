@@ -13,12 +13,16 @@ namespace kraftsim::assess {
 namespace {
 
 Procedure::Roll declared_roll(const scenario::ObjectView& view, Duration offset) {
-  Procedure::Roll roll{
-      .offset = offset, .pointer = view.pointer(), .gate = view.text("gate"), .wait = view.duration("wait")};
+  Procedure::Roll roll{.offset = offset,
+                       .pointer = view.pointer(),
+                       .gate = view.text("gate"),
+                       .wait = view.duration("wait"),
+                       .initial_delay = view.maybe_duration("initial_delay").value_or(Duration())};
   for (const char* const key : {"node", "wipe"}) {
     for (const scenario::ObjectView::Item& target : view.items(key)) roll.keys[key].push_back(target.value->text);
   }
-  for (const char* const key : {"order", "gate", "initial_delay", "wait", "grace", "downtime", "down_nodes"}) {
+  for (const char* const key :
+       {"order", "gate", "initial_delay", "wait", "grace", "downtime", "down_nodes", "blocked_nodes"}) {
     if (view.has(key)) roll.keys[key] = view.find(key)->text;
   }
   return roll;

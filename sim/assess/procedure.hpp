@@ -17,6 +17,7 @@ struct Procedure {
     std::string pointer{};      // of its declaration; empty if it is assumed
     std::string gate{};
     Duration wait{};
+    Duration initial_delay{};
 
     [[nodiscard]] bool checks_replicas() const { return gate == "in_sync" || gate == "min_isr"; }
   };

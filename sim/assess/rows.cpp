@@ -22,9 +22,9 @@ Figures figures_at_rank(const std::vector<Figures>& all, std::size_t rank) {
     std::sort(values.begin(), values.end());
     result.*member = values[rank];
   };
-  for (const auto member :
-       {&Figures::lost_records, &Figures::lost_acks_1_records, &Figures::partitions_with_loss, &Figures::metadata_lost,
-        &Figures::partitions_lasting, &Figures::offline_lasting, &Figures::partitions_affected}) {
+  for (const auto member : {&Figures::lost_records, &Figures::lost_acks_1_records, &Figures::partitions_with_loss,
+                            &Figures::metadata_lost, &Figures::partitions_lasting, &Figures::offline_lasting,
+                            &Figures::partitions_affected, &Figures::failed_records}) {
     pick(member);
   }
   for (const auto member : {&Figures::controller_outage, &Figures::partition_outage, &Figures::client_outage,
@@ -95,7 +95,7 @@ std::vector<std::string> breaches_of(const Row& row, const std::vector<const Out
   if (const std::string voters = first_text(outcomes, &Outcome::lost_voters); !voters.empty()) {
     breaches.push_back("the quorum permanently loses " + voters);
   }
-  for (const auto member : {&Outcome::blocked_roll, &Outcome::endless_restarts}) {
+  for (const auto member : {&Outcome::early_stop, &Outcome::blocked_roll, &Outcome::endless_restarts}) {
     if (std::string text = first_text(outcomes, member); !text.empty()) breaches.push_back(std::move(text));
   }
   if (std::ranges::any_of(outcomes, &Outcome::ends_unavailable)) {
@@ -146,8 +146,8 @@ void order_causes(Row& row, const Thresholds& limits) {
 
 Row build_row(const std::vector<const Outcome*>& outcomes, const Thresholds& thresholds) {
   const Outcome& worst = **std::ranges::min_element(outcomes, [](const Outcome* a, const Outcome* b) {
-    if (a->trial.severity == b->trial.severity && (a->under_min_isr > 0) != (b->under_min_isr > 0))
-      return a->under_min_isr > 0;
+    if (a->trial.severity == b->trial.severity && a->outruns_replicas() != b->outruns_replicas())
+      return a->outruns_replicas();
     return is_worse(a->trial.severity, a->trial.figures, b->trial.severity, b->trial.figures);
   });
   Row row{.title = worst.title,
@@ -223,7 +223,7 @@ std::vector<Row> build_rows(const std::vector<Outcome>& outcomes, const Threshol
 }
 
 void decide_verdict(ModeAssessment& assessment) {
-  std::vector<std::string> breaches;
+  std::vector<std::string> breaches = assessment.defects;
   std::vector<std::string> doubts;
   for (const Row& row : assessment.rows) {
     if (!row.breaches.empty()) breaches.push_back(row.title + ": " + row.breaches.front());

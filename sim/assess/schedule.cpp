@@ -102,7 +102,7 @@ Schedule schedule_roll(const Subject& subject, const Timing& timing, const Layou
     if (downtime > Duration::zero() && !roll.keys.contains("downtime"))
       roll.keys["downtime"] = duration_value(downtime);
     faults.push_back({{"at", duration_value(kFailureStart + roll.offset)}, {"rolling_restart", roll.keys}});
-    const Duration restart = kWaitsPerRestart * timing.recovery + kShortestRestart + roll.wait;
+    const Duration restart = kWaitsPerRestart * timing.recovery + kShortestRestart + roll.wait + roll.initial_delay;
     length = std::max(length, roll.offset + restart * std::ssize(layout.processes));
   }
   return {.overrides = {{"/faults", faults.dump()}},

@@ -104,9 +104,23 @@ bool ignores_load(const Row& row) {
 
 }  // namespace
 
+void find_conditions(const Subject& subject, Survey& surveyed, Batches& batches) {
+  surveyed.assessment.conditions = subject.deployment().conditions;
+  const auto is_roll = [](const Row& row) {
+    return row.failures.front().kind == FailureKind::kRollingRestart && row.passes();
+  };
+  if (!subject.deployment().wait_assumed || std::ranges::none_of(surveyed.assessment.rows, is_roll)) return;
+  Overrides change;
+  for (const Procedure::Roll& roll : procedure_of(subject).rolls) change.push_back({roll.pointer + "/wait", "0s"});
+  if (survey(subject.changed(change), {.kinds = {FailureKind::kRollingRestart}}, batches).rows_pass()) return;
+  surveyed.assessment.conditions.emplace_back(
+      "Kubernetes is 1.34 or later (earlier releases ignore minReadySeconds in a Parallel StatefulSet, and the rolling "
+      "restart then fails; initialDelaySeconds in the readiness probe works in all)");
+}
+
 void weigh_assumptions(const Subject& subject, const Scope& scope, Survey& surveyed, Batches& batches) {
   ModeAssessment& assessment = surveyed.assessment;
-  if (assessment.rows.empty() || surveyed.rows_pass()) return;
+  if (assessment.rows.empty() || surveyed.rows_pass() || !assessment.defects.empty()) return;
   Assumptions assumptions(subject, surveyed.failing_part(scope), batches);
   std::string deciding = assumptions.about_counts();
   if (std::ranges::none_of(assessment.rows, ignores_load)) {

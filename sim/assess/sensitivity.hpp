@@ -10,4 +10,7 @@ namespace kraftsim::assess {
 /// ModeAssessment::deciding_assumption names the value.
 void weigh_assumptions(const Subject& subject, const Scope& scope, Survey& surveyed, Batches& batches);
 
+/// Sets ModeAssessment::conditions. One is that a wait takes place, if the rolling restart fails without it.
+void find_conditions(const Subject& subject, Survey& surveyed, Batches& batches);
+
 }  // namespace kraftsim::assess

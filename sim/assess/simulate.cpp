@@ -31,7 +31,7 @@ class WatchedRun {
         hooks_(hooks),
         run_(warm_ups.start(scenario, spec_.coordination, seed,
                             {.keep_going = [&](std::uint64_t, Time) { return hooks.keep_going(); }},
-                            [this](const cluster::Observation& observation) { witness(observation.fact); })) {
+                            [this](const cluster::Observation& observation) { witness(observation); })) {
     while (!run_.began() && step(kraft::kNever)) {
     }
   }
@@ -71,12 +71,14 @@ class WatchedRun {
   bool step(Time until) {
     if (++steps_ % kStepsPerCancellationCheck == 0 && !hooks_.keep_going()) cancelled_ = true;
     if (cancelled_ || !run_.step_until(until)) return false;
-    for (const cluster::Observation& observation : run_.observations()) witness(observation.fact);
+    for (const cluster::Observation& observation : run_.observations()) witness(observation);
     return true;
   }
 
-  void witness(const cluster::Fact& fact) {
+  void witness(const cluster::Observation& observation) {
+    const cluster::Fact& fact = observation.fact;
     if (const auto* changed = get_if<cluster::PartitionsChanged>(&fact)) {
+      const bool was_degraded = !degraded_.empty();
       for (const cluster::PartitionStatus& status : changed->partitions) {
         if (!status.replicas.empty() && (!status.leader || status.isr.size() < status.replicas.size())) {
           degraded_.emplace(status.topic, status.index);
@@ -84,6 +86,10 @@ class WatchedRun {
           degraded_.erase({status.topic, status.index});
         }
       }
+      if (!was_degraded && !degraded_.empty()) witnessed_.degraded.emplace_back(observation.at, kraft::kNever);
+      if (was_degraded && degraded_.empty()) witnessed_.degraded.back().second = observation.at;
+    } else if (const auto* failed = get_if<cluster::RecordsFailed>(&fact)) {
+      witnessed_.failed_records += failed->records;
     } else if (const auto* lost = get_if<cluster::RecordsLost>(&fact)) {
       if (lost->acks == cluster::Acks::kAll) witnessed_.lost_records += lost->records;
       if (lost->acks == cluster::Acks::kLeader) witnessed_.lost_acks_1_records += lost->records;
@@ -138,12 +144,18 @@ std::optional<Simulated> simulate(const Subject& subject, const Timing& timing, 
   watched.await_recovery(faults_end + timing.recovery);
   if (watched.is_cancelled()) return std::nullopt;
 
+  Witnessed witnessed = watched.witnessed();
+  const Duration warm_up = watched.run().began().value_or(Time()).time_since_epoch();
+  for (auto& [from, to] : witnessed.degraded) {
+    from -= warm_up;
+    if (to != kraft::kNever) to -= warm_up;
+  }
   // A run that ended by itself does so again, however long it may take.
   const Duration duration = watched.run().is_over() ? longest : watched.now();
   return Simulated{.result = watched.run().result(),
                    .overrides = subject.run_overrides(schedule.overrides, duration),
                    .faults_end = faults_end,
-                   .witnessed = watched.witnessed()};
+                   .witnessed = std::move(witnessed)};
 }
 
 }  // namespace kraftsim::assess

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <utility>
+#include <vector>
 
 #include "sim/assess/schedule.hpp"
 #include "sim/run/run.hpp"
@@ -16,6 +18,9 @@ namespace kraftsim::assess {
 struct Witnessed {
   std::int64_t lost_records = 0;  // acknowledged with acks=all
   std::int64_t lost_acks_1_records = 0;
+  std::int64_t failed_records = 0;
+  /// The periods in which a partition lacked a leader or a full ISR, in order. The last may end at kNever.
+  std::vector<std::pair<Time, Time>> degraded{};
   std::vector<NodeId> lost_voters{};   // at the end they run, but as observers
   bool appends_blocked = false;        // a broker's page cache filled
   Duration log_recovery{};             // the longest that a broker needed after an unclean shutdown

@@ -154,14 +154,18 @@ class Search {
     if (has_new_failure(trail.survey) || std::ranges::any_of(found_, is_same)) return;
     if (is_disturbed(trail.subject) && !is_disturbed(subject_)) return;
     weigh_assumptions(trail.subject, scope_, trail.survey, batches_);
+    if (trail.survey.assessment.verdict == Verdict::kPass) find_conditions(trail.subject, trail.survey, batches_);
     if (batches_.interrupted()) return;
     Suggestion suggestion{.title = trail.changes.title,
                           .changes = trail.changes.changes,
                           .overrides = trail.changes.overrides,
                           .trade_off = trail.changes.trade_off,
-                          .verdict = trail.survey.assessment.verdict};
-    for (Change& change : suggestion.changes)
+                          .verdict = trail.survey.assessment.verdict,
+                          .conditions = trail.survey.assessment.conditions};
+    for (Change& change : suggestion.changes) {
+      for (std::string& topic : change.topics) topic = subject_.deployment().topic_title(topic);
       change.text = change_text(change, subject_.deployment(), subject_.uses_kraft());
+    }
     for (const scenario::Override& set : suggestion.overrides) {
       suggestion.arguments +=
           (suggestion.arguments.empty() ? "--set " : " --set ") + scenario::shell_word(set.pointer + "=" + set.value);

@@ -97,6 +97,32 @@ std::vector<Outcome> run_jobs(const Subject& subject, const Timing& timing, cons
   return outcomes;
 }
 
+/// A rolling restart that does not check the replicas is safe only if every broker catches up in time. If one nearly
+/// did not, a few seeds prove little: a cached address alone can delay a broker by the whole DNS cache time. Adds the
+/// first run that fails under further seeds.
+void repeat_narrow_roll(const Subject& subject, const Timing& timing, const Layout& layout,
+                        const std::vector<Job>& jobs, std::vector<Outcome>& outcomes, Batches& batches) {
+  constexpr std::size_t kFurtherSeeds = 20;
+  const auto is_narrow = [&](const Outcome& outcome) {
+    return outcome.roll_margin && *outcome.roll_margin < subject.spec().connection.dns.ttl;
+  };
+  const auto narrow = std::ranges::find_if(outcomes, is_narrow);
+  if (narrow == outcomes.end() || std::ranges::any_of(outcomes, &Outcome::outruns_replicas)) return;
+  const auto job = std::ranges::find(jobs, narrow->row_key, [](const Job& each) { return each.of.row_key; });
+  const std::uint64_t first_seed = std::ranges::max(batches.options().seeds) + 1;
+  std::vector<std::optional<Outcome>> results(kFurtherSeeds);
+  scenario::WarmUpCache warm_ups;
+  batches.run(
+      Progress::Phase::kFailures, kFurtherSeeds, [&](std::size_t index, const std::function<bool()>& keep_going) {
+        results[index] =
+            run_class(subject, timing, layout, job->of, first_seed + index, warm_ups, {.keep_going = keep_going});
+        return results[index].has_value();
+      });
+  const auto failed =
+      std::ranges::find_if(results, [](const auto& result) { return result && result->outruns_replicas(); });
+  if (failed != results.end()) outcomes.push_back(**failed);
+}
+
 }  // namespace
 
 void Batches::run(Progress::Phase phase, std::size_t count,
@@ -136,7 +162,10 @@ Scope Survey::failing_part(const Scope& scope) const {
 Survey survey(const Subject& subject, const Scope& scope, Batches& batches) {
   Survey result{.assessment = {.mode = subject.mode(), .verdict = Verdict::kInconclusive}};
   ModeAssessment& assessment = result.assessment;
-  if (scope.only.empty()) assessment.weaknesses = weaknesses_of(subject);
+  if (scope.only.empty()) {
+    assessment.weaknesses = weaknesses_of(subject);
+    assessment.defects = defects_of(subject);
+  }
   const Timing timing = derive_timing(subject.spec());
   scenario::WarmUpCache warm_ups;
   std::vector<Baseline> baselines = run_baselines(subject, timing, warm_ups, batches);
@@ -165,7 +194,8 @@ Survey survey(const Subject& subject, const Scope& scope, Batches& batches) {
     for (CaseClass& each : classify(subject, layout, cases)) jobs.push_back({index, std::move(each)});
   }
   std::ranges::stable_sort(jobs, {}, [](const Job& job) { return job.of.representative.parts.front().kind; });
-  const std::vector<Outcome> outcomes = run_jobs(subject, timing, baselines, jobs, warm_ups, batches);
+  std::vector<Outcome> outcomes = run_jobs(subject, timing, baselines, jobs, warm_ups, batches);
+  if (scope.only.empty()) repeat_narrow_roll(subject, timing, *baselines.front().layout, jobs, outcomes, batches);
   assessment.rows = build_rows(outcomes, batches.options().thresholds);
   decide_verdict(assessment);
   result.kills_during_roll = std::ranges::any_of(outcomes, &Outcome::killed_during_roll);

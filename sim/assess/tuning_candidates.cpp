@@ -152,7 +152,8 @@ Candidate allow_slow_shutdown(const Survey& survey) {
           .trade_off = "A broker that hangs while it stops is killed later."};
 }
 
-/// A StatefulSet cannot check the replicas, so it has to wait for long enough.
+/// A StatefulSet cannot check the replicas, so it has to wait for long enough. A late readiness probe does that in
+/// every release of Kubernetes and of a chart, unlike minReadySeconds.
 std::vector<Candidate> slow_down_roll(const Subject& subject) {
   const Procedure procedure = procedure_of(subject);
   if (!subject.is_imported()) {
@@ -165,16 +166,16 @@ std::vector<Candidate> slow_down_roll(const Subject& subject) {
   }
   std::vector<Candidate> ladder;
   for (const int wait : {60, 300, 1800}) {
-    Candidate candidate{
-        .title = fmt::format("wait {} s after each pod is ready", wait),
-        .trade_off =
-            "An update takes longer. The wait must grow with the traffic, because nothing checks the replicas.",
-        .is_fallback = true};
+    Candidate candidate{.title = fmt::format("keep each pod unready for {} s after it starts", wait),
+                        .trade_off =
+                            "An update takes longer. The wait must grow with the traffic, because nothing checks the "
+                            "replicas. The headless Service needs publishNotReadyAddresses: true.",
+                        .is_fallback = true};
     bool lacks_probe = false;
     for (const Procedure::Roll& roll : procedure.rolls) {
-      if (roll.checks_replicas() || roll.wait >= std::chrono::seconds(wait)) continue;
+      if (roll.checks_replicas() || roll.initial_delay >= std::chrono::seconds(wait)) continue;
       candidate.changes = {{ChangeKind::kRollWait, std::to_string(wait)}};
-      candidate.overrides.push_back({roll.pointer + "/wait", fmt::format("{}s", wait)});
+      candidate.overrides.push_back({roll.pointer + "/initial_delay", fmt::format("{}s", wait)});
       if (roll.gate == "none") candidate.overrides.push_back({roll.pointer + "/gate", "port"});
       lacks_probe = lacks_probe || roll.gate == "none";
     }

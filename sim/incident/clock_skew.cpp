@@ -32,6 +32,7 @@ std::map<std::pair<Node, Node>, Constraint> find_constraints(const Logs& logs) {
     if (next.inversion() > kept.inversion()) kept = next;
   };
   constexpr Millis kLongestResponse = 10 * kSecond;
+  // tidy: allow(pointer-key) because it is only searched
   std::set<const Event*> answered;
   std::set<std::pair<Node, Node>> delayed;
   using Leadership = std::pair<std::int32_t, std::int32_t>;  // the node and the epoch

@@ -57,6 +57,7 @@ std::vector<ErrorGroup> group_errors(const Findings& findings, const std::vector
   const Logs& logs = findings.logs;
   const Periods disturbed = disturbed_periods(findings, disruptions);
   std::map<Node, Periods> exits;
+  // tidy: allow(pointer-key) because it is only searched
   std::set<const ErrorRun*> causes;
   std::set<Citation> fatal_lines;
   for (const Event& event : logs.events) {

@@ -1,4 +1,5 @@
 // Pairs of lines of which one node's caused another's. Only they relate the clocks of two nodes.
+// The corrections of clock skew and of time zones both use them.
 #pragma once
 
 #include <functional>

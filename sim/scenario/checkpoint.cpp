@@ -79,7 +79,6 @@ std::string read(const std::string& text, Found& found) {
 std::vector<cluster::TopicSpec> topics_by_replica_count(
     const std::string& name, const std::map<kraft::PartitionId, std::vector<NodeId>>& partitions,
     const std::map<NodeId, NodeId>& brokers) {
-  constexpr std::size_t kLongestPrefix = 240;  // of Kafka's 249 characters
   std::map<std::size_t, std::vector<std::vector<NodeId>>, std::greater<>> by_count;
   for (const auto& [number, replicas] : partitions) {
     std::vector<NodeId> here;
@@ -92,7 +91,7 @@ std::vector<cluster::TopicSpec> topics_by_replica_count(
   for (auto& [count, replicas] : by_count) {
     topics.push_back({.partitions = static_cast<std::int32_t>(replicas.size()),
                       .replication = static_cast<std::int32_t>(count),
-                      .name = fmt::format("{}-rf{}", name.substr(0, kLongestPrefix), count),
+                      .name = topic_part_name(name, count),
                       .replicas = std::move(replicas)});
   }
   if (!topics.empty()) std::ranges::max_element(topics, {}, &cluster::TopicSpec::partitions)->name = name;
@@ -100,6 +99,11 @@ std::vector<cluster::TopicSpec> topics_by_replica_count(
 }
 
 }  // namespace
+
+std::string topic_part_name(const std::string& topic, std::size_t replicas) {
+  constexpr std::size_t kLongestPrefix = 240;  // of Kafka's 249 characters
+  return fmt::format("{}-rf{}", topic.substr(0, kLongestPrefix), replicas);
+}
 
 void add_checkpoint(const Value& root, const std::filesystem::path& folder, const std::string* content,
                     Scenario& scenario, Problems& problems) {

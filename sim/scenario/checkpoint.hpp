@@ -10,6 +10,9 @@
 
 namespace kraftsim::scenario {
 
+/// The name under which the partitions of a topic that have a less common number of replicas are simulated.
+[[nodiscard]] std::string topic_part_name(const std::string& topic, std::size_t replicas);
+
 /// Adds its topics to all clusters of `scenario`, if `root` names one. `folder` is that of the scenario. Brokers are
 /// numbered in the order of their ids.
 /// `content`, unless it is null, is used instead of reading the file.

@@ -50,6 +50,7 @@ int quorum_main(const Arguments& arguments) {
     print(tools::diagnosis_json(quorum, problems, coverage));
   } else {
     print_quorum(arguments, quorum);
+    if (const std::string note = tools::election_note(quorum); !note.empty()) fmt::print(stderr, "\nnote: {}\n", note);
     for (const tools::Problem& problem : problems) fmt::print(stderr, "\n{}", tools::text(problem));
     if (!coverage.unknowns.empty()) fmt::print(stderr, "\nChecks not made:\n");
     for (const std::string& unknown : coverage.unknowns) fmt::print(stderr, "unknown: {}\n", unknown);

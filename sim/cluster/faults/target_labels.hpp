@@ -1,4 +1,5 @@
 // Labels let several faults refer to one process that the first of them selected by its role.
+// A replayed incident needs them to hit the same distinct nodes as the real one.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
 // The errors whose meaning is known. Any other error is reported as unexplained.
-// The first text that occurs in an error's message, its exception or its root cause counts. Only errors.cpp includes this.
+// The first text that occurs in an error's message, its exception or its root cause counts.
 #pragma once
 
 #include <string_view>
@@ -56,6 +56,7 @@ inline constexpr KnownError kErrors[] = {
 
     {"NotEnoughReplicas", kSymptom, "a partition has fewer in-sync replicas than min.insync.replicas"},
     {"Exceptionally slow controller event", kSymptom, "the controller was slow"},
+    {"OutOfOrderSequenceException", kSymptom, "a producer's batch arrived out of order, as after a change of leader"},
     {"UnknownHostException", kSymptom, "a host name did not resolve"},
     {"UnresolvedAddressException", kSymptom, "a host name did not resolve"},
     {"Unable to resolve address", kSymptom, "a host name did not resolve"},

@@ -1,5 +1,5 @@
-// Splits a line into its source, its time, its level, its logger and its message, for the layouts of Log4j, Logback, JSON
-// encoders and the tools that collect logs. It must not know what a message means.
+// Splits a line into its source, its time, its level, its logger and its message, for the layouts of Log4j, Logback,
+// JSON encoders and the tools that collect logs. It must not know what a message means.
 #pragma once
 
 #include <array>

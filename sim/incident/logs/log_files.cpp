@@ -65,11 +65,13 @@ class Inflater {
   [[nodiscard]] bool is_corrupt() const { return is_corrupt_; }
 
   std::string_view next() {
+    // tidy: allow(pointer-cast) because zlib takes unsigned bytes
     stream_.next_out = reinterpret_cast<Bytef*>(output_.data());
     stream_.avail_out = static_cast<uInt>(output_.size());
     while (!is_corrupt_ && stream_.avail_out > 0) {
       if (stream_.avail_in == 0) {
         const std::string_view chunk = input_();
+        // tidy: allow(pointer-cast) because zlib takes unsigned bytes
         stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(chunk.data()));  // zlib does not write to it
         stream_.avail_in = static_cast<uInt>(chunk.size());
       }
@@ -100,6 +102,7 @@ class Unpacker {
           fmt::format("{}: cannot be read: {}", file.path.string(), std::generic_category().message(code)));
     };
     const std::unique_ptr<std::FILE, int (*)(std::FILE*)> opened(
+        // tidy: allow(file-write) because it only reads
         file.path == "-" ? nullptr : std::fopen(file.path.c_str(), "rb"), std::fclose);
     std::FILE* const input = file.path == "-" ? stdin : opened.get();
     if (input == nullptr) throw unreadable(errno);

@@ -1,5 +1,5 @@
-// The names are those of Log4j, Logstash, ECS, Docker, the journal, Splunk, Elastic, Loki, CloudWatch, Datadog and Google
-// Cloud Logging. A JSON line is scanned, not parsed: only a few fields matter, and the line may have been cut.
+// The names are those of Log4j, Logstash, ECS, Docker, the journal, Splunk, Elastic, Loki, CloudWatch, Datadog and
+// Google Cloud Logging. A JSON line is scanned, not parsed: only a few fields matter, and the line may have been cut.
 #include "sim/incident/logs/row.hpp"
 
 #include <fmt/format.h>

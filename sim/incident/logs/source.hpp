@@ -1,4 +1,5 @@
 // The lines of one pod, container or host in one file, divided among the processes that wrote them.
+// A tool or a second server can write to the same file as a node.
 #pragma once
 
 #include <cstdint>

@@ -53,6 +53,13 @@ struct Deployment {
     Properties configs{};                // its other settings
   };
 
+  /// A fault of the commands or volumes that is certain from the files alone.
+  struct Defect {
+    enum class Kind : std::uint8_t { kErasedAtStart, kSharedDirectory, kReadOnlyDirectory, kRandomClusterId };
+    Kind kind{};
+    Origin origin{};
+  };
+
   /// The software that generates the nodes' configurations and restarts them.
   enum class Manager : std::uint8_t { kNone, kStrimzi, kConfluentOperator, kHelmChart };
 
@@ -66,6 +73,7 @@ struct Deployment {
   Properties cluster_config{};                          // dynamic defaults of all brokers, which override their files
   std::map<std::int32_t, Properties> broker_configs{};  // dynamic settings of single brokers, which override both
   std::vector<Note> notes{};
+  std::vector<Defect> defects{};
   /// Each file that was read, with its format ("Docker Compose file").
   std::vector<std::pair<std::string, std::string>> files{};
   /// Where a user sets a broker or controller setting, with no name from the input; empty if it is unknown.

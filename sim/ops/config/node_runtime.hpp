@@ -43,6 +43,7 @@ struct DeclaredRoll {
   By by = By::kUnknown;
   std::int32_t min_ready_s = 0;
   Origin origin{};
+  bool is_parallel = false;  // podManagementPolicy: Parallel
 };
 
 template <class Value> struct Sourced {
@@ -64,6 +65,8 @@ struct NodeRuntime {
   DeclaredRoll roll{};
   bool needs_ready_peers = false;  // other pods are created, or get DNS names, only when they or earlier ones are ready
   std::set<std::string> zones{};   // or else the hosts, to which the pod is confined
+  Sourced<std::string> host{};     // the only machine on which it can run; empty if the input names none
+  std::optional<Sourced<std::int32_t>> dns_ttl_s{};  // of its JVM; negative: for ever
   /// The capacity in bytes of each volume, by mount path; 0 if it is unknown. "/" stands for the node's data volume.
   std::map<std::string, Sourced<std::int64_t>> volumes{};
   std::vector<Note> notes{};  // reported only if the node becomes part of a scenario
@@ -71,8 +74,8 @@ struct NodeRuntime {
   void assume(std::string text, Origin origin = {}) {
     notes.push_back({Note::Kind::kAssumed, std::move(text), {}, std::move(origin)});
   }
-  void ignore(std::string text, Origin origin = {}, bool withholds_pass = false) {
-    notes.push_back({Note::Kind::kIgnored, std::move(text), {}, std::move(origin), withholds_pass});
+  void ignore(std::string text, Origin origin = {}, bool withholds_pass = false, std::string subject = {}) {
+    notes.push_back({Note::Kind::kIgnored, std::move(text), std::move(subject), std::move(origin), withholds_pass});
   }
 };
 

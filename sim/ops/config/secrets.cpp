@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/support/text.hpp"
 
@@ -17,6 +19,46 @@ constexpr std::string_view kKeyCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHI
 /// They occur in Kafka's keys of type PASSWORD, and in the names that plugins give their credentials.
 constexpr std::string_view kWords[] = {"password",   "passwd",      "secret", "passphrase", "token",
                                        "credential", "certificate", "chain",  "license",    "superdigest"};
+
+/// The keys of Kafka, its topics and ZooKeeper that are neither typed nor simulated, and hold no credential.
+constexpr std::string_view kHarmlessKeys =
+    " 4lw.commands.whitelist admin.enableServer admin.serverPort advertised.host.name advertised.listeners"
+    " advertised.port allow.everyone.if.no.acl.found alter.config.policy.class.name authorizer.class.name"
+    " autopurge.purgeInterval autopurge.snapRetainCount broker.id broker.rack cleanup.policy clientCnxnSocket "
+    "clientPort"
+    " clientPortAddress cluster.id compression.type config.providers control.plane.listener.name"
+    " controller.listener.names controller.quorum.bootstrap.servers controller.quorum.voters"
+    " create.topic.policy.class.name dataDir dataLogDir delete.retention.ms dynamicConfigFile early.start.listeners"
+    " flush.messages flush.ms follower.replication.throttled.replicas host.name inter.broker.listener.name"
+    " inter.broker.protocol.version leader.replication.throttled.replicas listener.security.protocol.map listeners"
+    " log.cleanup.policy log.dir log.dirs log.message.format.version log.message.timestamp.type max.compaction.lag.ms"
+    " max.message.bytes maxClientCnxns message.format.version message.timestamp.type metadata.log.dir metric.reporters"
+    " min.cleanable.dirty.ratio min.compaction.lag.ms node.id peerType port principal.builder.class process.roles"
+    " quorumListenOnAllIPs reconfigEnabled remote.storage.enable replica.selector.class retention.bytes retention.ms"
+    " secureClientPort security.inter.broker.protocol security.providers segment.bytes segment.ms standaloneEnabled"
+    " super.users zookeeper.clientCnxnSocket zookeeper.connect ";
+/// These also occur after the prefix of a listener, a mechanism or the ZooKeeper client.
+constexpr std::string_view kHarmlessEndings[] = {"ssl.client.auth",
+                                                 "ssl.client.enable",
+                                                 "ssl.protocol",
+                                                 "ssl.provider",
+                                                 "ssl.enabled.protocols",
+                                                 "ssl.cipher.suites",
+                                                 "store.type",
+                                                 "store.location",
+                                                 "manager.algorithm",
+                                                 "ssl.endpoint.identification.algorithm",
+                                                 "ssl.principal.mapping.rules",
+                                                 "ssl.engine.factory.class",
+                                                 "sasl.enabled.mechanisms",
+                                                 "sasl.mechanism.inter.broker.protocol",
+                                                 "sasl.mechanism.controller.protocol",
+                                                 "sasl.kerberos.service.name",
+                                                 "sasl.kerberos.principal.to.local.rules",
+                                                 "callback.handler.class",
+                                                 "sasl.login.class",
+                                                 "principal.builder.class",
+                                                 "connections.max.reauth.ms"};
 
 bool has_secret_word(std::string_view name) {
   return std::ranges::any_of(kWords, [&](std::string_view word) { return name.find(word) != std::string_view::npos; });
@@ -77,6 +119,25 @@ bool is_printable_key(std::string_view key, std::string_view value) {
                                               "log.",        "metric.",     "broker.",   "advertised.",
                                               "authorizer.", "controller.", "super."};
   return !value.empty() || std::ranges::any_of(kMayBeEmpty, [&](std::string_view p) { return key.starts_with(p); });
+}
+
+bool is_harmless_setting(std::string_view key, std::string_view value) {
+  const auto is_ending = [&](std::string_view ending) { return key.ends_with(ending); };
+  constexpr std::string_view kListener = "listener.name.";
+  const std::string_view without_listener =
+      key.starts_with(kListener) ? key.substr(key.find('.', kListener.size()) + 1) : key;
+  const bool is_server = key.starts_with("server.") && config_integer(key.substr(key.find('.') + 1));
+  const bool is_provider = key.starts_with("config.providers.") && key.ends_with(".class");
+  const bool is_known = is_typed_key(without_listener) || cluster::find_key(key) != nullptr || is_server ||
+                        is_provider ||
+                        secrets::kHarmlessKeys.find(" " + std::string(key) + " ") != std::string_view::npos ||
+                        std::ranges::any_of(secrets::kHarmlessEndings, is_ending);
+  return is_known && !contains_secret(key, value);
+}
+
+std::string listed_value(std::string_view key, std::string_view value) {
+  return value.empty() || is_harmless_setting(key, value) ? without_control_characters(value)
+                                                          : std::string(secrets::kHidden);
 }
 
 std::string printable_value(std::string_view key, std::string_view value) {

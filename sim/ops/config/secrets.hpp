@@ -13,6 +13,10 @@ namespace kraftsim::tools {
 [[nodiscard]] bool contains_secret(std::string_view key, std::string_view value);
 /// Whether a key is safe to print. A password that was wrapped onto its own line is read as a key, and is not.
 [[nodiscard]] bool is_printable_key(std::string_view key, std::string_view value);
+/// Whether a setting is one of Kafka's or ZooKeeper's own that holds no credential. An unknown key may hold anything.
+[[nodiscard]] bool is_harmless_setting(std::string_view key, std::string_view value);
+/// The value of a setting for a listing: "<hidden>" unless it is empty or harmless.
+[[nodiscard]] std::string listed_value(std::string_view key, std::string_view value);
 /// The value for a message: "<hidden>" if it contains a secret.
 [[nodiscard]] std::string printable_value(std::string_view key, std::string_view value);
 /// Replaces line breaks and terminal escapes with spaces.

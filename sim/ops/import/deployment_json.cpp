@@ -27,7 +27,7 @@ Json settings(const Properties& properties) {
   Json result = Json::object();
   for (const auto& [key, value] : properties) {
     if (!is_printable_key(key, value)) continue;
-    result[key] = {{"value", printable_value(key, value)}, {"origin", properties.origin(key).text()}};
+    result[key] = {{"value", listed_value(key, value)}, {"origin", properties.origin(key).text()}};
   }
   return result;
 }

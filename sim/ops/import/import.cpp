@@ -71,6 +71,7 @@ Imported Importer::run() {
   Document document{{"version", 1}, {"name", "imported"}, {"description", description()}, {"duration", "60s"}};
   if (with_zookeeper_) document["coordination"] = "zookeeper";
   if (!release_.stated.empty()) document["kafka"] = release_.stated;
+  write_dns_cache(document);
   document["cluster"] = std::move(cluster);
   if (broker_count_.value > 0) document["workload"] = Document::array({{{"create_topics", new_topics()}}});
   document["faults"] =

@@ -11,6 +11,7 @@
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/import/importer.hpp"
 #include "sim/ops/quorum/checks.hpp"
+#include "sim/scenario/checkpoint.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/scenario/versions.hpp"
 
@@ -100,12 +101,25 @@ void Importer::write_machines(Document& cluster) {
     machines[machine_at(server.hosts.empty() ? listed : server.hosts.front(), in_containers)].push_back(
         fmt::format("zookeeper:{}", number));
   }
+  // A name that several containers have, such as that of a Service, is not a machine.
+  std::erase_if(machines, [&](const auto& machine) {
+    const auto has_name = [&](const QuorumNode& node) { return checks::has_host(node, machine.first); };
+    return in_containers && std::ranges::count_if(quorum_.nodes, has_name) > 1;
+  });
+  std::map<std::string, Origin> stated;
+  for (const Process& process : processes()) {
+    const auto& [host, origin] = process.runtime->host;
+    if (host.empty()) continue;
+    for (auto& [name, nodes] : machines) std::erase(nodes, process.target);
+    machines[host].push_back(process.target);
+    stated.try_emplace(host, origin);
+  }
   for (const auto& [host, nodes] : machines) {
     if (host.empty() || nodes.size() < 2) continue;
     Document& machine = cluster["machines"].emplace_back(Document{{"nodes", nodes}});
     if (!options_.anonymous) machine["name"] = host;
     report_.read("nodes on one machine", fmt::format("{}{}", nodes.size(), options_.anonymous ? "" : " on " + host),
-                 Origin::assumed("they have the same address"));
+                 stated.contains(host) ? stated.at(host) : Origin::assumed("they have the same address"));
   }
 }
 
@@ -136,10 +150,13 @@ void Importer::write_rolls(Document& facts) {
       roll["node"].push_back(process.target);
       roll["order"] = "reverse";
       roll["gate"] = check == Check::kProcess ? "none" : ignores_broker ? "controller_port" : "port";
+      if (runtime.roll.is_parallel) roll["down_nodes"] = "ignore";
+      if (runtime.roll.is_parallel && runtime.roll.min_ready_s > 0) facts["wait_assumed"] = true;
     } else {
       roll = {{"node", "*"},
               {"order", "controllers_first"},
               {"gate", runtime.roll.by == By::kStrimzi ? "min_isr" : "in_sync"}};
+      if (runtime.roll.by == By::kStrimzi) roll["blocked_nodes"] = "retry";
     }
     if (probe && probe->initial_delay_s > 0) roll["initial_delay"] = fmt::format("{}s", probe->initial_delay_s);
     if (runtime.roll.min_ready_s > 0) roll["wait"] = fmt::format("{}s", runtime.roll.min_ready_s);
@@ -185,6 +202,73 @@ void Importer::check_placement() {
   }
 }
 
+/// A scenario has one value for all processes, so it gets the largest.
+void Importer::write_dns_cache(Document& scenario) {
+  constexpr std::int32_t kJvmDefault = 30;
+  constexpr std::int32_t kForever = 86'400;
+  Sourced<std::int32_t> largest{-1};
+  for (const Process& process : processes()) {
+    if (process.role == ProcessRole::kZookeeper) continue;
+    Sourced<std::int32_t> ttl = process.runtime->dns_ttl_s.value_or(Sourced<std::int32_t>{kJvmDefault});
+    if (ttl.value < 0 || ttl.value > kForever) ttl.value = kForever;
+    if (ttl.value > largest.value) largest = std::move(ttl);
+  }
+  if (largest.origin.source.empty()) return;
+  const std::string ttl = fmt::format("{}s", largest.value);
+  scenario["network"]["dns"]["ttl"] = ttl;
+  report_.read("DNS cache", ttl, largest.origin);
+  report_.assume("clients and ZooKeeper servers cache addresses for as long as the Kafka nodes do");
+}
+
+/// The reader of a checkpoint makes a topic of the partitions that have an unusual number of replicas.
+void Importer::write_topic_parts(Document& facts) const {
+  constexpr std::size_t kMostPartitions = 5;
+  if (options_.anonymous || options_.checkpoint.empty()) return;
+  for (const Deployment::Topic& topic : deployment_.topics) {
+    std::map<std::size_t, std::vector<std::string>> by_count;
+    for (std::size_t i = 0; i < topic.placement.size(); ++i)
+      by_count[topic.placement[i].replicas.size()].push_back(std::to_string(i));
+    if (by_count.size() < 2) continue;
+    for (const auto& [count, numbers] : by_count) {
+      if (2 * numbers.size() > topic.placement.size()) continue;
+      facts["topic_parts"].push_back(
+          {{"name", scenario::topic_part_name(topic.name, count)},
+           {"title", fmt::format("{} ({} {})", topic.name, numbers.size() == 1 ? "partition" : "partitions",
+                                 abbreviated_list(numbers, kMostPartitions))}});
+    }
+  }
+}
+
+std::vector<std::string> Importer::deployment_assumptions() const {
+  using imported_deployment::DeploymentFormat;
+  const DeploymentFormat format = imported_deployment::format_of(deployment_);
+  std::vector<std::string> assumptions;
+  const auto assume = [&](bool applies, std::string text) {
+    if (applies) assumptions.push_back(std::move(text));
+  };
+  const Properties settings = usual_broker_settings();
+  for (const auto& [key, origin] : settings.origins) {
+    assume(origin.kind == Origin::Kind::kAssumption && key != "broker.rack" && affects_resilience(key),
+           origin.source + ".");
+  }
+  assume(std::ranges::count(problems_, ProblemCode::kLogDirectoryTemporary, &Problem::code) > 0,
+         "Nothing deletes files in /tmp, where the log directories are. Many systems do.");
+  assume(release_.stated.empty(), fmt::format("The release is unknown; Kafka {} is simulated.", release_.simulated));
+  assume(!voters_.is_certain, fmt::format("The input does not list the voters; {} assumed.", voters_.value));
+  assume(!broker_count_.is_certain,
+         fmt::format("The input does not list the brokers; {} assumed.", broker_count_.value));
+  assume(racks_origin_ && racks_origin_->kind == Origin::Kind::kAssumption,
+         fmt::format("The racks are unknown; {}.", racks_origin_.value_or(Origin()).source));
+  const std::vector<Process> all = processes();
+  const auto unplaced =
+      std::ranges::count_if(all, [](const Process& each) { return each.runtime->host.value.empty(); });
+  assume(format != DeploymentFormat::kProperties && unplaced > 0,
+         fmt::format("Each container{} runs on a machine of its own.",
+                     unplaced < std::ssize(all) ? " without a stated host" : ""));
+  assume(format == DeploymentFormat::kCompose, "Containers are restarted, not recreated, so they keep their data.");
+  return assumptions;
+}
+
 Importer::Document Importer::deployment_facts() {
   using imported_deployment::DeploymentFormat;
   const DeploymentFormat format = imported_deployment::format_of(deployment_);
@@ -198,24 +282,26 @@ Importer::Document Importer::deployment_facts() {
     facts["voters_assumed"] = true;
   }
 
-  const auto assume = [&](bool applies, const std::string& text) {
-    if (applies) facts["assumptions"].push_back(text);
-  };
-  assume(release_.stated.empty(), fmt::format("The release is unknown; Kafka {} is simulated.", release_.simulated));
-  assume(!voters_.is_certain, fmt::format("The input does not list the voters; {} assumed.", voters_.value));
-  assume(!broker_count_.is_certain,
-         fmt::format("The input does not list the brokers; {} assumed.", broker_count_.value));
-  assume(racks_origin_ && racks_origin_->kind == Origin::Kind::kAssumption,
-         fmt::format("The racks are unknown; {}.", racks_origin_.value_or(Origin()).source));
-  assume(format != DeploymentFormat::kProperties, "Each container runs on a machine of its own.");
-  assume(format == DeploymentFormat::kCompose, "Containers are restarted, not recreated, so they keep their data.");
+  if (const std::vector<std::string> assumptions = deployment_assumptions(); !assumptions.empty())
+    facts["assumptions"] = assumptions;
+  write_topic_parts(facts);
+  const Properties of_brokers = usual_broker_settings();
+  const bool has_broker_settings =
+      std::ranges::any_of(quorum_.nodes, [&](const QuorumNode& node) { return is_broker(node); });
+  if (has_broker_settings && !deployment_.topics.empty() && !of_brokers.contains("default.replication.factor") &&
+      config_boolean(of_brokers.value("auto.create.topics.enable")).value_or(true)) {
+    facts["conditions"].push_back(
+        "no topic is created automatically, which would give it one replica (default.replication.factor)");
+  }
 
   const auto add_weakness = [&](const std::string& text, const std::vector<std::string>& fix) {
     Document& weakness = facts["weaknesses"].emplace_back(Document{{"text", text}});
     if (!fix.empty()) weakness["fix"] = fix;
   };
   for (const Problem& problem : problems_) {
-    if (problem.withholds_pass()) add_weakness(problem.what, problem.fix);
+    if (!problem.withholds_pass()) continue;
+    add_weakness(problem.what, problem.fix);
+    if (problem.is_certain_defect()) facts["weaknesses"].back()["certain"] = true;
   }
   for (const std::string& text : report_.weaknesses()) add_weakness(text, {});
   // A single failure cannot cause an unclean election, so no row shows it.

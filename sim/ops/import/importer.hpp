@@ -128,6 +128,9 @@ class Importer {
   void write_machines(Document& cluster);
   void write_rolls(Document& facts);
   void check_placement();
+  void write_dns_cache(Document& scenario);
+  void write_topic_parts(Document& facts) const;
+  [[nodiscard]] std::vector<std::string> deployment_assumptions() const;
   [[nodiscard]] Document deployment_facts();
 
   // ignored_input.cpp

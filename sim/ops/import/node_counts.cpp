@@ -74,7 +74,10 @@ void Importer::tell_apart() {
     if (node.settings.empty()) continue;
     const bool may_be_renumbered = is_broker(node) && !node.is_controller() && node_counts::has_generated_id(node);
     if (may_be_renumbered && !unclaimed.empty() && !deployment_.known_brokers.contains(node.id.value())) {
-      node.id = NodeId(unclaimed.extract(unclaimed.begin()).value());
+      // A broker that leads a partition exists. Another id may be one that a broker had before.
+      const auto leader =
+          std::ranges::find_if(unclaimed, [&](std::int32_t id) { return quorum_.leadership.leaders.contains(id); });
+      node.id = NodeId(unclaimed.extract(leader == unclaimed.end() ? unclaimed.begin() : leader).value());
       taken.insert(node.id);
       report_.assume(kIdsFollowToolOutput);
     } else if (node.id.value() < 0 || !taken.insert(node.id).second) {
@@ -260,7 +263,7 @@ void Importer::add_described_brokers() {
     report_.assume("brokers that the deployment does not define are added, with the settings of the others",
                    fmt::format("broker {}", id), origin);
   }
-  if (!undefined.empty()) {
+  if (!undefined.empty() && std::ranges::count(problems_, ProblemCode::kReplicasOnMissingBroker, &Problem::code) == 0) {
     problems_
         .emplace_back(
             ProblemCode::kIncompleteInput,

@@ -135,7 +135,7 @@ class Translation {
   }
 
   void add(std::vector<std::string>& lines, const std::string& key, std::string_view value) {
-    const bool is_secret = contains_secret(key, value);
+    const bool is_secret = value.empty() ? is_secret_key(key) : !is_harmless_setting(key, value);
     if (is_secret) of_.secrets.push_back(key);
     lines.push_back(property_line(key, is_secret ? kNotPrinted : value));
   }

@@ -40,6 +40,7 @@ class Preconditions : PlanContext {
     left_behind(found);
     log_dirs(found);
     replicas(found);
+    spare_replicas(found);
     add(CheckState::kUnknown, "All ZooKeeper servers are healthy throughout the migration.",
         "The command srvr (echo srvr | nc HOST PORT) shows each server's mode, and one must be the leader. It is "
         "enabled by default; mntr must be listed in 4lw.commands.whitelist. Until all brokers run in KRaft mode, "
@@ -244,6 +245,27 @@ class Preconditions : PlanContext {
                      several ? " Some brokers have multiple log directories. Until such a broker runs in KRaft mode, "
                                "one failed directory shuts it down."
                              : "")});
+  }
+
+  /// `replicas` covers partitions with one replica.
+  void spare_replicas(std::vector<PlanCheck>& found) const {
+    const std::int64_t of_brokers = config_integer(setting(keys::kMinInsyncReplicas.name)).value_or(1);
+    std::int64_t without_spare = 0;
+    for (const cluster::TopicSpec& topic : cluster_.spec.topics) {
+      const std::int64_t min_isr = topic.min_insync > 0 ? topic.min_insync : of_brokers;
+      if (topic.is_counted && topic.replication > 1 && min_isr >= topic.replication)
+        without_spare += std::int64_t{topic.count} * topic.partitions;
+    }
+    const std::string what = "Every partition has more replicas than its min.insync.replicas.";
+    if (without_spare > 0) {
+      found.push_back({CheckState::kProblem, what,
+                       support::plural(without_spare, "partition rejects", "partitions reject") +
+                           " acks=all writes whenever a broker with a replica restarts, which each does about three "
+                           "times. Add a replica, or lower min.insync.replicas."});
+    } else if (!cluster_.knows_topics) {
+      found.push_back(
+          {CheckState::kUnknown, what, "kafka-topics.sh --describe --at-min-isr-partitions lists those that do not."});
+    }
   }
 
   void replicas(std::vector<PlanCheck>& found) const {

@@ -92,6 +92,8 @@ struct Check {
 [[nodiscard]] std::span<const Check> registration_checks();
 [[nodiscard]] std::span<const Check> election_checks();
 [[nodiscard]] std::span<const Check> zookeeper_checks();
+/// The problems that only deployment files or the output of kafka-topics show.
+[[nodiscard]] std::vector<Problem> deployment_problems(const Quorum& quorum);
 /// The checks for the cluster's metadata mode, in the order of the report.
 [[nodiscard]] std::vector<Check> applicable_checks(const Quorum& quorum);
 

@@ -26,6 +26,14 @@ constexpr ProblemCodeInfo kCodes[] = {
     {kInvalidMetaProperties, "invalid-meta-properties",
      "meta.properties lacks a required key or has a malformed value."},
     {kModeMismatch, "mode-mismatch", "A node's metadata mode contradicts its meta.properties, release or controllers."},
+    {kLogDirectoryErased, "log-directory-erased", "A node's command deletes its log directory at every start."},
+    {kLogDirectoryUnusable, "log-directory-unusable", "A log directory is read-only, or several nodes share it."},
+    {kLogDirectoryTemporary, "log-directory-temporary", "A log directory is in /tmp, whose files the system deletes.",
+     "The assessment lists it among its assumptions."},
+    {kRandomClusterId, "random-cluster-id", "Each node generates a cluster id of its own."},
+    {kReplicasOnMissingBroker, "replicas-on-missing-broker",
+     "Partitions have no leader, because their replicas are on a broker id that no node has."},
+    {kOfflinePartitions, "offline-partitions", "The output of kafka-topics has partitions without a leader."},
     {kInvalidConfiguration, "invalid-configuration",
      "Kafka refuses a node's roles, id, listeners or controller addresses."},
     {kInvalidValue, "invalid-value", "Kafka refuses the type or range of a configuration value."},
@@ -109,6 +117,26 @@ std::string_view code_name(ProblemCode code) { return problem_codes()[static_cas
 
 bool Problem::withholds_pass() const {
   return !is_simulated.value_or(!problem_codes()[static_cast<std::size_t>(code)].why_assessable.empty());
+}
+
+bool Problem::is_certain_defect() const {
+  using enum ProblemCode;
+  constexpr ProblemCode kCertain[] = {kClusterIdMismatch,
+                                      kControllerListenerMismatch,
+                                      kControllerProtocolMismatch,
+                                      kDuplicateNodeId,
+                                      kInvalidConfiguration,
+                                      kInvalidValue,
+                                      kLogDirectoryErased,
+                                      kLogDirectoryUnusable,
+                                      kNoControllerAddress,
+                                      kNodeIdMismatch,
+                                      kRandomClusterId,
+                                      kReplicasOnMissingBroker,
+                                      kReplicationFactorExceedsBrokers,
+                                      kSharedAdvertisedAddress,
+                                      kSharedVoterAddress};
+  return severity == Severity::kProblem && std::ranges::count(kCertain, code) > 0;
 }
 
 void Problem::add_node(std::int32_t id) {

@@ -27,6 +27,13 @@ enum class ProblemCode : std::uint8_t {
   kNotFormatted,
   kInvalidMetaProperties,
   kModeMismatch,
+  // Commands, volumes and replicas
+  kLogDirectoryErased,
+  kLogDirectoryUnusable,
+  kLogDirectoryTemporary,
+  kRandomClusterId,
+  kReplicasOnMissingBroker,
+  kOfflinePartitions,
   // Configuration
   kInvalidConfiguration,
   kInvalidValue,
@@ -107,6 +114,9 @@ struct Problem : cluster::Problem {
 
   /// Whether a pass of the imported scenario would say nothing about this problem.
   [[nodiscard]] bool withholds_pass() const;
+
+  /// Whether the cluster certainly fails or loses data, whatever the runs show.
+  [[nodiscard]] bool is_certain_defect() const;
 
   ProblemCode code;
   std::vector<std::int32_t> nodes{};

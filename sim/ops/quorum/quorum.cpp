@@ -396,8 +396,17 @@ Quorum quorum_of(std::vector<QuorumNode> disks, const Deployment& deployment, co
   quorum.releases = deployment.release_series();
   quorum.deployed_releases = deployment.releases;
   quorum.ensemble = deployment.zookeeper;
+  quorum.has_all_nodes = deployment.has_all_nodes;
+  quorum.defects = deployment.defects;
   for (const Deployment::Topic& topic : deployment.topics) {
     for (const Deployment::Partition& partition : topic.placement) {
+      Quorum::Leadership& leadership = quorum.leadership;
+      if (partition.leader >= 0) {
+        leadership.leaders.insert(partition.leader);
+      } else {
+        if (++leadership.offline_partitions == 1) leadership.origin = topic.origin;
+        leadership.offline_replicas.insert(partition.replicas.begin(), partition.replicas.end());
+      }
       for (const std::int32_t id : partition.replicas) {
         if (deployment.known_brokers.contains(id)) quorum.replica_holders.try_emplace(id, topic.origin);
       }

@@ -128,6 +128,16 @@ struct Quorum {
   std::vector<Deployment::ZookeeperServer> ensemble{};
   std::optional<ZookeeperRecord> zookeeper_data{};
   std::map<std::int32_t, Origin> replica_holders{};  // the node ids among the replicas in kafka-topics output
+  /// What that output says about leaders.
+  struct Leadership {
+    std::set<std::int32_t> leaders{};
+    std::set<std::int32_t> offline_replicas{};  // of the partitions without a leader
+    std::int64_t offline_partitions = 0;
+    Origin origin{};  // of the first topic that has one
+  };
+  Leadership leadership{};
+  bool has_all_nodes = false;  // see Deployment
+  std::vector<Deployment::Defect> defects{};
 
   /// By the configurations and the files on disk.
   [[nodiscard]] MetadataMode mode() const;

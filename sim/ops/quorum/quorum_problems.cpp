@@ -82,6 +82,7 @@ std::vector<Problem> find_problems(const Quorum& quorum) {
     checks::Findings found(check.code, problems);
     if (!is_newer || check.any_format) check.run(quorum, found);
   }
+  std::ranges::move(checks::deployment_problems(quorum), std::back_inserter(problems));
   const bool has_second_quorum =
       std::ranges::count(quorum.nodes, QuorumNode::Membership::kOtherQuorum, &QuorumNode::membership) > 0 ||
       std::ranges::any_of(problems, [](const Problem& problem) {

@@ -253,6 +253,21 @@ std::string replication(const Quorum& quorum) {
   return text;
 }
 
+std::string election_note(const Quorum& quorum) {
+  const quorum_report::Election latest = quorum_report::latest_election(quorum);
+  if (quorum.mode() == MetadataMode::kZookeeper || latest.epoch < 1) return {};
+  const std::string elections =
+      latest.epoch == 1 ? "there has been one election since the cluster was formatted"
+                        : fmt::format(
+                              "there have been {} rounds of election since the cluster was formatted, not all of "
+                              "which need have chosen a leader",
+                              latest.epoch);
+  return fmt::format(
+      "The leader epoch is {}, so {}. The active controller changes only when this number rises. The \"controller\" "
+      "that clients, kcat and UIs show in KRaft mode is a randomly chosen broker, and may differ in every response.",
+      latest.epoch, elections);
+}
+
 std::string zookeeper_status(const Quorum& quorum) {
   using quorum_report::status_line;
   std::set<std::int32_t> ids;
@@ -285,7 +300,8 @@ std::string diagnosis_json(const Quorum& quorum, const std::vector<Problem>& pro
                 {"problems", Document::array()},
                 {"checks_made", Document::array()},
                 {"checks_not_made", Document::array()},
-                {"unknowns", coverage.unknowns}};
+                {"unknowns", coverage.unknowns},
+                {"election_note", quorum_report::or_null(election_note(quorum))}};
   for (const Problem& problem : problems) json["problems"].push_back(quorum_report::problem_json(problem));
   for (const Coverage::Made& check : coverage.made) {
     json["checks_made"].push_back({{"code", code_name(check.code)}, {"nodes", check.nodes}});

@@ -13,6 +13,9 @@ namespace kraftsim::tools {
 
 /// Replaces `status` and `replication` for a cluster in ZooKeeper mode.
 [[nodiscard]] std::string zookeeper_status(const Quorum& quorum);
+/// What the leader epoch says about past elections, and why other tools show another controller. Empty if the epoch
+/// is unknown or 0.
+[[nodiscard]] std::string election_note(const Quorum& quorum);
 /// The layout is in docs/formats.md.
 [[nodiscard]] std::string diagnosis_json(const Quorum& quorum, const std::vector<Problem>& problems,
                                          const Coverage& coverage);

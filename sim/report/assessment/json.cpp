@@ -35,7 +35,8 @@ Document figures_json(const assess::Figures& figures) {
           {"java_outage_ns", figures.java_outage.count()},
           {"librdkafka_outage_ns", figures.librdkafka_outage.count()},
           {"recovery_ns", or_null(figures.recovery)},
-          {"lost_acks_1_records", figures.lost_acks_1_records}};
+          {"lost_acks_1_records", figures.lost_acks_1_records},
+          {"failed_records", figures.failed_records}};
 }
 
 Document override_json(const scenario::Override& change) {
@@ -107,6 +108,7 @@ Document suggestion_json(const assess::Suggestion& suggestion) {
           {"overrides", list(suggestion.overrides, override_json)},
           {"arguments", suggestion.arguments},
           {"trade_off", or_null(suggestion.trade_off)},
+          {"conditions", suggestion.conditions},
           {"passes", suggestion.verdict == assess::Verdict::kPass},
           {"verdict", line(suggestion.verdict)},
           {"changes", list(suggestion.changes, change_json)},
@@ -119,6 +121,8 @@ Document mode_json(const AssessmentReport& report, const assess::ModeAssessment&
           {"verdict", line(mode.verdict)},
           {"reasons", mode.reasons},
           {"weaknesses", mode.weaknesses},
+          {"defects", mode.defects},
+          {"conditions", mode.conditions},
           {"deciding_assumption", or_null(mode.deciding_assumption)},
           {"caveats", mode.caveats},
           {"cluster",

@@ -47,7 +47,8 @@ Json figures() {
        {"librdkafka_outage_ns", said(count(), "the same for librdkafka")},
        {"recovery_ns",
         said(maybe(count()), "from the end of the failure to full ISRs and voters; null if not within the run")},
-       {"lost_acks_1_records", said(count(), "acknowledged records of the scenario's acks=1 producers")}});
+       {"lost_acks_1_records", said(count(), "acknowledged records of the scenario's acks=1 producers")},
+       {"failed_records", said(count(), "records that producers gave up on, without an acknowledgement")}});
 }
 
 Json trial() {
@@ -97,6 +98,7 @@ Json suggestion() {
   return object({{"title", text()},
                  {"overrides", override_list()},
                  {"arguments", said(text(), "the overrides as --set options")},
+                 {"conditions", said(texts(), "of its verdict, as for a mode")},
                  {"trade_off", maybe(text())},
                  {"passes", said(flag(), "the assessment passes with the changes")},
                  {"verdict", said(assessment_verdict(), "with the changes")},
@@ -115,6 +117,8 @@ Json assessed_mode() {
        {"verdict", assessment_verdict()},
        {"reasons", texts()},
        {"weaknesses", said(texts(), "problems that no run can show; each withholds a pass")},
+       {"defects", said(texts(), "those weaknesses that are certain; each fails the verdict")},
+       {"conditions", said(texts(), "a pass depends on them, and the input does not show that they hold")},
        {"deciding_assumption", said(maybe(text()), "rows fail only because of it, so the verdict is inconclusive")},
        {"caveats", said(texts(), "what the verdict does not cover")},
        {"cluster", object({{"voters", count()},

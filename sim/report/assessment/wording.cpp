@@ -63,6 +63,26 @@ std::vector<std::string> losses(const Figures& figures) {
   return parts;
 }
 
+std::string failed_records_text(std::int64_t records) {
+  return fmt::format("producers give up on up to {} (delivery.timeout.ms)", plural(records, "record", "records"));
+}
+
+std::string provided_that(const std::vector<std::string>& conditions) {
+  return conditions.empty() ? "" : ", provided that " + joined(conditions, ", and that ");
+}
+
+/// What a reader must know together with a pass.
+std::string reservations(const assess::Assessment& result, bool is_selection) {
+  std::int64_t failed = 0;
+  std::vector<std::string> conditions;
+  for (const assess::ModeAssessment& mode : result.modes) {
+    failed = std::max(failed, worst_counted(mode, std::nullopt).worst.failed_records);
+    std::ranges::copy(mode.conditions, std::back_inserter(conditions));
+  }
+  return provided_that(conditions) + (is_selection ? "; the others are not assessed" : "") +
+         (failed > 0 ? ". However, " + failed_records_text(failed) : "");
+}
+
 std::string impact_text(const Figures& figures) {
   std::vector<std::string> parts = losses(figures);
   if (figures.quorum_lasting) {
@@ -81,6 +101,7 @@ std::string impact_text(const Figures& figures) {
   if (figures.client_outage > kraft::Duration{}) {
     parts.push_back("clients stalled for up to " + client_stall_text(figures));
   }
+  if (figures.failed_records > 0) parts.push_back(failed_records_text(figures.failed_records));
   if (parts.empty()) parts.emplace_back("no outage");
   if (!figures.recovery) {
     parts.emplace_back("not fully recovered when the run ended");
@@ -122,6 +143,10 @@ void add_new(std::span<const std::string> items, std::vector<std::string>& into)
 
 std::string reason_of(const assess::ModeAssessment& mode) {
   const std::vector<Finding> found = findings(mode);
+  if (!mode.defects.empty()) {
+    const bool fails = !found.empty() && !found.front().rows.front()->breaches.empty();
+    return mode.defects.front() + (fails ? ". Also, " + found.front().cause : "");
+  }
   if (!mode.deciding_assumption.empty()) {
     return (mode.weaknesses.empty() ? "" : mode.weaknesses.front() + ". Also, ") + mode.deciding_assumption;
   }
@@ -225,8 +250,9 @@ std::string headline(const AssessmentReport& report) {
     };
     if (std::ranges::none_of(result.modes, has_counted))
       return "none of the selected failures counts towards the verdict";
-    return is_selection ? "the cluster tolerates the selected failures; the others are not assessed"
-                        : "the cluster tolerates every failure that counts towards the verdict";
+    return (is_selection ? "the cluster tolerates the selected failures"
+                         : "the cluster tolerates every failure that counts towards the verdict") +
+           reservations(result, is_selection);
   }
   const auto worst = std::ranges::find(result.modes, result.verdict, &assess::ModeAssessment::verdict);
   if (worst == result.modes.end()) return "the assessment was interrupted";
@@ -326,7 +352,8 @@ std::vector<Detail> suggestion_details(const AssessmentReport& report, const ass
     if (report.result.is_imported) details.push_back({"change", change.text});
   }
   if (in_full || !report.result.is_imported) details.push_back({"try", suggestion.arguments, true});
-  details.push_back({"verdict", std::string(verdict_with_change(suggestion.verdict))});
+  details.push_back(
+      {"verdict", std::string(verdict_with_change(suggestion.verdict)) + provided_that(suggestion.conditions)});
   if (in_full) add_effects("improves", suggestion.improved, details);
   if (in_full) add_effects("worsens", suggestion.worsened, details);
   details.push_back({"trade-off", suggestion.trade_off});

@@ -12,9 +12,16 @@ std::vector<ObjectType> deployment_objects() {
   const ObjectType weakness{
       .name = "weakness",
       .what = "A problem of the real cluster that no run can show.",
-      .fields = {
-          {.name = "text", .required = true, .what = "Its description."},
-          {.name = "fix", .shape = Shape::kList, .what = "The settings that remove it, each as \"KEY=VALUE\"."}}};
+      .fields = {{.name = "text", .required = true, .what = "Its description."},
+                 {.name = "fix", .shape = Shape::kList, .what = "The settings that remove it, each as \"KEY=VALUE\"."},
+                 {.name = "certain",
+                  .kind = Kind::kBoolean,
+                  .fallback = "false",
+                  .what = "The cluster certainly fails or loses data because of it, so the verdict is FAIL."}}};
+  const ObjectType topic_part{.name = "topic_part",
+                              .what = "A simulated topic that stands for some partitions of a real one.",
+                              .fields = {{.name = "name", .required = true, .what = "The name of the simulated topic."},
+                                         {.name = "title", .required = true, .what = "What an assessment calls it."}}};
   const ObjectType deployment{
       .name = "deployment",
       .what = "Facts about the real cluster that only `kraftsim assess` uses.",
@@ -45,16 +52,30 @@ std::vector<ObjectType> deployment_objects() {
            .fallback = "false",
            .what =
                "The input did not show what the rolling restart waits for. Remove this key once the gate is correct."},
+          {.name = "wait_assumed",
+           .kind = Kind::kBoolean,
+           .fallback = "false",
+           .what =
+               "The `wait` of the rolling restart is the minReadySeconds of a Parallel StatefulSet, which Kubernetes "
+               "ignores before 1.34. Remove this key if the cluster runs a later release."},
+          {.name = "topic_parts",
+           .kind = Kind::kObject,
+           .shape = Shape::kList,
+           .of = "topic_part",
+           .what = "The real names of topics that had to be divided."},
           {.name = "assumptions",
            .shape = Shape::kList,
            .what = "Assumptions that the assessment lists with its verdict."},
+          {.name = "conditions",
+           .shape = Shape::kList,
+           .what = "Assumptions on which a pass depends. They are printed in the line of the verdict."},
           {.name = "weaknesses",
            .kind = Kind::kObject,
            .shape = Shape::kList,
            .of = "weakness",
            .what = "An assessment does not pass while this list has an entry."},
       }};
-  return {deployment, weakness};
+  return {deployment, weakness, topic_part};
 }
 
 DeploymentFacts read_deployment_facts(const ObjectView& scenario) {
@@ -62,15 +83,20 @@ DeploymentFacts read_deployment_facts(const ObjectView& scenario) {
   const auto format = std::ranges::find(kDeploymentFormats, view.text("format")) - kDeploymentFormats.begin();
   std::vector<Weakness> weaknesses;
   for (const ObjectView& each : view.objects("weaknesses"))
-    weaknesses.push_back({each.text("text"), each.texts("fix")});
+    weaknesses.push_back({each.text("text"), each.texts("fix"), each.boolean("certain")});
+  std::map<std::string, std::string> titles;
+  for (const ObjectView& each : view.objects("topic_parts")) titles[each.text("name")] = each.text("title");
   return {.format = static_cast<DeploymentFormat>(format),
           .settings_place = view.text("settings_place"),
           .variable_prefix = view.text("variable_prefix"),
           .fixed_settings = view.texts("fixed_settings"),
           .voters_assumed = view.boolean("voters_assumed"),
           .gate_assumed = view.boolean("gate_assumed"),
+          .wait_assumed = view.boolean("wait_assumed"),
           .assumptions = view.texts("assumptions"),
-          .weaknesses = std::move(weaknesses)};
+          .conditions = view.texts("conditions"),
+          .weaknesses = std::move(weaknesses),
+          .topic_titles = std::move(titles)};
 }
 
 }  // namespace kraftsim::scenario

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,7 @@ inline constexpr std::array<std::string_view, 7> kDeploymentFormats{
 struct Weakness {
   std::string text{};
   std::vector<std::string> fix{};  // "KEY=VALUE": the settings that remove it; may be empty
+  bool is_certain = false;         // the cluster fails because of it
 };
 
 struct DeploymentFacts {
@@ -40,8 +42,17 @@ struct DeploymentFacts {
   std::vector<std::string> fixed_settings{};
   bool voters_assumed = false;
   bool gate_assumed = false;
+  bool wait_assumed = false;
   std::vector<std::string> assumptions{};
+  std::vector<std::string> conditions{};
   std::vector<Weakness> weaknesses{};
+  std::map<std::string, std::string> topic_titles{};  // by the name of a simulated topic that is part of a real one
+
+  /// How a report names a simulated topic.
+  [[nodiscard]] std::string topic_title(const std::string& name) const {
+    const auto found = topic_titles.find(name);
+    return found == topic_titles.end() ? name : found->second;
+  }
 };
 
 [[nodiscard]] std::vector<ObjectType> deployment_objects();

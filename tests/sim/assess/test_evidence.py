@@ -65,7 +65,6 @@ def test_a_rolling_restart_erases_ephemeral_disks(assess):
         (zoned(cluster={"ephemeral": "brokers"}), "all brokers have ephemeral storage"),
         (zoned(workload=clients("0")), "acks=0"),
         (zoned(cluster={"brokers": {"config": {"broker.heartbeat.interval.ms": 5000}}}), "heartbeat"),
-        (zoned(cluster={"brokers": {"config": {"replica.socket.timeout.ms": 300}}}), "refuses to start"),
         (zoned(deployment={"weaknesses": [{"text": "anything"}]}), "anything"),
         (zoned(deployment={"voters_assumed": True}), "fewer than 3"),
     ],
@@ -74,6 +73,25 @@ def test_a_weakness_withholds_a_pass(assess, scenario, text):
     result = assess(scenario, "crash")
     assert (result["verdict"], failing(result)) == ("inconclusive", [])
     assert text in result["weaknesses"][0]
+
+
+@pytest.mark.parametrize(
+    ("scenario", "text"),
+    [
+        (zoned(cluster={"brokers": {"config": {"replica.socket.timeout.ms": 300}}}), "refuses to start"),
+        (zoned(deployment={"weaknesses": [{"text": "anything", "certain": True}]}), "anything"),
+    ],
+)
+def test_a_certain_defect_fails(assess, scenario, text):
+    result = assess(scenario, "crash")
+    assert (result["verdict"], failing(result)) == ("fail", [])
+    assert text in result["defects"][0]
+
+
+def test_records_that_producers_give_up_on_are_reported(assess):
+    config = {"request.timeout.ms": 1000, "delivery.timeout.ms": 2000}
+    result = assess(zoned(workload=[{"clients": {"producers": 1, "config": config}}]), "crash")
+    assert max(row["worst"]["failed_records"] for row in result["rows"]) > 0
 
 
 def test_lost_acks_1_records_count(assess):

@@ -17,6 +17,13 @@ using Kind = Target::Kind;
 
 constexpr NodeId kC1{1}, kC2{2}, kC3{3}, kB1{101}, kB2{102}, kB3{103};
 
+/// The same for targets without labels.
+template <class... Limits>
+Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng, Limits... limits) {
+  TargetLabels labels;
+  return kraftsim::cluster::inject(plane, action, rng, labels, limits...);
+}
+
 class FakePlane final : public ControlPlane {
  public:
   explicit FakePlane(Coordination coordination = Coordination::kKraft)

@@ -144,7 +144,7 @@ def test_bitnami_aliases_and_commands(read):
     node = read(k=service("bitnami/kafka:2.8.1", variables, hostname="k-4", volumes=["./data:/bitnami/kafka"]))[
         "nodes"
     ][0]
-    expected = {"zookeeper.connect": "zk:2181", "broker.id": "4", "listener.name.sasl_ssl.x": "y"}
+    expected = {"zookeeper.connect": "zk:2181", "broker.id": "4", "listener.name.sasl_ssl.x": "<hidden>"}
     assert settings(node).items() >= expected.items()
 
 

@@ -83,7 +83,8 @@ def test_nodes_at_one_host_share_a_machine(imported, nodes, host):
 )
 def test_a_stateful_set_rolls_by_its_readiness_probe(imported, tmp_path, container, gate, is_assumed):
     facts = imported(write(tmp_path, stateful_set(container, minReadySeconds=45)))[0]["deployment"]
-    assert facts["rolling_restart"] == [{"node": "brokers", "order": "reverse", "gate": gate, "wait": "45s"}]
+    roll = {"node": "brokers", "order": "reverse", "gate": gate, "down_nodes": "ignore", "wait": "45s"}
+    assert facts["rolling_restart"] == [roll]
     assert facts.get("gate_assumed", False) == is_assumed
 
 
@@ -93,7 +94,7 @@ def test_a_stateful_set_rolls_by_its_readiness_probe(imported, tmp_path, contain
         (stateful_set(probe_of(9092)), stateful_set(probe_of(9092), podManagementPolicy="OrderedReady"), "Parallel"),
         (stateful_set(probe_of(9092, "livenessProbe")), stateful_set(probe_of(8080, "livenessProbe")), "liveness"),
         (stateful_set(pod=confined_to("a", "b", "c")), stateful_set(pod=confined_to("a", "b")), "three zones"),
-        (stateful_set(), stateful_set(pod={"nodeSelector": {"kubernetes.io/hostname": "n1"}}), "three zones or hosts"),
+        (stateful_set(), stateful_set(pod={"nodeSelector": {"disk": "ssd"}}), "scheduling constraint"),
     ],
 )
 def test_weaknesses_of_pods(imported, tmp_path, sound, weak, text):

@@ -78,13 +78,14 @@ def test_layouts_of_the_same_topic(deployment, files, text):
 
 
 def test_commas_in_topic_configs(deployment, files):
-    configs = 'cleanup.policy=compact,delete,x.json={"a":1,"b":[2,3]},min.insync.replicas=2,x.replicas=0:1,1:3'
+    configs = 'cleanup.policy=compact,delete,retention.ms={"a":1,"b":[2,3]},min.insync.replicas=2,'
+    configs += "leader.replication.throttled.replicas=0:1,1:3"
     [topic] = deployment(*files(TOPIC.replace("Configs: ", f"Configs: {configs}")))["topics"]
     assert topic["min_insync_replicas"] == 2
     assert values(topic["configs"]) == {
         "cleanup.policy": "compact,delete",
-        "x.json": '{"a":1,"b":[2,3]}',
-        "x.replicas": "0:1,1:3",
+        "retention.ms": '{"a":1,"b":[2,3]}',
+        "leader.replication.throttled.replicas": "0:1,1:3",
     }
 
 
@@ -167,20 +168,20 @@ def test_the_running_broker_overrides_its_file(deployment, files):
     "text",
     [
         "Default configs for brokers in the cluster are:\n"
-        + entry("a.b", DYNAMIC_DEFAULT_BROKER="1,2")
+        + entry("log.dirs", DYNAMIC_DEFAULT_BROKER="1,2")
         + "Dynamic configs for broker 7 are:\n"
-        + entry("c.d", DYNAMIC_BROKER=3)
+        + entry("num.io.threads", DYNAMIC_BROKER=3)
         + "Dynamic configs for topic t are:\n"
         + entry("min.insync.replicas", DYNAMIC_TOPIC=2, DEFAULT=1)
         + "Dynamic configs for broker-logger 7 are:\n  root=INFO sensitive=false synonyms={}\n",
-        "Configs for default brokers are a.b=1,2\nConfigs for brokers '7' are c.d=3\n"
+        "Configs for default brokers are log.dirs=1,2\nConfigs for brokers '7' are num.io.threads=3\n"
         "Configs for topic 't' are min.insync.replicas=2\nConfigs for topics:absent are \n"
         "Configs for user-principal 'u' are SCRAM-SHA-256=salt=hunter2,stored_key=hunter2\n",
     ],
 )
 def test_dynamic_configs(deployment, files, text):
     read = deployment(*files(text + TOPIC))
-    assert values(read["cluster_config"]) == {"a.b": "1,2"}
-    assert values(read["broker_configs"]["7"]) == {"c.d": "3"}
+    assert values(read["cluster_config"]) == {"log.dirs": "1,2"}
+    assert values(read["broker_configs"]["7"]) == {"num.io.threads": "3"}
     assert [topic["min_insync_replicas"] for topic in read["topics"]] == [2]
     assert read["known_brokers"] == [1, 2, 3, 7] and "hunter2" not in str(read)

@@ -57,9 +57,9 @@ def test_unreachable_host_is_reported(read):
 
 def test_controller_and_broker_keep_their_own_settings(read):
     voters = "controller.quorum.voters=1@c1:9093\n"
-    result = read(f"process.roles=controller\nnode.id=1\n{voters}a.b=c\nprocess.roles=broker\nnode.id=11\n{voters}")
+    result = read(f"process.roles=controller\nnode.id=1\n{voters}log.dir=c\nprocess.roles=broker\nnode.id=11\n{voters}")
     assert column(result, "node.id") == ["1", "11"]
-    assert column(result, "a.b") == ["c", None]
+    assert column(result, "log.dir") == ["c", None]
 
 
 @pytest.mark.parametrize("prefix", ["k{}/server.properties:", "k{}/server.properties:12:", "k{}: "])

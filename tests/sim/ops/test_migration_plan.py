@@ -105,7 +105,7 @@ def test_a_sample_of_the_brokers_proves_nothing_about_all(plan, data):
     settings = AUTHORIZER + "inter.broker.protocol.version=3.9\nsuper.users=User:ANONYMOUS\n"
     about_all = ("inter.broker.protocol.version", "The authorizer", "The controller and broker principals are super")
     sample = plan(settings=settings, brokers=(101, 102, 103))
-    assert {sample.check(what)["state"] for what in (*about_all, DISTINCT_IDS, "Every partition")} == {"check"}
+    assert {sample.check(what)["state"] for what in (*about_all, DISTINCT_IDS, "Every partition has at")} == {"check"}
     for brokers, state in (((101, 101, 102), "check"), ((101, 102, 103), "holds")):
         result = plan(data, settings=settings, brokers=brokers)
         assert {result.check(what)["state"] for what in about_all} == {state}

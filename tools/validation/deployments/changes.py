@@ -8,7 +8,7 @@ TRAITS = dict.fromkeys(["setting", "replication", "min_isr", "brokers", "voters"
 TRAITS |= {kind: kind for kind in ("placement", "voter_racks", "hosts", "storage", "grace", "acks")}
 TRAITS |= {"broker_racks": "racks", "startup_probe": "probes", "roll_wait": "roll", "readiness_probe": "roll"}
 COUNTS = {kind: kind for kind in ("brokers", "voters", "broker_racks", "voter_racks", "grace")}
-COUNTS["roll_wait"] = "min_ready"
+COUNTS["roll_wait"] = "ready_delay"
 FIXED: dict[str, Tree] = {"hosts": {"shared_host": ""}, "storage": {"ephemeral_voters": False}}
 FIXED |= {"acks": {"acks": "all"}, "readiness_probe": {"readiness": True}}
 

@@ -25,5 +25,9 @@ def pod_probes(c: Cluster, node: Node) -> Tree:
         timing = {"initialDelaySeconds": p.delay, "periodSeconds": p.period, "failureThreshold": p.failures}
         return {"tcpSocket": {"port": p.port or PORTS[node.roles.split(",")[0]]}, **timing}
 
-    probes = {"readiness": Probe(0, 10, 3) if c.readiness else None, "liveness": c.liveness, "startup": c.startup}
+    probes = {
+        "readiness": Probe(c.ready_delay, 10, 3) if c.readiness else None,
+        "liveness": c.liveness,
+        "startup": c.startup,
+    }
     return {f"{name}Probe": tcp(probe) for name, probe in probes.items() if probe}

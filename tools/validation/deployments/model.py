@@ -71,6 +71,7 @@ class Cluster:
     grace: int = 30
     readiness: bool = True
     min_ready: int = 0
+    ready_delay: int = 0  # initialDelaySeconds of the readiness probe
     liveness: Probe | None = None
     startup: Probe | None = None
     pod_management: str = "Parallel"

@@ -21,10 +21,10 @@ bool may_run_kafka(const SurveyedService& entry) {
 
 class ComposeReader {
  public:
-  ComposeReader(const std::vector<Yaml>& documents, ProjectFiles& files, Deployment& deployment)
+  ComposeReader(const std::vector<Yaml>& documents, ProjectFiles& files, Deployment& deployment, std::size_t number = 0)
       : files_(files),
         project_(load_project(documents, files_)),
-        containers_(project_, files_),
+        containers_(project_, files_, number),
         deployment_(deployment) {
     for (const auto& [name, service] : project_.services) services_.push_back(containers_.survey(name));
   }
@@ -209,7 +209,7 @@ Readers separate_projects(const std::vector<Yaml>& documents, ProjectFiles& file
   bool has_other_id = false;
   for (const Yaml& document : documents) {
     try {
-      readers.push_back(std::make_unique<ComposeReader>(std::vector{document}, files, deployment));
+      readers.push_back(std::make_unique<ComposeReader>(std::vector{document}, files, deployment, readers.size()));
     } catch (const FileError&) {
       return {};  // it may depend on the first file's directory; otherwise the merged project reports the same error
     }

@@ -10,7 +10,7 @@ namespace kraftsim::tools {
 ContainerSurvey survey_container(const Container& container) {
   Deployment scratch;
   try {
-    read_containers({container}, scratch);
+    read_containers({container}, scratch, ContainerReading::kServersOnly);
   } catch (const FileError&) {
     return {.program = ContainerSurvey::Program::kUnreadableNode};
   }

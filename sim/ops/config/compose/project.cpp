@@ -112,7 +112,15 @@ class ProjectLoader {
     if (const Yaml* volumes = document.find({"volumes"})) {
       for (const auto& [name, volume] : volumes->entries) {
         files_.budget().charge(name.size(), volume.origin);
-        if (volume.text_at({"driver_opts", "type"}) == "tmpfs") project_.tmpfs_volumes.insert(name);
+        if (volume.entries.empty()) continue;
+        const std::string type = volume.text_at({"driver_opts", "type"});
+        const std::string driver = volume.text_at({"driver"});
+        const bool binds = volume.text_at({"driver_opts", "o"}).find("bind") != std::string::npos;
+        project_.volumes[name] = {.name = volume.text_at({"name"}),
+                                  .device = binds ? scope.path(volume.text_at({"driver_opts", "device"})).string() : "",
+                                  .is_in_memory = type == "tmpfs",
+                                  .has_unread_driver = (!driver.empty() && driver != "local") ||
+                                                       (!type.empty() && type != "tmpfs" && !binds)};
       }
     }
   }

@@ -19,6 +19,14 @@ struct ConfigSource {
   std::optional<InputText> content{};
 };
 
+/// A top-level `volumes` entry.
+struct NamedVolume {
+  std::string name{};    // outside the project; empty if it is generated
+  std::string device{};  // the directory of the host that it binds
+  bool is_in_memory = false;
+  bool has_unread_driver = false;
+};
+
 struct ProjectService {
   /// Its `environment` includes the variables of its env files. Only names that nothing defines have no value.
   Service service{};
@@ -30,7 +38,7 @@ struct Project {
   std::string name{};
   std::map<std::string, ProjectService> services{};
   std::map<std::string, ConfigSource> configs{};
-  std::set<std::string> tmpfs_volumes{};    // named volumes that are held in memory
+  std::map<std::string, NamedVolume> volumes{};
   std::set<std::string> active_profiles{};  // from COMPOSE_PROFILES in `.env`
   std::vector<Note> notes{};
 };

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include <fmt/ranges.h>
+
 #include "sim/ops/config/compose/scalars.hpp"
 
 namespace kraftsim::tools::compose {
@@ -58,6 +60,10 @@ class DefinitionMerger {
       }
     }
     supervision(definition, service);
+    hooks(definition, service);
+    if (const Yaml* constraints = definition.find({"deploy", "placement", "constraints"}))
+      service.placement = is_reset(*constraints) ? std::vector<Text>() : scope_.texts(*constraints);
+    names(definition, "volumes_from", service.volumes_from);
     names(definition, "profiles", service.profiles);
     names(definition, "depends_on", service.depends_on);
 
@@ -106,6 +112,32 @@ class DefinitionMerger {
     scalar(*value, "delay", service.restart_policy->delay);
     scalar(*value, "max_attempts", service.restart_policy->max_attempts);
     scalar(*value, "window", service.restart_policy->window);
+  }
+
+  /// A health check is a script, or a list that begins with CMD or CMD-SHELL.
+  void hooks(const Yaml& definition, Service& service) const {
+    for (const char* key : {"healthcheck", "post_start", "pre_stop"}) {
+      const Yaml* value = attribute(definition, key, service.hooks[key]);
+      for (const Yaml* hook : value == nullptr ? std::vector<const Yaml*>() : one_or_many(*value)) {
+        const Yaml* test = hook->find({"test"});
+        if (test == nullptr) test = hook->find({"command"});
+        if (test == nullptr) continue;
+        std::vector<std::string> words;
+        for (const Yaml* word : one_or_many(*test)) {
+          try {
+            words.push_back(scope_.text(*word).value);
+          } catch (const FileError&) {  // a variable without a value does not keep the cluster from being read
+            words.push_back(word->text);
+          }
+        }
+        const bool is_script = test->kind == Yaml::Kind::kText || (!words.empty() && words.front() == "CMD-SHELL");
+        if (!words.empty() && (words.front() == "CMD" || words.front() == "CMD-SHELL" || words.front() == "NONE"))
+          words.erase(words.begin());
+        if (words.empty()) continue;
+        if (is_script) words = {"sh", "-c", fmt::format("{}", fmt::join(words, " "))};
+        service.hooks[key].push_back({std::move(words), test->origin});
+      }
+    }
   }
 
   /// The items of a list or the keys of a map.
@@ -205,7 +237,13 @@ class DefinitionMerger {
                                   ? std::pair(scope_.text(*item, "source").value, scope_.text(*item, "target").value)
                                   : split_volume(scope_.text(*item).value);
       const std::string type = scope_.text(*item, "type").value;
-      Mount mount{.source = source, .origin = item->origin};
+      const std::string text = item->kind == Yaml::Kind::kMap ? "" : scope_.text(*item).value + ",";
+      const std::string options = "," + text.substr(text.rfind(':') + 1);
+      Mount mount{
+          .source = source,
+          .origin = item->origin,
+          .is_read_only = options.find(",ro,") != std::string::npos || scope_.text(*item, "read_only").value == "true",
+          .sub_path = item->text_at({"volume", "subpath"})};
       if (type == "tmpfs") mount.kind = Mount::Kind::kTmpfs;
       if (type == "bind" || (type.empty() && is_host_path(source))) {
         mount.kind = Mount::Kind::kBind;

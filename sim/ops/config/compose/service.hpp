@@ -37,6 +37,8 @@ struct Mount {
   Kind kind = Kind::kVolume;
   std::string source{};  // the path of a bind mount; otherwise the name of the volume or config, if it has one
   Origin origin{};
+  bool is_read_only = false;
+  std::string sub_path{};
 };
 
 struct EnvFile {
@@ -96,6 +98,9 @@ struct Service {
   std::optional<RestartPolicy> restart_policy{};  // of `deploy`
   Text stop_grace_period{};
   std::optional<Origin> healthcheck{};
+  std::map<std::string, std::vector<Command>> hooks{};  // by attribute: healthcheck, post_start and pre_stop
+  std::vector<Text> placement{};                        // the constraints of `deploy`
+  std::set<std::string> volumes_from{};                 // "SERVICE" or "SERVICE:ro"
 
   Text hostname{};
   Text domainname{};

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include <fmt/ranges.h>
+
 #include "sim/ops/config/compose/restart_policy.hpp"
 
 namespace kraftsim::tools::compose {
@@ -47,6 +49,22 @@ void set_command(const Service& service, const std::optional<BuiltImage>& built,
   }
 }
 
+/// Swarm's constraints have the form ATTRIBUTE == VALUE or ATTRIBUTE != VALUE.
+void add_placement(const Service& service, NodeRuntime& runtime) {
+  for (const Text& constraint : service.placement) {
+    std::string text = constraint.value;
+    std::erase(text, ' ');
+    const std::size_t equals = text.find("==");
+    if (text.starts_with("node.hostname==") || text.starts_with("node.id==")) {
+      runtime.host = {text.substr(equals + 2), constraint.origin};
+    } else if (text.starts_with("node.labels.") && equals != std::string::npos) {
+      runtime.zones.insert(text);
+    } else if (!text.starts_with("node.platform.")) {
+      runtime.ignore("a placement constraint may put several nodes on one machine", constraint.origin, kWithholdsPass);
+    }
+  }
+}
+
 struct MountMatch {
   const Mount* mount = nullptr;
   std::string rest{};  // of the path, below the mount
@@ -69,8 +87,11 @@ MountMatch innermost_mount(const Service& service, const std::string& path) {
 
 }  // namespace
 
-ServiceContainers::ServiceContainers(const Project& project, ProjectFiles& files) : project_(project), files_(files) {
+ServiceContainers::ServiceContainers(const Project& project, ProjectFiles& files, std::size_t number)
+    : project_(project), files_(files), storage_root_(fmt::format("/project/{}", number)) {
   for (const auto& [name, entry] : project.services) {
+    for (const std::string& source : entry.service.volumes_from)
+      lends_volumes_.insert(source.substr(0, source.find(':')));
     for (const std::string& link : entry.service.links) {
       const std::size_t colon = link.find(':');
       if (colon != std::string::npos) link_aliases_[link.substr(0, colon)].insert(link.substr(colon + 1));
@@ -116,8 +137,27 @@ Container ServiceContainers::container(const SurveyedService& entry, int number,
   result.hosts = hosts(entry.name, number, count);
   result.ephemeral_storage = memory_storage(entry);
   result.runtime = service_runtime(service);
+  add_placement(service, result.runtime);
+  for (const std::string& source : service.volumes_from) {
+    const auto other = project_.services.find(source.substr(0, source.find(':')));
+    if (other == project_.services.end()) continue;
+    // The volumes that its image declares are not known, so any of its directories may be one.
+    result.mount_points["/"] = {service.origin, own_storage(other->first), Volume::Kind::kOfMachine};
+    for (const auto& [path, mount] : other->second.service.volumes) {
+      result.mount_points[path] = volume(other->second.service, own_storage(other->first) + path, mount);
+      if (source.ends_with(":ro")) result.mount_points[path].is_read_only = true;
+    }
+  }
+  if (lends_volumes_.contains(entry.name))
+    result.mount_points.try_emplace("/", Volume{service.origin, own_storage(entry.name), Volume::Kind::kOfMachine});
   for (const auto* mounts : {&service.volumes, &service.configs}) {
-    for (const auto& [path, mount] : *mounts) result.mount_points.emplace(path, mount.origin);
+    for (const auto& [path, mount] : *mounts) {
+      Volume& mounted = result.mount_points[path] = volume(service, own_storage(result.name) + path, mount);
+      mounted.storage = expand_swarm_templates(mounted.storage, number);
+    }
+  }
+  for (const auto& [attribute, commands] : service.hooks) {
+    for (const Command& command : commands) result.hooks.push_back({command.words, command.origin});
   }
   result.mounted = [this, &service, &built = entry.built](const std::string& path) -> std::optional<MountedFile> {
     if (innermost_mount(service, path).mount != nullptr || !built) return mounted_file(service, path);
@@ -129,6 +169,31 @@ Container ServiceContainers::container(const SurveyedService& entry, int number,
     return std::nullopt;
   };
   files_.budget().charge(result);
+  return result;
+}
+
+std::string ServiceContainers::own_storage(const std::string& container) const {
+  return fmt::format("{}/container/{}", storage_root_, container);
+}
+
+Volume ServiceContainers::volume(const Service& service, std::string anonymous, const Mount& mount) const {
+  Volume result{.origin = mount.origin, .storage = std::move(anonymous), .is_read_only = mount.is_read_only};
+  const auto found = project_.volumes.find(mount.source);
+  const NamedVolume named = found == project_.volumes.end() ? NamedVolume() : found->second;
+  if (mount.kind == Mount::Kind::kBind || !named.device.empty()) {
+    result.storage = fmt::format("{}/host/{}", storage_root_, named.device.empty() ? mount.source : named.device);
+  } else if (mount.kind == Mount::Kind::kVolume && !mount.source.empty()) {
+    result.storage =
+        fmt::format("{}/volume/{}/{}", storage_root_, named.name.empty() ? mount.source : named.name, mount.sub_path);
+  }
+  // Swarm spreads the containers over machines.
+  if (!service.placement.empty() || !service.replicas.value.empty() || !service.deploy_mode.value.empty())
+    result.kind = Volume::Kind::kOfMachine;
+  NodeRuntime placed;
+  add_placement(service, placed);
+  if (!placed.host.value.empty() || !placed.zones.empty())
+    result.storage = fmt::format("/{}{}{}", placed.host.value, fmt::join(placed.zones, ","), result.storage);
+  if (named.has_unread_driver) result.kind = Volume::Kind::kUnread;
   return result;
 }
 
@@ -166,7 +231,9 @@ std::optional<Origin> ServiceContainers::memory_storage(const SurveyedService& e
   for (const std::string& directory : entry.survey.data_directories) {
     const Mount* mount = innermost_mount(entry.definition->service, directory).mount;
     if (mount == nullptr) continue;
-    const bool is_memory_volume = mount->kind == Mount::Kind::kVolume && project_.tmpfs_volumes.contains(mount->source);
+    const auto named = project_.volumes.find(mount->source);
+    const bool is_memory_volume =
+        mount->kind == Mount::Kind::kVolume && named != project_.volumes.end() && named->second.is_in_memory;
     if (mount->kind == Mount::Kind::kTmpfs || is_memory_volume) return mount->origin;
   }
   return std::nullopt;

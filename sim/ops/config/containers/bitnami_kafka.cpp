@@ -104,7 +104,8 @@ void note_init_scripts(Startup& startup) {
   const std::string directory = "/docker-entrypoint-initdb.d";
   const Container& container = startup.container();
   std::optional<Origin> mount;
-  for (const auto& [path, origin] : container.mount_points) {
+  for (const auto& [path, volume] : container.mount_points) {
+    const Origin& origin = volume.origin;
     if (path == directory || path.starts_with(directory + "/")) mount = origin;
   }
   if (const auto file = container.mounted ? container.mounted(directory) : std::nullopt) mount = file->mount;
@@ -135,6 +136,7 @@ void run_bitnami_kafka(Startup& startup) {
     outcome.cluster_id = startup.value(name);
     outcome.cluster_id_origin = startup.origin_of(name);
   }
+  outcome.generates_cluster_id = outcome.cluster_id.empty() && startup.image().vendor == Image::Vendor::kBitnami;
   const std::string list_file = startup.environment("KAFKA_INITIAL_CONTROLLERS_FILE");
   const std::string voters =
       list_file.empty() ? startup.environment("KAFKA_INITIAL_CONTROLLERS") : startup.read_file(list_file).value_or("");

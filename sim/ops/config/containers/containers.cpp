@@ -9,8 +9,11 @@
 #include "sim/ops/config/compose/container_survey.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/containers/cluster.hpp"
+#include "sim/ops/config/containers/command_review.hpp"
+#include "sim/ops/config/containers/known_programs.hpp"
 #include "sim/ops/config/containers/startup.hpp"
 #include "sim/ops/config/input_format.hpp"
+#include "sim/ops/config/jvm_options.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/support/text.hpp"
@@ -98,9 +101,110 @@ std::optional<Origin> ephemeral_storage_of(const Container& container, const Pro
 
 class ContainerReader {
  public:
-  explicit ContainerReader(Deployment& deployment) : deployment_(deployment) {}
+  explicit ContainerReader(Deployment& deployment) : deployment_(deployment), directories_(deployment) {}
 
-  void read(const Container& container) {
+  void read(const Container& container, ContainerReading reading) {
+    const std::size_t servers = nodes_.size() + zookeeper_.size();
+    if (container.is_task) {
+      skip(container);
+    } else {
+      read_server(container);
+    }
+    if (reading == ContainerReading::kServersOnly) return;
+    if (nodes_.size() + zookeeper_.size() == servers) add_commands(container, container, CommandRole::kHelper);
+    for (const auto& [words, origin] : container.hooks) {
+      Container hook = container;
+      hook.init.clear();
+      hook.entrypoint = words;
+      hook.command.clear();
+      hook.command_origin = origin;
+      add_commands(hook, container, CommandRole::kHook);
+    }
+  }
+
+  void finish() {
+    if (nodes_.empty() && deployment_.nodes.empty() && other_broker_ != nullptr) {
+      throw FileError(fmt::format(
+          "{}: expected Apache Kafka, found the image {}, whose control plane is not Kafka's and is not simulated",
+          other_broker_->image_origin.text(), without_control_characters(identify_image(other_broker_->image).name)));
+    }
+    note_names(deployment_,
+               {Note::Kind::kIgnored, "containers that do not start a Kafka or ZooKeeper server", {}, first_skipped_},
+               skipped_);
+    note_names(deployment_,
+               {Note::Kind::kIgnored,
+                "variables that the image or its command does not pass to Kafka",
+                {},
+                first_ineffective_},
+               {ineffective_.begin(), ineffective_.end()});
+    for (const auto& [text, shared] : notes_) note_names(deployment_, shared.note, shared.names);
+    if (!nodes_.empty()) deployment_.has_all_nodes = true;
+    if (prefixes_.size() == 1) {
+      deployment_.variable_prefix = *prefixes_.begin();
+      deployment_.settings_place = prefixes_.contains("") ? "server.properties" : "the containers' environment";
+    }
+    add_kafka_nodes(std::move(nodes_), deployment_);
+    add_ensemble(std::move(zookeeper_), deployment_);
+    directories_.report(deployment_);
+    report_cluster_ids();
+    review_commands(commands_, directories_, deployment_);
+  }
+
+ private:
+  /// Evaluates `evaluated` only for its commands, which run with the volumes of `owner`.
+  void add_commands(const Container& evaluated, const Container& owner, CommandRole role) {
+    const std::int64_t allowed = std::min(kWorkPerContainer, remaining_work_);
+    WorkLimit work(allowed);
+    Startup startup(evaluated, identify_image(evaluated.image), work);
+    try {
+      startup.start();
+    } catch (const StartupError&) {  // NOLINT(bugprone-empty-catch): all_commands then has the text of the scripts
+    }
+    for (ContainerCommands& run : startup.all_commands()) {
+      if (run.container == &evaluated) run.container = &owner;
+      commands_.push_back({std::move(run), role});
+    }
+    remaining_work_ -= allowed - std::max<std::int64_t>(work.remaining(), 0);
+  }
+
+  /// Nodes that each compute a cluster id never form one cluster.
+  void check_cluster_id(const Container& container, const Outcome& outcome,
+                        const std::vector<ContainerCommands>& runs) {
+    if (outcome.generates_cluster_id) {
+      // A pod may get the id from a Secret that is not in the input.
+      const bool is_pod = container.runtime.manager.value == NodeRuntime::Manager::kKubernetes;
+      (is_pod || !outcome.is_exact ? computed_ids_ : random_ids_).push_back(container.origin);
+    }
+    if (!is_unknown(outcome.cluster_id)) return;
+    const std::string source = first_placeholder(outcome.cluster_id);
+    const auto has_source = [&](const auto& variable) { return contains(variable.second, source); };
+    const auto is_given = [&](const ContainerCommands& run) {
+      return std::ranges::any_of(run.container->environment, has_source);
+    };
+    if (std::ranges::any_of(runs, is_given)) return;
+    const auto always_generates = [](const ContainerCommands& run) {
+      return std::ranges::any_of(run.commands, [](const ScriptCommand& command) {
+        return command.reach == ScriptCommand::Reach::kAlways && has_option(command.words, {"random-uuid"});
+      });
+    };
+    const Origin& origin = outcome.cluster_id_origin.source.empty() ? container.origin : outcome.cluster_id_origin;
+    if (source == placeholder("UUID") && std::ranges::any_of(runs, always_generates)) {
+      random_ids_.push_back(origin);
+    } else if (!source.starts_with("${/")) {
+      computed_ids_.push_back(origin);
+    }
+  }
+
+  void report_cluster_ids() {
+    if (random_ids_.size() > 1) {
+      deployment_.defects.push_back({Deployment::Defect::Kind::kRandomClusterId, random_ids_.front()});
+    } else if (computed_ids_.size() + random_ids_.size() > 1) {
+      deployment_.assume("all nodes get the same cluster id, although the input does not state one", {},
+                         computed_ids_.front(), kWithholdsPass);
+    }
+  }
+
+  void read_server(const Container& container) {
     Image image = identify_image(container.image);
     // A locally built or unknown image is identified by the name of its service.
     if (container.image.empty())
@@ -137,32 +241,6 @@ class ContainerReader {
     remaining_work_ -= allowed - work.remaining();
   }
 
-  void finish() {
-    if (nodes_.empty() && deployment_.nodes.empty() && other_broker_ != nullptr) {
-      throw FileError(fmt::format(
-          "{}: expected Apache Kafka, found the image {}, whose control plane is not Kafka's and is not simulated",
-          other_broker_->image_origin.text(), without_control_characters(identify_image(other_broker_->image).name)));
-    }
-    note_names(deployment_,
-               {Note::Kind::kIgnored, "containers that do not start a Kafka or ZooKeeper server", {}, first_skipped_},
-               skipped_);
-    note_names(deployment_,
-               {Note::Kind::kIgnored,
-                "variables that the image or its command does not pass to Kafka",
-                {},
-                first_ineffective_},
-               {ineffective_.begin(), ineffective_.end()});
-    for (const auto& [text, shared] : notes_) note_names(deployment_, shared.note, shared.names);
-    if (!nodes_.empty()) deployment_.has_all_nodes = true;
-    if (prefixes_.size() == 1) {
-      deployment_.variable_prefix = *prefixes_.begin();
-      deployment_.settings_place = prefixes_.contains("") ? "server.properties" : "the containers' environment";
-    }
-    add_kafka_nodes(std::move(nodes_), deployment_);
-    add_ensemble(std::move(zookeeper_), deployment_);
-  }
-
- private:
   struct SharedNote {
     Note note{};
     Words names{};
@@ -210,13 +288,23 @@ class ContainerReader {
     }
     if (!outcome.unread_scripts.empty())
       startup.assume("a script that is not in the input does not change the configuration", kWithholdsPass);
-    if (outcome.kafka) add_node(startup, *outcome.kafka);
+    NodeRuntime runtime = container.runtime;
+    read_jvm_variables(outcome.variables, runtime);
+    std::vector<ContainerCommands> runs = startup.all_commands();
+    runs.back().lacks_script = false;  // the assumption above covers it
+    if (outcome.kafka) {
+      add_node(startup, *outcome.kafka, runtime);
+      directories_.add(container, data_directories(*outcome.kafka, /*of_zookeeper=*/false));
+      if (outcome.kafka->contains("process.roles")) check_cluster_id(container, outcome, runs);
+    }
+    for (ContainerCommands& run : runs) commands_.push_back({std::move(run), CommandRole::kServerStart});
     if (outcome.zookeeper) {
+      directories_.add(container, data_directories(*outcome.zookeeper, /*of_zookeeper=*/true));
       zookeeper_.push_back({{.origin = container.origin,
                              .settings = std::move(*outcome.zookeeper),
                              .hosts = container.hosts,
                              .ephemeral_storage = container.ephemeral_storage,
-                             .runtime = container.runtime},
+                             .runtime = runtime},
                             container.name,
                             outcome.zookeeper_id});
     }
@@ -281,7 +369,7 @@ class ContainerReader {
     }
   }
 
-  void add_node(Startup& startup, Properties settings) {
+  void add_node(Startup& startup, Properties settings, const NodeRuntime& runtime) {
     const Container& container = startup.container();
     Outcome& outcome = startup.outcome();
     for (const std::string key : {"process.roles", "zookeeper.connect"}) {
@@ -331,12 +419,16 @@ class ContainerReader {
                        .origin = container.origin,
                        .hosts = container.hosts,
                        .ephemeral_storage = ephemeral,
-                       .runtime = container.runtime},
+                       .runtime = runtime},
                       outcome.is_standalone,
                       std::move(outcome.initial_controllers)});
   }
 
   Deployment& deployment_;
+  LogDirectories directories_;
+  std::vector<ReviewedCommands> commands_;
+  std::vector<Origin> random_ids_;    // of the nodes that generate their cluster id at every start
+  std::vector<Origin> computed_ids_;  // of those that compute it in another way
   std::int64_t remaining_work_ = kWorkPerDeployment;
   std::vector<StartedNode> nodes_;
   std::vector<StartedZookeeper> zookeeper_;
@@ -365,9 +457,9 @@ void note_names(Deployment& deployment, Note note, const Words& names) {
 
 namespace kraftsim::tools {
 
-void read_containers(const std::vector<Container>& containers, Deployment& deployment) {
+void read_containers(const std::vector<Container>& containers, Deployment& deployment, ContainerReading reading) {
   containers::ContainerReader reader(deployment);
-  for (const Container& container : containers) reader.read(container);
+  for (const Container& container : containers) reader.read(container, reading);
   reader.finish();
 }
 

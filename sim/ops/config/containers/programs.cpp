@@ -4,72 +4,11 @@
 #include <fmt/format.h>
 
 #include "sim/ops/config/containers/filters.hpp"
+#include "sim/ops/config/containers/known_programs.hpp"
 #include "sim/ops/config/containers/startup.hpp"
 #include "sim/ops/config/secrets.hpp"
 
 namespace kraftsim::tools::containers {
-namespace {
-
-/// "kafka-topics" for both /opt/kafka/bin/kafka-topics.sh and Confluent's kafka-topics.
-std::string_view tool_name(std::string_view path) {
-  const std::string_view name = base_name(path);
-  return name.ends_with(".sh") ? name.substr(0, name.size() - 3) : name;
-}
-
-/// The values of an option that is written as `name value` or `name=value`.
-Words option_values(const Words& arguments, std::initializer_list<std::string_view> names) {
-  Words values;
-  for (std::size_t i = 0; i < arguments.size(); ++i) {
-    const std::size_t equals = arguments[i].find('=');
-    if (!is_one_of(std::string_view(arguments[i]).substr(0, equals), names)) continue;
-    if (equals != std::string::npos) {
-      values.push_back(arguments[i].substr(equals + 1));
-    } else if (i + 1 < arguments.size()) {
-      values.push_back(arguments[++i]);
-    }
-  }
-  return values;
-}
-
-bool is_standard_tool(std::string_view name) {
-  return is_one_of(name, {"chmod",
-                          "chown",
-                          "chgrp",
-                          "ls",
-                          "mkdir",
-                          "stat",
-                          "sleep",
-                          "diff",
-                          "wc",
-                          "cub",
-                          "ub",
-                          "nc",
-                          "curl",
-                          "kubectl",
-                          "id",
-                          "date",
-                          "sync",
-                          "find",
-                          "kafka-topics",
-                          "kafka-configs",
-                          "kafka-acls",
-                          "kafka-cluster",
-                          "kafka-features",
-                          "kafka-metadata-quorum",
-                          "kafka-broker-api-versions",
-                          "kafka-reassign-partitions",
-                          "kafka-mirror-maker",
-                          "zookeeper-shell",
-                          "zkCli",
-                          "zkServer",
-                          "wait-for-it",
-                          "wait-for",
-                          "kafka-server-stop"}) ||
-         contains_any(name, {"kafka-console-", "kafka-consumer-", "kafka-producer-", "kafka-verifiable-", "connect-",
-                             "kafka_connect"});
-}
-
-}  // namespace
 
 std::string Startup::find_program(const std::string& name) {
   for (const std::string directory : {"", "/usr/local/bin/", "/usr/bin/", "/"}) {
@@ -98,8 +37,9 @@ Status Startup::run_program(const Words& command) {
 
 void Startup::run_unknown_program(const Words& command) {
   const std::string_view name = tool_name(command.front());
+  record(command);
   print(placeholder("OUTPUT") + "\n");
-  if (is_standard_tool(name)) return;
+  if (is_standard_program(name)) return;
   if (command.front().ends_with(".sh") || contains(command.front(), "/") || is_unknown(name) ||
       contains_any(name, {"start", "entrypoint", "supervisord"}))
     outcome_.unread_scripts.push_back(command.front());
@@ -130,6 +70,7 @@ bool Startup::run_kafka_tool(const Words& command) {
   } else if (is_one_of(name, {"kafka-run-class", "java"}) && main_class != arguments.end()) {
     run_server_start(Words(main_class + 1, arguments.end()));
   } else if (name == "kafka-storage") {
+    record(command);
     run_storage_tool(arguments);
   } else if (name == "zookeeper-server-start" && !operands.empty()) {
     start_zookeeper(read_settings(operands.front()), {});
@@ -221,10 +162,36 @@ std::optional<Properties> Startup::settings_of_mapping_script(const std::string&
   return settings;
 }
 
+/// The working directory of an unrecognised image is unknown, so a relative path is matched against the mounts.
+std::string Startup::configuration_path(const std::string& given) {
+  std::string path = absolute(given);
+  const bool has_known_base =
+      image_.vendor != Image::Vendor::kUnknown || !container_.working_directory.empty() || scripts_mention({"cd "});
+  if (given.starts_with('/') || is_unknown(given) || has_known_base || is_supplied(path)) return path;
+  Words parts = split_words(given, "/");
+  std::erase_if(parts, [](const std::string& part) { return part == "." || part == ".."; });
+  const std::string ending = "/" + join_words(parts, "/");
+  Words found;
+  for (const auto& [mount, volume] : container_.mount_points) {
+    for (const std::string& file : {mount, mount + "/" + std::string(base_name(given))}) {
+      if (file.ends_with(ending) && read_file(file)) found.push_back(file);
+    }
+  }
+  if (found.size() == 1) {
+    assume("the relative path of the configuration leads to the only mounted file that matches it");
+    return found.front();
+  }
+  if (read_file(path)) return path;
+  throw StartupError(
+      fmt::format("it reads its configuration from {}, relative to a working directory that only the "
+                  "image knows; set the container's working directory, or import that file",
+                  printable_value("path", given)));
+}
+
 void Startup::run_server_start(const Words& arguments) {
   const Words rest = words_from(arguments, !arguments.empty() && arguments.front() == "-daemon" ? 1 : 0);
   if (rest.empty()) throw StartupError("expected a configuration file after kafka-server-start, found none");
-  const std::string path = absolute(rest.front());
+  const std::string path = configuration_path(rest.front());
   const bool is_from_image = !is_supplied(path);
   std::optional<Properties> mapped = settings_of_mapping_script(path);
   Properties settings = mapped ? std::move(*mapped) : read_settings(path);

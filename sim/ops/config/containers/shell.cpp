@@ -27,6 +27,12 @@ std::optional<Words> brace_range(std::string_view word, WorkLimit& work) {
   return numbers;
 }
 
+/// Whether the command is run for its status, unlike the steps of "mkdir x && cd x".
+bool is_test(const Command& command) {
+  return command.kind != Command::Kind::kSimple ||
+         (!command.words.empty() && is_one_of(command.words.front(), {"[", "test", "grep", "ls", "stat", "diff"}));
+}
+
 Status do_nothing() { return Status::kSuccess; }
 
 }  // namespace
@@ -42,7 +48,16 @@ Shell::Nesting::Nesting(Shell& shell) : shell_(shell) {
 
 Status Shell::evaluate(std::string_view script) {
   scripts_ += script;
-  return run(parse_script(script, work_));
+  const Command tree = parse_script(script, work_);
+  collect_commands(tree);
+  return run(tree);
+}
+
+Status Shell::guarded(const Action& action) {
+  ++guards_;
+  const Status status = action();
+  --guards_;
+  return status;
 }
 
 std::string Shell::capture(std::string_view script) {
@@ -103,7 +118,11 @@ Status Shell::run(const Command& command) {
       const bool is_new = exists_unread(absolute(target)) != Status::kSuccess && !read_file(target);
       if (!is_new) text.insert(0, content_of(target));
     }
-    if (!target.empty() && !target.starts_with("/dev/")) write_file(target, std::move(text));
+    reached_.insert({">", *output->word});
+    if (!target.empty() && !target.starts_with("/dev/")) {
+      record({">", target});
+      write_file(target, std::move(text));
+    }
   }
   return status_;
 }
@@ -116,10 +135,10 @@ Status Shell::run_unredirected(const Command& command) {
     case kPipeline: return run_pipeline(command);
     case kNot: return negated(run(command.parts.front()));
     case kSubshell: return in_subshell([&] { return run(command.parts.front()); });
-    case kIf: return run_if(command, 0);
-    case kWhile: return run_while(command);
+    case kIf: return guarded([&] { return run_if(command, 0); });
+    case kWhile: return guarded([&] { return run_while(command); });
     case kFor: return run_for(command);
-    case kCase: return run_case(command);
+    case kCase: return guarded([&] { return run_case(command); });
     case kTest: return test(command.words, true);
     case kArithmetic: {
       const std::optional<std::int64_t> number = calculate(expand_document(command.words.front()));
@@ -139,6 +158,7 @@ Status Shell::run_unredirected(const Command& command) {
 }
 
 Status Shell::run_simple(const Words& words) {
+  reached_.insert(words);
   std::size_t first = 0;
   while (first < words.size() && !assigned_name(words[first]).empty()) ++first;
   const Words rest = words_from(words, first);
@@ -172,8 +192,12 @@ Status Shell::invoke(const Words& command) {
   }
   const std::string_view name = base_name(command.front());
   const Words arguments = words_from(command, 1);
+  if (name == "trap") record(command);
   if (const std::optional<Status> status = run_builtin(name, arguments)) return *status;
-  if (const std::optional<Status> status = run_utility(name, arguments)) return *status;
+  if (const std::optional<Status> status = run_utility(name, arguments)) {
+    record(command);
+    return *status;
+  }
   return run_program(command);
 }
 
@@ -189,14 +213,18 @@ Status Shell::call(const Command& function, const Words& command) {
 
 Status Shell::run_and_or(const Command& chain) {
   Status status = Status::kSuccess;
+  bool follows_test = false;
   for (const Command& part : chain.parts) {
     if (flow_ != Flow::kNext) break;
+    const Action unguarded = [&] { return run(part); };
+    const Action next = [&] { return follows_test || part.follows_or ? guarded(unguarded) : unguarded(); };
     if (status == Status::kUnknown) {
       const Status skipped = status_of(part.follows_or);
-      status = either([&] { return run(part); }, [&] { return skipped; });
+      status = either(next, [&] { return skipped; });
     } else if ((status == Status::kFailure) == part.follows_or) {
-      status = run(part);
+      status = next();
     }
+    follows_test = follows_test || is_test(part);
   }
   return status;
 }

@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/ops/config/containers/script.hpp"
 #include "sim/ops/config/containers/text.hpp"
@@ -29,6 +30,18 @@ enum class Status : std::uint8_t {
          : status == Status::kFailure ? Status::kSuccess
                                       : Status::kUnknown;
 }
+
+/// A command whose effect outside the shell is not, or not fully, evaluated. An output redirection is {">", PATH}.
+struct ScriptCommand {
+  enum class Reach : std::uint8_t {
+    kAlways,
+    kConditionally,
+    kNotAtFirstStart,  // the evaluation did not reach it, so its variables are only approximated
+  };
+  Words words{};
+  std::string directory{};  // the base of relative paths
+  Reach reach = Reach::kAlways;
+};
 
 class Shell {
  public:
@@ -67,6 +80,8 @@ class Shell {
   void write_file(std::string_view path, std::string content);
   [[nodiscard]] const Files& written_files() const { return state_.files; }
   WorkLimit& work() { return work_; }
+  /// Those of all scripts so far, whether or not they were reached.
+  [[nodiscard]] std::vector<ScriptCommand> commands() const;
 
  protected:
   /// The content of a file that no script has written.
@@ -83,10 +98,13 @@ class Shell {
   void print(std::string_view text);
   /// The content of a file, or a placeholder line.
   std::string content_of(std::string_view path);
+  [[nodiscard]] const std::string& scripts() const { return scripts_; }
   /// Whether any script so far contains one of these texts.
   [[nodiscard]] bool scripts_mention(std::initializer_list<std::string_view> parts) const {
     return contains_any(scripts_, parts);
   }
+  /// Adds a command that has been reached to `commands`.
+  void record(Words command);
   void change_directory(std::string_view path) { state_.directory = absolute(path); }
 
  private:
@@ -98,6 +116,7 @@ class Shell {
     std::string directory = "/";
     bool exports_all = false;
   };
+  using Values = std::map<std::string, std::string, std::less<>>;
   using Action = std::function<Status()>;
   using Shadowed = std::map<std::string, std::optional<Variable>>;
   class Nesting;
@@ -118,6 +137,13 @@ class Shell {
   Status call(const Command& function, const Words& command);
   Status in_subshell(const Action& action);
   bool leaves_loop();
+
+  Status guarded(const Action& action);
+
+  // shell_commands.cpp
+  void collect_commands(const Command& command);
+  void collect_substitutions(const std::string& word);
+  [[nodiscard]] static std::string approximate(std::string_view word, const Values& values);
 
   // shell_state.cpp
   State copy_state();
@@ -157,6 +183,11 @@ class Shell {
   std::set<std::string, std::less<>> used_;
   Shadowed locals_;
   std::string scripts_;
+  std::vector<Words> parsed_;  // the simple commands and output redirections of all scripts, unexpanded
+  std::set<Words> reached_;    // those of them that have been evaluated
+  std::map<Words, ScriptCommand> recorded_;
+  Values last_values_;  // of the variables of any shell process
+  int guards_ = 0;      // conditions around the current command
   std::string input_;
   std::string output_;
   Status status_ = Status::kSuccess;

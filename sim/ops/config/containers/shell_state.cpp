@@ -50,11 +50,13 @@ std::string Shell::value(std::string_view name) {
 
 void Shell::set_environment(const std::string& name, std::string text, Origin origin) {
   work_.spend(name.size() + text.size() + sizeof(Variable));
+  last_values_[name] = text;
   state_.variables[name] = {{std::move(text)}, std::move(origin), true};
 }
 
 void Shell::assign(const std::string& name, Words values) {
   for (const std::string& each : values) work_.spend(each.size() + sizeof(std::string));
+  if (!values.empty()) last_values_[name] = values.front();
   Variable& variable = state_.variables[name];
   if (variable.values != values) variable.origin = origin_;
   variable.values = std::move(values);

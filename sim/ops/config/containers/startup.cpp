@@ -48,8 +48,9 @@ void Startup::run_init_container(const Container& init) {
     other.run_command();
   } catch (const StartupError&) {
     work().spend(0);
-    return ignore("an init container whose script cannot be evaluated");
   }
+  init_commands_.push_back(other.all_commands().back());
+  if (!other.is_complete_) return ignore("an init container whose script cannot be evaluated");
   for (const auto& [path, content] : other.written_files()) {
     work().spend(init.shared_volumes.size() * path.size());
     if (const auto name = other.shared_name(path); name && content) shared_files_[*name] = *content;
@@ -87,6 +88,24 @@ void Startup::run_command() {
     run_zookeeper_image(*this);
   } else {
     run_kafka_image(*this);
+  }
+  is_complete_ = true;
+}
+
+std::vector<ContainerCommands> Startup::all_commands() const {
+  std::vector<ContainerCommands> all = init_commands_;
+  all.push_back({&container_, script_origin(), commands(), !outcome_.unread_scripts.empty()});
+  if (!is_complete_) {
+    const std::string text = join_words(container_.entrypoint) + " " + join_words(container_.command);
+    all.back().commands.push_back({{"eval", text, scripts()}, "/", ScriptCommand::Reach::kNotAtFirstStart});
+  }
+  return all;
+}
+
+void Startup::keep_variables() {
+  for (const auto& [name, variable] : variables()) {
+    if (variable.is_exported && !variable.values.empty())
+      outcome_.variables.set(name, variable.values.front(), variable.origin);
   }
 }
 
@@ -232,6 +251,7 @@ void Startup::start_kafka(Properties settings) {
         "server.properties of each running node");
   }
   outcome_.kafka = std::move(settings);
+  keep_variables();
 }
 
 void Startup::start_zookeeper(Properties settings, std::string id) {
@@ -241,6 +261,7 @@ void Startup::start_zookeeper(Properties settings, std::string id) {
   if (const auto stored = read_file(settings.value("dataDir") + "/myid")) id = strip(*stored);
   outcome_.zookeeper = std::move(settings);
   outcome_.zookeeper_id = std::move(id);
+  keep_variables();
 }
 
 }  // namespace kraftsim::tools::containers

@@ -14,6 +14,14 @@
 
 namespace kraftsim::tools::containers {
 
+/// The commands that run in one container, which must outlive this object.
+struct ContainerCommands {
+  const Container* container = nullptr;
+  Origin origin{};
+  std::vector<ScriptCommand> commands{};
+  bool lacks_script = false;  // it runs a script that the input does not contain
+};
+
 /// What a container starts.
 struct Outcome {
   std::optional<Properties> kafka{};
@@ -21,12 +29,14 @@ struct Outcome {
   std::string zookeeper_id{};
   std::string cluster_id{};  // with which the storage is formatted
   Origin cluster_id_origin{};
-  bool is_standalone = false;   // formatted as the only voter of a dynamic quorum
-  Words initial_controllers{};  // the voters of a dynamic quorum, as ID@HOST:PORT:DIRECTORY
-  bool is_exact = true;         // no part of the startup was guessed
-  Words unread_scripts{};       // scripts that it runs, but that the input does not contain
+  bool generates_cluster_id = false;  // the image does, if it is given none
+  bool is_standalone = false;         // formatted as the only voter of a dynamic quorum
+  Words initial_controllers{};        // the voters of a dynamic quorum, as ID@HOST:PORT:DIRECTORY
+  bool is_exact = true;               // no part of the startup was guessed
+  Words unread_scripts{};             // scripts that it runs, but that the input does not contain
   std::vector<Deployment::Topic> topics{};
   std::vector<Note> notes{};
+  Properties variables{};  // exported when a server starts
 };
 
 class Startup : public Shell {
@@ -39,6 +49,8 @@ class Startup : public Shell {
   [[nodiscard]] const Image& image() const { return image_; }
   [[nodiscard]] const std::optional<Release>& release() const { return release_; }
   Outcome& outcome() { return outcome_; }
+  /// Those of the init containers and of the container itself, also after `start` has thrown.
+  [[nodiscard]] std::vector<ContainerCommands> all_commands() const;
   /// Whether a script names a command that starts a server, whether or not it was reached.
   [[nodiscard]] bool mentions_server() const;
 
@@ -72,10 +84,12 @@ class Startup : public Shell {
   [[nodiscard]] std::optional<std::string> shared_name(const std::string& path) const;
   void run_init_container(const Container& init);
   void run_command();
+  void keep_variables();
   std::string text_of(const Properties& settings);
   std::string find_program(const std::string& name);
   bool run_image_script(const Words& command);
   bool run_kafka_tool(const Words& command);
+  std::string configuration_path(const std::string& given);
   void run_server_start(const Words& arguments);
   std::optional<Properties> settings_of_mapping_script(const std::string& path);
   void run_storage_tool(const Words& arguments);
@@ -86,6 +100,8 @@ class Startup : public Shell {
   Image image_;
   std::optional<Release> release_;
   Outcome outcome_;
+  std::vector<ContainerCommands> init_commands_;
+  bool is_complete_ = false;                         // the command has been evaluated to its end
   std::map<std::string, std::string> shared_files_;  // written by init containers, by shared_name
   std::map<std::string, Origin> line_origins_;       // by text, so that a line keeps its origin when it is copied
 };

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/ops/config/compose/container_survey.hpp"
 #include "sim/ops/config/containers/container.hpp"
 #include "sim/ops/config/kubernetes/cluster_builder.hpp"
 #include "sim/ops/config/kubernetes/declared_topics.hpp"
@@ -163,7 +164,31 @@ class BitnamiCluster {
       if (rack != nullptr && pod.is_broker) builder.assume_rack(settings, {}, rack->origin);
       if (given.overrides.contains("log.dir")) settings.erase("log.dirs");
       settings.overlay(given.overrides);
-      builder.add(pod, std::move(settings));
+      KafkaPod placed = pod;
+      check_log_directories(settings, role, placed);
+      builder.add(placed, std::move(settings));
+    }
+  }
+
+  /// The chart keeps only what is below persistence.mountPath.
+  void check_log_directories(const Properties& settings, const Yaml& role, KafkaPod& pod) const {
+    for (const char* key : {"log.dirs", "log.dir", "metadata.log.dir"}) {
+      for (const std::string& directory : settings.list(key)) {
+        const Yaml* extra = nullptr;
+        for (const Yaml* parent : {&values_, &role}) {
+          for (const Yaml& mount : section(*parent, {"extraVolumeMounts"}).items) {
+            if (is_set(mount, {"mountPath"}) && path_below(mount.text_at({"mountPath"}), directory)) extra = &mount;
+          }
+        }
+        if (extra != nullptr) {
+          deployment_.ignore(
+              "a log directory is on a volume of extraVolumeMounts; supply the output of `helm template`", {},
+              extra->origin, kWithholdsPass);
+        } else if (settings.origin(key).kind == Origin::Kind::kFile && !contains(directory, "${") &&
+                   !path_below(text_or(role, {"persistence", "mountPath"}, "/bitnami/kafka"), directory)) {
+          pod.ephemeral_storage = settings.origin(key);
+        }
+      }
     }
   }
 
@@ -257,6 +282,7 @@ void read_bitnami_chart(const Yaml& values, std::optional<int> chart_major, Depl
     deployment.add_release({major, minor, {}, Origin::assumed("the newest in these versions of the chart"), true});
   }
   BitnamiCluster(chart, deployment).add();
+  review_bitnami_extensions(chart, deployment);
   note_unread_keys(chart, deployment);
   deployment.manager = Deployment::Manager::kHelmChart;
 }

@@ -48,6 +48,9 @@ struct BitnamiChart {
 /// Whether the image and most top-level keys are those of some generation of this chart.
 [[nodiscard]] bool fits_bitnami_chart(const Yaml& values);
 
+/// Accounts for the commands and volumes that the values add. Call it after the nodes and topics are added.
+void review_bitnami_extensions(const BitnamiChart& chart, Deployment& deployment);
+
 /// Helm accepts the keys of other generations without a warning.
 void note_unread_keys(const BitnamiChart& chart, Deployment& deployment);
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
 
 namespace kraftsim::tools::operators {
@@ -27,15 +28,30 @@ std::int32_t cluster_default(std::string_view key, std::int32_t max, Deployment&
     return 1;
   }
   const Properties& settings = deployment.nodes.front().settings;
+  if (has_placeholder(settings.value(key))) {
+    deployment.assume(
+        fmt::format("{} is only known at run time; 1 is used for topics that leave it to the cluster", key));
+    return 1;
+  }
   return settings.contains(key) ? positive_setting(settings, key, max) : 1;
 }
 
 }  // namespace
 
+void add_topic_with_defaults(Deployment::Topic topic, Deployment& deployment) {
+  if (topic.partitions == 0) topic.partitions = cluster_default("num.partitions", kMaxPartitions, deployment);
+  if (topic.replicas == 0)
+    topic.replicas = cluster_default("default.replication.factor", kMaxReplicationFactor, deployment);
+  if (const std::string key = keys::kMinInsyncReplicas.name; topic.configs.contains(key)) {
+    topic.min_insync = positive_setting(topic.configs, key, kMaxReplicationFactor);
+    topic.configs.erase(key);
+  }
+  deployment.topics.push_back(std::move(topic));
+}
+
 void add_declared_topics(std::vector<DeclaredTopic> topics, Deployment& deployment) {
-  const auto count = [&](const Yaml* value, std::string_view name, std::string_view default_key, std::int32_t max) {
-    const bool is_default = value == nullptr || value->text == "-1";
-    return is_default ? cluster_default(default_key, max, deployment) : integer_of(*value, name, 1, max);
+  const auto count = [](const Yaml* value, std::string_view name, std::int32_t max) {
+    return value == nullptr || value->text == "-1" ? 0 : integer_of(*value, name, 1, max);
   };
   std::set<std::string> names;
   std::vector<std::string> repeated;
@@ -44,17 +60,12 @@ void add_declared_topics(std::vector<DeclaredTopic> topics, Deployment& deployme
       repeated.push_back(declared.name);
       continue;
     }
-    Deployment::Topic topic{
-        .partitions = count(declared.partitions, "partitions", "num.partitions", kMaxPartitions),
-        .replicas = count(declared.replicas, "replicas", "default.replication.factor", kMaxReplicationFactor),
-        .name = std::move(declared.name),
-        .origin = std::move(declared.origin),
-        .configs = std::move(declared.configs)};
-    if (const std::string key = keys::kMinInsyncReplicas.name; topic.configs.contains(key)) {
-      topic.min_insync = positive_setting(topic.configs, key, kMaxReplicationFactor);
-      topic.configs.erase(key);
-    }
-    deployment.topics.push_back(std::move(topic));
+    add_topic_with_defaults({.partitions = count(declared.partitions, "partitions", kMaxPartitions),
+                             .replicas = count(declared.replicas, "replicas", kMaxReplicationFactor),
+                             .name = std::move(declared.name),
+                             .origin = std::move(declared.origin),
+                             .configs = std::move(declared.configs)},
+                            deployment);
   }
   if (!repeated.empty()) deployment.ignore("further declarations of the same topic", name_list(repeated));
 }

@@ -19,6 +19,9 @@ struct DeclaredTopic {
   Properties configs{};
 };
 
+/// Replaces a count of 0 with the cluster's default, and takes min.insync.replicas from the topic's configs.
+void add_topic_with_defaults(Deployment::Topic topic, Deployment& deployment);
+
 /// Call it after the nodes are added, because their settings supply the defaults. Throws FileError.
 void add_declared_topics(std::vector<DeclaredTopic> topics, Deployment& deployment);
 

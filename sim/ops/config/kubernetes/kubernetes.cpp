@@ -80,7 +80,8 @@ void check_kustomization(const Yaml& document) {
 
 bool runs_pods(const Resource& resource) {
   constexpr std::string_view kKinds[] = {"DaemonSet",  "Deployment",  "DeploymentConfig",      "Pod",
-                                         "ReplicaSet", "StatefulSet", "ReplicationController", "StrimziPodSet"};
+                                         "ReplicaSet", "StatefulSet", "ReplicationController", "StrimziPodSet",
+                                         "Job",        "CronJob"};
   return std::ranges::count(kKinds, resource.kind) > 0;
 }
 
@@ -158,21 +159,27 @@ class KubernetesReader {
       }
     }
     if (has_workload && cluster_ == nullptr) read_containers(containers_of_workloads(plain, deployment_), deployment_);
-    if (has_workload && cluster_ != nullptr) reject_second_cluster(plain);
+    if (has_workload && cluster_ != nullptr) read_helpers(plain);
     if (unrelated.empty()) return;
     deployment_.ignore("Kubernetes resources that do not define the cluster",
                        name_list(std::vector<std::string>(unrelated.begin(), unrelated.end())));
   }
 
-  void reject_second_cluster(const std::vector<const Yaml*>& workloads) {
+  /// Workloads beside an operator's or chart's cluster can act on it, but must not be a second cluster.
+  void read_helpers(const std::vector<const Yaml*>& workloads) {
     Deployment other;
+    std::vector<Container> containers;
     try {
-      read_containers(containers_of_workloads(workloads, other), other);
+      containers = containers_of_workloads(workloads, other);
+      read_containers(containers, other, ContainerReading::kServersOnly);
     } catch (const FileError&) {
-      return;  // they are reported as ignored, and cannot change the operator's cluster
+      if (containers.empty())
+        deployment_.ignore("workloads beside the cluster that cannot be read", {}, {}, kWithholdsPass);
     }
-    if (other.nodes.empty()) return;
-    reject_two_clusters(other.nodes.front().origin, cluster_->title_with_origin(), other.nodes.front().from);
+    if (!other.nodes.empty())
+      reject_two_clusters(other.nodes.front().origin, cluster_->title_with_origin(), other.nodes.front().from);
+    for (Container& container : containers) container.is_task = true;
+    read_containers(containers, deployment_);
   }
 
   Deployment& deployment_;

@@ -5,7 +5,9 @@
 #include <string>
 #include <utility>
 
+#include "sim/ops/config/jvm_options.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/kubernetes/placement.hpp"
 #include "sim/ops/config/kubernetes/pod_runtime.hpp"
 #include "sim/support/text.hpp"
 
@@ -25,6 +27,7 @@ NodeRuntime strimzi_pod(const Yaml& pod_template, const Yaml& spec, Check livene
   runtime.liveness = probe(liveness, "livenessProbe");
   runtime.readiness = probe(readiness, "readinessProbe");
   runtime.roll = {.by = DeclaredRoll::By::kStrimzi, .origin = by_default};
+  add_strimzi_jvm_options(runtime, spec);
   return runtime;
 }
 
@@ -64,6 +67,13 @@ Check bitnami_liveness_check(const BitnamiChart& chart, Check port) {
 }  // namespace
 }  // namespace generated_pods
 
+void add_strimzi_jvm_options(NodeRuntime& runtime, const Yaml& spec) {
+  for (const char* container : {"kafkaContainer", "zookeeperContainer"})
+    read_jvm_variables(named_values(section(spec, {"template", container, "env"})), runtime);
+  for (const Yaml& property : section(spec, {"jvmOptions", "javaSystemProperties"}).items)
+    read_jvm_options("-D" + property.text_at({"name"}) + "=" + property.text_at({"value"}), property.origin, runtime);
+}
+
 NodeRuntime strimzi_kafka_runtime(const Yaml& kafka, const Yaml& pod, const Yaml& volume, bool is_broker,
                                   bool uses_kraft) {
   using enum DeclaredProbe::Check;
@@ -85,7 +95,10 @@ NodeRuntime strimzi_zookeeper_runtime(const Yaml& spec) {
 NodeRuntime confluent_runtime(const Yaml& spec) {
   const Origin by_default = Origin::default_of("Confluent for Kubernetes");
   const Yaml& pod_template = section(spec, {"podTemplate"});
-  NodeRuntime runtime = pod_runtime(pod_template, by_default);
+  NodeRuntime runtime = pod_runtime(pod_template, by_default, spec.text_at({"oneReplicaPerNode"}) == "true");
+  read_jvm_variables(named_values(section(pod_template, {"envVars"})), runtime);
+  for (const Yaml& option : section(spec, {"configOverrides", "jvm"}).items)
+    read_jvm_options(option.text, option.origin, runtime);
   runtime.liveness = {.problem = "the check and the defaults of Confluent for Kubernetes are not public",
                       .origin = origin_or(pod_template, {"probe", "liveness"}, by_default),
                       .is_standard = true};
@@ -99,6 +112,8 @@ NodeRuntime confluent_runtime(const Yaml& spec) {
 
 NodeRuntime confluent_chart_runtime(const Yaml& values) {
   NodeRuntime runtime = pod_runtime(kAbsentValue, Origin::default_of("the cp-kafka chart"));
+  add_placement(runtime, values, /*has_one_pod_per_host=*/false);
+  read_jvm_variables(settings_at(values, {"customEnv"}), runtime);
   add_stateful_roll(runtime, values, kAbsentValue, 1);  // the charts cannot set maxUnavailable
   return runtime;
 }
@@ -123,6 +138,9 @@ NodeRuntime bitnami_kafka_runtime(const BitnamiChart& chart, const Yaml& role, b
   NodeRuntime runtime = generated_pods::bitnami_pod(role, std::move(liveness), port, ports);
   add_stateful_roll(runtime, role, chart.has_role_sections() ? section(role, {"minReadySeconds"}) : kAbsentValue,
                     of_controllers ? chart.layout.controllers : chart.layout.brokers);
+  runtime.roll.is_parallel = role.text_at({"podManagementPolicy"}) != "OrderedReady";
+  for (const Yaml* parent : {chart.values, &role})
+    read_jvm_variables(named_values(section(*parent, {"extraEnvVars"})), runtime);
   if (boolean_at(role, {"persistence", "enabled"}).value_or(true) && !is_set(role, {"persistence", "existingClaim"})) {
     const Yaml default_size{.kind = Yaml::Kind::kText, .origin = bitnami_default(), .text = "8Gi"};
     const Yaml* size = field(role, {"persistence", "size"});
@@ -138,6 +156,8 @@ NodeRuntime bitnami_zookeeper_runtime(const Yaml& values) {
       values, {.check = Check::kZookeeperRequest, .initial_delay_s = 30, .timeout_s = 5, .failure_threshold = 6},
       Check::kZookeeperPort, {{"client", {.check = Check::kZookeeperPort}}});
   add_stateful_roll(runtime, values, kAbsentValue, node_count_at(values, {"replicaCount"}).value_or(1));
+  runtime.roll.is_parallel = values.text_at({"podManagementPolicy"}) != "OrderedReady";
+  read_jvm_options(values.text_at({"jvmFlags"}), origin_or(values, {"jvmFlags"}, bitnami_default()), runtime);
   return runtime;
 }
 

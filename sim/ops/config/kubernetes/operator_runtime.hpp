@@ -12,6 +12,8 @@ namespace kraftsim::tools::operators {
 [[nodiscard]] NodeRuntime strimzi_kafka_runtime(const Yaml& kafka, const Yaml& pod, const Yaml& volume, bool is_broker,
                                                 bool uses_kraft);
 [[nodiscard]] NodeRuntime strimzi_zookeeper_runtime(const Yaml& spec);
+/// `spec` is spec.kafka, spec.zookeeper or the spec of a node pool.
+void add_strimzi_jvm_options(NodeRuntime& runtime, const Yaml& spec);
 
 /// `spec` is that of a Kafka, KRaftController or Zookeeper resource of Confluent for Kubernetes.
 [[nodiscard]] NodeRuntime confluent_runtime(const Yaml& spec);

@@ -9,6 +9,7 @@
 
 #include "sim/ops/config/compose/container_survey.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/kubernetes/placement.hpp"
 #include "sim/ops/config/kubernetes/probe_commands.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/support/text.hpp"
@@ -48,12 +49,7 @@ DeclaredProbe read_handler(const Yaml& probe, const NamedPorts& ports) {
     const auto named = ports.find(port->text);
     return named != ports.end() ? named->second : DeclaredProbe{.problem = "its port is not a port of the container"};
   }
-  if (const Yaml* command = field(probe, {"exec", "command"})) {
-    std::vector<std::string> words;
-    words.reserve(command->items.size());
-    for (const Yaml& word : command->items) words.push_back(word.text);
-    return probe_of_command(words);
-  }
+  if (const Yaml* command = field(probe, {"exec", "command"})) return probe_of_command(words_of(*command));
   return {.problem = "it is neither a tcpSocket nor an exec probe"};
 }
 
@@ -73,27 +69,10 @@ const Yaml& volume_size(const std::string& name, const Yaml& pod, const Yaml& wo
 }  // namespace
 }  // namespace pod_fields
 
-std::vector<const Yaml*> required_label_values(const Yaml& pod, const std::string& label) {
-  if (const Yaml* selected = field(pod, {"nodeSelector", label})) return {selected};
-  std::vector<const Yaml*> values;
-  const Yaml& terms =
-      section(pod, {"affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms"});
-  for (const Yaml& term : terms.items) {
-    for (const Yaml& expression : section(term, {"matchExpressions"}).items) {
-      if (expression.text_at({"key"}) != label || expression.text_at({"operator"}) != "In") continue;
-      for (const Yaml& value : section(expression, {"values"}).items) values.push_back(&value);
-    }
-  }
-  return values;
-}
-
-NodeRuntime pod_runtime(const Yaml& pod, Origin origin) {
+NodeRuntime pod_runtime(const Yaml& pod, Origin origin, bool has_one_pod_per_host) {
   NodeRuntime runtime{.manager = {NodeRuntime::Manager::kKubernetes, std::move(origin)},
                       .has_stable_address = support::lower(pod.text_at({"hostNetwork"})) == "true"};
-  for (const char* label : {kZoneLabel, "kubernetes.io/hostname"}) {
-    if (!runtime.zones.empty()) break;
-    for (const Yaml* zone : required_label_values(pod, label)) runtime.zones.insert(zone->text);
-  }
+  add_placement(runtime, pod, has_one_pod_per_host);
   if (!is_set(pod, {"terminationGracePeriodSeconds"})) return runtime;
   const Yaml& grace = section(pod, {"terminationGracePeriodSeconds"});
   if (const auto seconds = pod_fields::whole_number(grace)) {
@@ -135,12 +114,39 @@ void add_stateful_roll(NodeRuntime& runtime, const Yaml& spec, const Yaml& min_r
   const Yaml& strategy = section(spec, {"updateStrategy"});
   if (strategy.text == "OnDelete" || strategy.text_at({"type"}) == "OnDelete") return;
   runtime.roll = {DeclaredRoll::By::kStatefulSet, pod_fields::whole_number(min_ready).value_or(0),
-                  origin_or(spec, {"updateStrategy"}, runtime.manager.origin)};
+                  origin_or(spec, {"updateStrategy"}, runtime.manager.origin),
+                  spec.text_at({"podManagementPolicy"}) == "Parallel"};
   const std::string limit = text_or(strategy, {"rollingUpdate", "maxUnavailable"}, "1");
   const auto percent = limit.ends_with('%') ? to_number<std::int32_t>(limit.substr(0, limit.size() - 1)) : std::nullopt;
   if (limit == "1" || replicas == 1 || (percent && std::int64_t{*percent} * replicas <= 100)) return;
   runtime.ignore("rollingUpdate.maxUnavailable, which lets an update restart several pods at once", strategy.origin,
                  kWithholdsPass);
+}
+
+std::vector<std::string> words_of(const Yaml& list) {
+  std::vector<std::string> words;
+  if (!list.text.empty()) words.push_back(list.text);
+  for (const Yaml& word : list.items) words.push_back(word.text);
+  return words;
+}
+
+Properties named_values(const Yaml& list) {
+  Properties values;
+  for (const Yaml& entry : list.items) values.set(entry.text_at({"name"}), entry.text_at({"value"}), entry.origin);
+  return values;
+}
+
+std::vector<Sourced<std::vector<std::string>>> hook_commands(const Yaml& container, std::string_view hooks_key) {
+  std::vector<Sourced<std::vector<std::string>>> commands;
+  const auto add = [&](const Yaml& handler) {
+    if (const Yaml* command = field(handler, {"exec", "command"}))
+      commands.push_back({words_of(*command), command->origin});
+  };
+  for (const auto& [name, hook] : section(container, {hooks_key}).entries) add(hook);
+  for (const auto& [key, value] : container.entries) {
+    if (key.ends_with("Probe")) add(value);
+  }
+  return commands;
 }
 
 void add_volume(NodeRuntime& runtime, const std::string& path, const Yaml& size) {

@@ -4,18 +4,18 @@
 
 #include <map>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "sim/ops/config/node_runtime.hpp"
+#include "sim/ops/config/properties.hpp"
 #include "sim/ops/config/yaml.hpp"
 
 namespace kraftsim::tools::operators {
 
-inline constexpr const char* kZoneLabel = "topology.kubernetes.io/zone";
-/// The values of a node label to which a node selector or required node affinity confines the pods.
-[[nodiscard]] std::vector<const Yaml*> required_label_values(const Yaml& pod, const std::string& label);
-
-/// A pod that is always restarted and has no probes. `pod` may have terminationGracePeriodSeconds and hostNetwork.
-[[nodiscard]] NodeRuntime pod_runtime(const Yaml& pod, Origin origin);
+/// A pod that is always restarted and has no probes. `pod` may have terminationGracePeriodSeconds, hostNetwork
+/// and scheduling constraints. `has_one_pod_per_host`: an operator adds the anti-affinity.
+[[nodiscard]] NodeRuntime pod_runtime(const Yaml& pod, Origin origin, bool has_one_pod_per_host = false);
 
 /// Overrides the times and the threshold of `defaults` with those that `stated` has.
 [[nodiscard]] DeclaredProbe with_timing(DeclaredProbe defaults, const Yaml& stated);
@@ -27,6 +27,14 @@ using NamedPorts = std::map<std::string, DeclaredProbe>;
 
 /// Reads the `updateStrategy` in `spec`, which is a StatefulSet's spec or a chart's values.
 void add_stateful_roll(NodeRuntime& runtime, const Yaml& spec, const Yaml& min_ready, std::int32_t replicas);
+
+/// The exec commands of a container's probes and of the hooks under `hooks_key`.
+[[nodiscard]] std::vector<Sourced<std::vector<std::string>>> hook_commands(const Yaml& container,
+                                                                           std::string_view hooks_key);
+/// The texts of a list, or a single text as one word.
+[[nodiscard]] std::vector<std::string> words_of(const Yaml& list);
+/// A list of entries with `name` and `value`, such as a container's `env`.
+[[nodiscard]] Properties named_values(const Yaml& list);
 
 /// Records a volume. `size` is a resource quantity such as "10Gi", or absent.
 void add_volume(NodeRuntime& runtime, const std::string& path, const Yaml& size);

@@ -11,6 +11,7 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/operator_runtime.hpp"
+#include "sim/ops/config/kubernetes/placement.hpp"
 #include "sim/ops/config/kubernetes/pod_runtime.hpp"
 #include "sim/ops/config/kubernetes/strimzi.hpp"
 #include "sim/ops/config/node_settings.hpp"
@@ -144,6 +145,8 @@ class StrimziNodes {
       node.ephemeral_storage = storage.ephemeral;
       node.runtime = strimzi_kafka_runtime(spec_, pod_template(pool), *storage.metadata_volume, pool.is_broker,
                                            builder.uses_kraft(node));
+      if (is_set(*pool.spec, {"jvmOptions"})) node.runtime.dns_ttl_s.reset();  // they replace the cluster's
+      add_strimzi_jvm_options(node.runtime, *pool.spec);
       Properties settings = builder.wiring_settings(node);
       const bool is_node_pool = pool.resource->yaml != cluster_.kafka;  // without pools, ids always start at 0
       if (is_node_pool && pool.guessed_ids.contains(node.id)) {

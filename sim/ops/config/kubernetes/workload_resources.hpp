@@ -62,6 +62,7 @@ struct Pod {
   std::string name{};                // empty if it is generated
   std::string name_space{};          // empty if it is chosen when the manifest is applied
   std::map<std::string, std::string> labels{};
+  std::string identity{};  // its name, or else one that no other pod has
 };
 
 }  // namespace kraftsim::tools::workloads

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "sim/ops/config/compose/container_survey.hpp"
+#include "sim/ops/config/kubernetes/placement.hpp"
 
 namespace kraftsim::tools::workloads {
 namespace {
@@ -17,6 +18,36 @@ bool is_scratch_volume(const Yaml& volume) {
 bool is_projected_volume(const Yaml& volume) {
   const auto has = [&](const char* key) { return volume.entries.contains(key); };
   return has("configMap") || has("secret") || has("projected") || has("downwardAPI");
+}
+
+/// `source` is the entry of the pod's volumes; nullptr for a claim template.
+Volume volume_of(const Yaml& mount, const Yaml* source, const Pod& pod, const Yaml& workload) {
+  const std::string name = mount.text_at({"name"});
+  Volume volume{.origin = mount.origin,
+                .storage = fmt::format("/pod/{}/{}", pod.identity, name),
+                .is_read_only = mount.text_at({"readOnly"}) == "true"};
+  if (source == nullptr) {
+    const auto is_named = [&](const Yaml& claim) { return claim.text_at({"metadata", "name"}) == name; };
+    volume.storage = fmt::format("/claim/{}-{}", name, pod.identity);
+    if (std::ranges::none_of(section(workload, {"spec", "volumeClaimTemplates"}).items, is_named))
+      volume.kind = Volume::Kind::kUnread;
+  } else if (const Yaml* claim = source->find({"persistentVolumeClaim"})) {
+    volume.storage = "/claim/" + claim->text_at({"claimName"});
+    volume.is_read_only = volume.is_read_only || claim->text_at({"readOnly"}) == "true";
+  } else if (const Yaml* host_path = source->find({"hostPath"})) {
+    const std::string host = operators::pinned_host(section(*pod.definition, {"spec"})).value;
+    volume.storage = fmt::format("/host/{}/{}", host.empty() ? pod.identity : host, host_path->text_at({"path"}));
+    if (host.empty() && workload.text_at({"kind"}) != "DaemonSet") volume.kind = Volume::Kind::kFollowsPod;
+  } else if (is_projected_volume(*source)) {
+    volume.is_read_only = true;
+  } else if (!is_scratch_volume(*source)) {
+    volume.kind = Volume::Kind::kUnread;
+  }
+  // An expression differs between pods if it refers to a variable, which is usually the pod's name.
+  const std::string expression = mount.text_at({"subPathExpr"});
+  volume.storage +=
+      "/" + (operators::contains(expression, "$(") ? pod.identity : expression + mount.text_at({"subPath"}));
+  return volume;
 }
 
 }  // namespace
@@ -41,6 +72,7 @@ ContainerVolumes::ContainerVolumes(const Yaml& specification, const Pod& pod, co
                       .is_read_only = entry.text_at({"readOnly"}) == "true"};
     budget.charge(path.size() + mount.sub_path.size(), entry.origin);
     const auto found = volumes.find(entry.text_at({"name"}));
+    mount.volume = volume_of(entry, found == volumes.end() ? nullptr : found->second, pod, workload);
     if (found == volumes.end()) {
       mount.is_persistent = true;
     } else {
@@ -125,9 +157,9 @@ std::optional<Container::MountedFile> ContainerVolumes::projected_file(const Pro
   return Container::MountedFile{.mount = mount, .is_exact = true};
 }
 
-std::map<std::string, Origin> ContainerVolumes::mount_points() const {
-  std::map<std::string, Origin> points;
-  for (const auto& [path, mount] : mounts_) points.emplace(path, mount.origin);
+std::map<std::string, Volume> ContainerVolumes::mount_points() const {
+  std::map<std::string, Volume> points;
+  for (const auto& [path, mount] : mounts_) points.emplace(path, mount.volume);
   return points;
 }
 

@@ -22,7 +22,7 @@ class ContainerVolumes {
   /// See Container::shared_volumes.
   [[nodiscard]] const std::map<std::string, std::string>& shared() const { return shared_; }
   /// See Container::mount_points.
-  [[nodiscard]] std::map<std::string, Origin> mount_points() const;
+  [[nodiscard]] std::map<std::string, Volume> mount_points() const;
   /// One for each mounted ConfigMap that the input does not contain.
   [[nodiscard]] const std::vector<Note>& notes() const { return notes_; }
 
@@ -35,6 +35,7 @@ class ContainerVolumes {
   };
   struct VolumeMount {
     Origin origin{};
+    Volume volume{};
     std::string sub_path{};
     bool is_persistent = false;
     bool is_external =

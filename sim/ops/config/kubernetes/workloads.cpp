@@ -18,7 +18,7 @@ namespace workloads {
 namespace {
 
 struct Workload {
-  enum class Kind : std::uint8_t { kStatefulSet, kReplicated, kDaemonSet, kPod };
+  enum class Kind : std::uint8_t { kStatefulSet, kReplicated, kDaemonSet, kPod, kJob };
   Kind kind = Kind::kPod;
   const Yaml* resource = nullptr;
   const Yaml* definition = nullptr;  // of its pods
@@ -36,11 +36,14 @@ std::optional<Workload> as_workload(const Yaml& resource) {
       {"ReplicationController", Workload::Kind::kReplicated},
       {"DeploymentConfig", Workload::Kind::kReplicated},
       {"DaemonSet", Workload::Kind::kDaemonSet},
+      {"Job", Workload::Kind::kJob},
+      {"CronJob", Workload::Kind::kJob},
       {"Pod", Workload::Kind::kPod}};
   const std::string name = resource.text_at({"kind"});
   const auto* kind = std::ranges::find_if(kKinds, [&](const auto& entry) { return entry.first == name; });
   if (kind == std::end(kKinds)) return std::nullopt;
   const Yaml* definition = kind->second == Workload::Kind::kPod ? &resource : resource.find({"spec", "template"});
+  if (definition == nullptr) definition = resource.find({"spec", "jobTemplate", "spec", "template"});
   if (definition == nullptr) definition = &resource;  // a patch that only changes the number of replicas
   return Workload{kind->second, &resource, definition, resource.text_at({"metadata", "name"}),
                   resource.text_at({"metadata", "namespace"})};
@@ -66,6 +69,7 @@ Pod pod_of(const Workload& workload, int ordinal) {
     pod.labels["statefulset.kubernetes.io/pod-name"] = pod.name;
     pod.labels["apps.kubernetes.io/pod-index"] = std::to_string(ordinal);
   }
+  pod.identity = pod.name.empty() ? fmt::format("{} {}", workload.title(), ordinal) : pod.name;
   return pod;
 }
 
@@ -207,6 +211,8 @@ class WorkloadReader {
     container.name = specification.text_at({"name"});
     container.working_directory = specification.text_at({"workingDir"});
     container.origin = specification.origin;
+    container.is_task = workload.kind == Workload::Kind::kJob;
+    container.hooks = operators::hook_commands(specification, "lifecycle");
     container.image = specification.text_at({"image"});
     const Yaml* image = specification.find({"image"});
     container.image_origin = (image == nullptr ? specification : *image).origin;

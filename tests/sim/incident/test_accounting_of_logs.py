@@ -1,0 +1,223 @@
+"""An answer accounts for every error and every process in the logs, in whatever form they were collected."""
+
+import csv
+import datetime
+import io
+import json
+import random
+import re
+import shutil
+
+import pytest
+from incident_logs import command, conclusions, moment, nodes, read, records, rewrite, stamp, stock
+
+SAMPLES = [
+    "4.1.1-combined-pause-active",
+    "3.9.1-zookeeper-kill-controller",
+    "4.4.0-dedicated-partition-active",
+    "4.4.0-dedicated-no-fault",
+]
+PAUSE, QUIET = SAMPLES[0], SAMPLES[3]
+
+
+def plain(_, record):
+    return stock(*record)
+
+
+def with_lines(incident, target, draw, lines_at):
+    """Inserts `lines_at(time)` after a random record of a random Kafka node."""
+    node = draw.choice([node for node in nodes(incident) if "zookeeper" not in node.name])
+    chosen = draw.choice(records(node)[20:-20])
+
+    def lines_of(name, record):
+        return stock(*record) + (lines_at(record[0]) if (name, record) == (node.name, chosen) else [])
+
+    return rewrite(incident, target, lines_of)
+
+
+def test_an_error_with_an_unknown_text_appears_in_the_report(incidents, tmp_path):
+    for number, incident in enumerate(sorted(incidents.iterdir())[::2]):
+        draw = random.Random(incident.name)
+        text = " ".join("".join(draw.choices("ghijklmnopqrstuvwxyz", k=6)) for _ in range(4))
+        level = draw.choice(["ERROR", "FATAL"])
+        logs = with_lines(
+            incident,
+            tmp_path / str(number),
+            draw,
+            lambda time, text=text, level=level: stock(time, level, text, "kafka.server.KafkaApis", []),
+        )
+        result = read(logs)
+        assert text in [error["message"] for error in result["errors"]], incident.name
+        assert result["verdict"] != "all_clear"
+        assert text in " ".join(command(logs).stdout.split()), incident.name
+
+
+def test_a_secret_in_an_error_is_not_printed(incidents, tmp_path):
+    message = 'Login failed for PlainLoginModule required username="a" password="PLANTED";'
+    logs = with_lines(incidents / QUIET, tmp_path, random.Random(1), lambda at: stock(at, "ERROR", message, "x.Y", []))
+    for options in ([], ["--format", "json"]):
+        printed = command(logs, *options).stdout
+        assert "Login failed" in printed
+        assert "PLANTED" not in printed
+
+
+def preflight_client(time):
+    session = "0x10000aa00bb0000"
+    client, connection = "org.apache.zookeeper.ZooKeeper", "org.apache.zookeeper.ClientCnxn"
+    initiating = "Initiating client connection, connectString=z:2181 sessionTimeout=40000 watcher=io.confluent.admin"
+    established = f"Session establishment complete on server z/10.0.0.1:2181, session id = {session}"
+    return [
+        *stock(time, "INFO", initiating + ".utils.ZookeeperConnectionWatcher@1", client, []),
+        *stock(time, "INFO", established + ", negotiated timeout = 40000", connection, []),
+        *stock(time, "INFO", f"Session: {session} closed", client, []),
+        *stock(time, "INFO", f"EventThread shut down for session: {session}", connection, []),
+    ]
+
+
+def admin_tool(time):
+    refused = "Connection to node 1 (k/10.0.0.1:9092) could not be established. Node may not be available."
+    logger = "org.apache.kafka.clients.NetworkClient"
+    return [
+        *stock(time, "INFO", "Kafka version: 2.8.1", "org.apache.kafka.common.utils.AppInfoParser", []),
+        *stock(time, "WARN", f"[AdminClient clientId=adminclient-1] {refused}", logger, []),
+        *stock(time, "ERROR", "Error while executing topic command", "org.apache.kafka.tools.TopicCommand", []),
+    ]
+
+
+@pytest.mark.parametrize("process", [preflight_client, admin_tool])
+def test_lines_of_another_process_change_no_fault(process, incidents, tmp_path):
+    for number, incident in enumerate(sorted(incidents.iterdir())[::3]):
+        logs = with_lines(incident, tmp_path / str(number), random.Random(incident.name), process)
+        clean = rewrite(incident, tmp_path / f"clean-{number}", plain)
+        assert conclusions(read(logs)) == conclusions(read(clean)), incident.name
+
+
+def entries(incident):
+    """(time, host, text) of all records, newest first, as a search shows them."""
+    found = [(record[0], node.name, "\n".join(stock(*record))) for node in nodes(incident) for record in records(node)]
+    return [(time.replace(tzinfo=datetime.UTC), host, text) for time, host, text in sorted(found, key=lambda e: e[0])][
+        ::-1
+    ]
+
+
+def as_csv(header, rows):
+    text = io.StringIO()
+    csv.writer(text).writerows([header, *rows])
+    return text.getvalue()
+
+
+def loki(rows):
+    streams = {}
+    for time, host, text in rows:
+        streams.setdefault(host, []).append([str(round(time.timestamp() * 1000) * 10**6), text])
+    result = [{"stream": {"pod": host}, "values": values} for host, values in streams.items()]
+    return json.dumps({"status": "success", "data": {"resultType": "streams", "result": result}})
+
+
+def elastic(rows):
+    hits = [{"_source": {"@timestamp": t.isoformat(), "host": {"name": h}, "message": m}} for t, h, m in rows]
+    return json.dumps({"hits": {"hits": hits}}, indent=1)
+
+
+EXPORTS = {
+    "splunk.csv": lambda rows: as_csv(["_time", "host", "_raw"], [(t.isoformat(), h, m) for t, h, m in rows]),
+    "cloudwatch.json": lambda rows: json.dumps(
+        {"events": [{"logStreamName": h, "timestamp": round(t.timestamp() * 1000), "message": m} for t, h, m in rows]}
+    ),
+    "loki.json": loki,
+    "elastic.json": elastic,
+}
+
+
+@pytest.mark.parametrize("name", SAMPLES)
+def test_exports_and_archives_give_the_clean_result(name, incidents, tmp_path):
+    incident = rewrite(incidents / name, tmp_path / "logs", plain)
+    clean = read(incident)
+    forms = [shutil.make_archive(str(tmp_path / "bundle"), kind, incident) for kind in ("zip", "tar", "gztar")]
+    for file, export in EXPORTS.items():
+        (tmp_path / file).write_text(export(entries(incident)))
+        forms.append(tmp_path / file)
+    for form in forms:
+        result = read(form)
+        assert (conclusions(result), result["verdict"]) == (conclusions(clean), clean["verdict"]), form
+
+
+def test_an_archive_that_cannot_be_read_is_named(incidents, tmp_path):
+    done = command(shutil.make_archive(str(tmp_path / "bundle"), "xztar", incidents / QUIET))
+    assert done.returncode == 3
+    assert "xz" in done.stderr.replace("bundle.tar.xz", "")
+
+
+def test_logs_without_info_lines_give_no_all_clear(incidents, tmp_path):
+    assert read(incidents / QUIET, "--since", "2026-12-29 03:04:13")["verdict"] == "all_clear"
+    done = command(rewrite(incidents / QUIET, tmp_path, lambda _, r: stock(*r) if r[1] != "INFO" else []))
+    assert done.returncode in (3, 4)
+    assert "INFO" in done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("hours", [2, -5.5])
+def test_a_node_in_another_time_zone_changes_no_duration(hours, incidents, tmp_path):
+    [clean] = read(incidents / PAUSE)["faults"]
+    for node in nodes(incidents / PAUSE):
+
+        def shifted(name, record, node=node):
+            return stock(record[0] + datetime.timedelta(hours=hours if name == node.name else 0), *record[1:])
+
+        [fault] = read(rewrite(incidents / PAUSE, tmp_path / node.name, shifted))["faults"]
+        assert moment(fault["until"]) - moment(fault["at"]) == moment(clean["until"]) - moment(clean["at"])
+
+
+def test_a_disruption_that_lasts_to_the_end_leads(incidents):
+    incident = incidents / "3.9.1-dedicated-majority-lost"
+    whole = read(incident)
+    lost = max(
+        (each for each in whole["disruptions"] if each["until"]), key=lambda e: moment(e["until"]) - moment(e["at"])
+    )
+    cut = read(incident, "--until", stamp(moment(lost["until"]) - datetime.timedelta(seconds=4)).replace(",", "."))
+    assert (whole["final_state"], cut["final_state"]) == ("working", "broken")
+    assert "still broken" in cut["summary"]
+
+
+def test_an_exit_names_its_logged_cause(tmp_path):
+    start = datetime.datetime(2026, 5, 4, 10)
+    trace = ["java.io.IOException: No space left on device", "\tat sun.nio.ch.FileDispatcherImpl.write0(Native Method)"]
+    lines = [
+        *stock(start, "INFO", "[KafkaServer id=0] started", "kafka.server.KafkaServer", []),
+        *stock(start + datetime.timedelta(hours=1), "ERROR", "Error while appending records", "kafka.server.X", trace),
+        *stock(
+            start + datetime.timedelta(hours=1, milliseconds=90),
+            "ERROR",
+            "Shutdown broker because all log dirs in /data have failed",
+            "kafka.log.LogManager",
+            [],
+        ),
+    ]
+    (tmp_path / "server.log").write_text("\n".join(lines) + "\n")
+    [fault] = read(tmp_path / "server.log")["faults"]
+    assert fault["cause"] == "IOException: No space left on device"
+
+
+def test_times_in_whole_seconds_with_the_thread_first(incidents, tmp_path):
+    """The layout of recent Strimzi releases."""
+
+    def strimzi(_, record):
+        time, level, message, logger, more = record
+        return [f"{time:%Y-%m-%d %H:%M:%S} {level:5} [thread-0] {logger.rsplit('.')[-1]}:1 - {message}", *more]
+
+    incident = incidents / "4.1.1-combined-kill-active"
+    assert conclusions(read(rewrite(incident, tmp_path, strimzi))) == conclusions(read(incident))
+
+
+def replayed_faults(incident, tmp_path):
+    out = tmp_path / f"{incident.name}.json"
+    assert command(incident, "--out", out, "--seeds", "1").returncode == 0
+    return [
+        next(value for key, value in fault.items() if key != "at") for fault in json.loads(out.read_text())["faults"]
+    ]
+
+
+def test_a_replay_has_distinct_nodes_in_the_same_roles(incidents, tmp_path):
+    targets = [fault["node"] for fault in replayed_faults(incidents / "4.1.1-combined-roll", tmp_path)]
+    assert len({re.sub(r".* as ", "", target) for target in targets}) == len(targets) == 3
+    [pause] = replayed_faults(incidents / "3.9.1-zookeeper-pause-controller", tmp_path)
+    assert pause["node"].startswith("active_controller")
