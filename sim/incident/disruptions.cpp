@@ -31,6 +31,13 @@ class DisruptionFinder {
     add_partition_effects();
     add_fencings();
     add_unfinished_starts();
+    // Recoveries are logged at INFO.
+    const auto is_filtered = [](const auto& each) {
+      return !each.second.activity.empty() && !each.second.has_server_info;
+    };
+    if (std::ranges::any_of(logs_.nodes, is_filtered)) {
+      for (Disruption& each : found_) each.may_have_ended = each.is_lasting;
+    }
     std::ranges::stable_sort(found_, {}, [](const Disruption& each) { return std::pair(each.kind, each.from.at); });
     return std::move(found_);
   }
@@ -110,6 +117,11 @@ class DisruptionFinder {
                                 : fault.types.front() == FaultType::kStop && fault.failed_starts == 0 ? "stopped"
                                                                                                       : "down";
       add(kNodeDown, fmt::format("{} {}", name(fault.node), state), fault, std::nullopt);
+      const auto still_fails = [&](const Event& event) {
+        return is(event, kConnectFailed) && event.peer() == fault.node;
+      };
+      found_.back().may_have_ended =
+          !has_log(logs_, fault.node) && first_event(logs_, logs_.to - 10 * kSecond, kNever, still_fails) == nullptr;
     }
   }
 
@@ -128,6 +140,20 @@ class DisruptionFinder {
     }
   }
 
+  /// Every broker has begun to start within the logs, and none is ready yet.
+  [[nodiscard]] bool is_cluster_starting(Millis at) const {
+    bool has_broker = false;
+    for (const auto& [node, log] : logs_.nodes) {
+      if (!log.is_broker) continue;
+      const auto own = findings_.incarnations.find(node);
+      if (own == findings_.incarnations.end() || own->second.empty()) return false;
+      const Incarnation& first = own->second.front();
+      if (first.start == nullptr || first.ready == nullptr || first.ready->at < at) return false;
+      has_broker = true;
+    }
+    return has_broker;
+  }
+
   void add_failovers() {
     for (const auto* const failovers : {&observed_.measures.failovers, &observed_.measures.ensemble}) {
       for (const measure::Failover& failover : *failovers) {
@@ -135,6 +161,7 @@ class DisruptionFinder {
         if (!elected || (!failover.previous_leader && !failover.is_of_a_fault)) continue;
         const Millis from = observed_.wall(failover.fault_at);
         const Millis to = observed_.wall(failover.fault_at + failover.at(cluster::Phase::kActive).value_or(*elected));
+        if (!failover.is_of_a_fault && is_cluster_starting(to)) continue;
         const bool is_ensemble = failovers == &observed_.measures.ensemble;
         const Terms& terms = is_ensemble                              ? history_.ensemble
                              : history_.quorum.at_time(to) != nullptr ? history_.quorum
@@ -255,7 +282,7 @@ class DisruptionFinder {
     for (const Event& event : logs_.events) {
       if (is(event, kIsrExpanded, kUnfencing, kBrokerAdded, kReady)) last_repair = event.at;
       if (is(event, kIsrExpanded, kReady)) unrepaired = nullptr;
-      if (is(event, kIsrShrunk) && unrepaired == nullptr) unrepaired = &event;
+      if (is(event, kIsrShrunk, kIsrShrinkProposed) && unrepaired == nullptr) unrepaired = &event;
       if (is(event, kLogDirectoryFailed) && next_exit(event.node, event.at).value_or(kNever) > event.at + 5 * kSecond)
         add(kLogDirectoryOffline, "a log directory of " + name(event.node) + " offline", line_of(event),
             next_exit(event.node, event.at));
@@ -293,9 +320,8 @@ class DisruptionFinder {
       const InferredFault* const fault = last_fault(absence.broker, absence.left->at);
       if (fault != nullptr && fault->types.front() != FaultType::kStop && fault->at + 2 * kMinute > absence.left->at &&
           fault->types.front() != FaultType::kPartition) {
-        add(kPartitionsOffline,
-            fmt::format("any partition that broker {} led unavailable until its session expired", absence.broker.id),
-            *fault, absence.left->at);
+        add(kPartitionsOffline, fmt::format("partitions led by broker {} unavailable", absence.broker.id), *fault,
+            absence.left->at);
       }
       // While a broker is down, its fault says more.
       const bool is_down = fault != nullptr && fault->types.front() <= FaultType::kStop &&

@@ -33,6 +33,7 @@ struct Disruption {
   Millis to = 0;
   bool is_lasting = false;  // it has not ended when the logs do
   bool may_begin_earlier = false;
+  bool may_have_ended = false;  // it lasts, but the line that would show its end is not in these logs
 
   /// Clients or the whole control plane are affected, and not only the redundancy.
   [[nodiscard]] bool is_outage() const { return kind >= Kind::kNoBroker && kind <= Kind::kWritesRejected; }

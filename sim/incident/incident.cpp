@@ -94,6 +94,30 @@ void note_unchecked_clocks(Logs& logs, const std::vector<InferredFault>& faults)
       node_names(logs, unchecked)));
 }
 
+/// A node that its peers cannot reach has not exited if it logs later without a new start.
+bool is_refuted(const Logs& logs, const InferredFault& fault) {
+  constexpr Millis kLongestExit = 30 * kSecond;
+  const auto is_exit = [](FaultType type) { return type <= FaultType::kStop; };
+  const auto is_own_exit = [&](const Event& event) {
+    return event.node == fault.node &&
+           is(event, EventType::kShuttingDown, EventType::kFatalError, EventType::kStarting);
+  };
+  return !fault.until && std::ranges::all_of(fault.types, is_exit) && has_log(logs, fault.node) &&
+         logs.nodes.at(fault.node).activity.back().to > fault.latest + kLongestExit &&
+         first_event(logs, fault.earliest.value_or(0) - kMinute, kNever, is_own_exit) == nullptr;
+}
+
+void note_open_timeout(Logs& logs) {
+  const Event* open = nullptr;
+  for (const Event& event : logs.events) {
+    if (is(event, EventType::kFetchTimeout)) open = &event;
+    if (is(event, EventType::kLeader, EventType::kFollower)) open = nullptr;
+  }
+  if (open == nullptr) return;
+  logs.gaps.push_back(fmt::format("The logs end after a fetch timeout of {} ({}), and do not show its outcome.",
+                                  node_name(logs, open->node), logs.cite(open->source)));
+}
+
 /// In ZooKeeper mode, no line may name the controller until it is replaced. Only its own fault leads to that.
 void add_first_controller(const Logs& logs, const std::vector<InferredFault>& faults, Terms& terms) {
   if (terms.empty() || !terms.front().elected || terms.front().epoch <= 1) return;
@@ -143,7 +167,8 @@ FinalState find_final_state(const Incident& incident) {
   FinalState state =
       incident.open_error != nullptr || !incident.logs.gaps.empty() || incident.history.conflict ? kUnknown : kWorking;
   for (const Disruption& each : incident.disruptions) {
-    if (each.is_lasting) state = std::max(state, each.is_outage() ? kBroken : kDegraded);
+    if (each.is_lasting)
+      state = std::max(state, each.may_have_ended ? kUnknown : each.is_outage() ? kBroken : kDegraded);
   }
   return state;
 }
@@ -174,7 +199,9 @@ Incident::Incident(Logs read) : logs(std::move(read)), clock_offsets(correct_clo
   note_gaps(logs, history);
   const auto incarnations = find_incarnations(logs);
   if (!history.conflict) faults = infer_faults(logs, history, incarnations);
+  std::erase_if(faults, [&](const InferredFault& fault) { return is_refuted(logs, fault); });
   note_unchecked_clocks(logs, faults);
+  if (faults.empty()) note_open_timeout(logs);
   add_first_controller(logs, faults, history.zookeeper_controllers);
   observed.origin = faults.empty() ? logs.from : std::min(logs.from, faults.front().at);
   observed.measures.coordination = nodes.mode();

@@ -39,7 +39,12 @@ std::size_t secret_position(std::string_view text) {
     const std::string_view rest = text.substr(at);
     if (rest.starts_with("://") && tools::contains_secret({}, rest.substr(0, rest.find(' ')))) return at + 3;
     if (word.empty() || word == "apiKey") continue;
-    const bool is_assigned = trim(rest).starts_with('=') || rest.starts_with("\":");
+    const bool is_option = word.starts_with('-') && rest.starts_with(' ');
+    if ((is_option && (word.ends_with("pass") || word == "-u" || word == "--user")) ||
+        (word == "digest" && rest.starts_with(':')))
+      return at;
+    const bool is_assigned = trim(rest).starts_with('=') || rest.starts_with("\":") || rest.starts_with("\\\":") ||
+                             rest.starts_with('>') || is_option;
     const bool is_introduced = rest.starts_with(':') || rest.starts_with('\'') || rest.starts_with(" '") ||
                                rest.starts_with(" \"") || rest.starts_with(" is ") || contains(word, ".");
     const bool is_name = word.ends_with("Exception") || word.starts_with("user_");
@@ -118,6 +123,8 @@ std::optional<LoggedError> ErrorReader::take() {
   LoggedError error = record_;
   if (error.exception.empty()) error.root_cause.clear();
   error.message = message_of({.text = record_.message, .level = record_.level});
+  // The JVM prints this error without a log line of its own.
+  if (error.level < Level::kWarn && contains(error.exception, "OutOfMemoryError")) error.message = error.exception;
   return error;
 }
 

@@ -57,7 +57,8 @@ class CsvReader {
  private:
   void end_cell() {
     if (!has_header_) {
-      if (columns_.size() < kMostColumns) columns_.push_back(field_named({}, trim(cell_)));
+      if (columns_.size() < kMostColumns)
+        columns_.push_back(field_named({}, cell_ == "MESSAGE" ? "message" : trim(cell_)));
     } else if (column_ < columns_.size() && columns_[column_].rank > 0) {
       row_.set(columns_[column_], cell_);
     } else if (cell_.starts_with('{')) {

@@ -52,6 +52,21 @@ void split_lines(const Chunks& text, char separator, const std::function<void(st
   if (!begun.empty()) pass(begun);
 }
 
+/// Removes a title, a comment or a tool's message before an export, and returns the number of its lines.
+std::uint32_t skip_preamble(std::string_view& start) {
+  constexpr std::uint32_t kMostLines = 8;
+  std::string_view rest = start;
+  for (std::uint32_t skipped = 0; skipped <= kMostLines && !rest.empty(); ++skipped) {
+    if (is_json_document(rest) || csv_separator(rest)) {
+      start = rest;
+      return skipped;
+    }
+    const std::string_view line = take_until(rest, '\n');
+    if (line.starts_with('{') || find_level(line).first != Level::kUnknown) break;
+  }
+  return 0;
+}
+
 /// Passes on the lines of each source in order of time. A record keeps the lines that continue it.
 class LineSorter {
  public:
@@ -125,7 +140,9 @@ class LineSorter {
     for (std::size_t i = 0; i < lines.size(); ++i) {
       const std::string_view text = trim(lines[i]->text);
       const bool is_last = text.starts_with("at ") || text.starts_with("... ") || text.starts_with('(');
-      if (is_last && !lines[i]->line.stamp && (i == 0 || lines[i - 1]->line.stamp)) return true;
+      if (is_last && !lines[i]->line.stamp &&
+          (i == 0 || (lines[i - 1]->line.stamp && lines[i - 1]->line.number != lines[i]->line.number)))
+        return true;
     }
     return false;
   }
@@ -176,6 +193,7 @@ FileSummary read_lines(const Chunks& bytes, const LineHandler& handler) {
   };
   first = narrowed(first, buffer);
   if (first.empty()) first = rest();
+  const std::uint32_t skipped = skip_preamble(first);
   bool is_first = true;
   const Chunks text = [&] { return std::exchange(is_first, false) ? first : rest(); };
 
@@ -185,7 +203,7 @@ FileSummary read_lines(const Chunks& bytes, const LineHandler& handler) {
   const RowHandler add_row = [&](const Row& row, std::uint32_t number) {
     ++summary.lines;
     summary.is_export = true;
-    layout.add_row(row, number);
+    layout.add_row(row, number + skipped);
   };
   const char line_end = !contains(first, "\n") && contains(first, "\r") ? '\r' : '\n';
   if (is_json_document(first)) {

@@ -42,7 +42,7 @@ constexpr KnownName kFieldNames[] = {
     {"logstreamname", {Field::kSource, 5}}, {"container", {Field::kSource, 3}}, {"containername", {Field::kSource, 3}},
     {"host", {Field::kSource, kHostRank}}, {"hostname", {Field::kSource, kHostRank}},
     {"sourcehost", {Field::kSource, kHostRank}}, {"instance", {Field::kSource, 1}}, {"node", {Field::kSource, 1}},
-    {"computer", {Field::kSource, 1}},
+    {"computer", {Field::kSource, 1}}, {"server", {Field::kSource, 1}},
     {"filepath", {Field::kFile, 2}}, {"filename", {Field::kFile, 2}}, {"source", {Field::kFile, 1}},
 };
 // clang-format on

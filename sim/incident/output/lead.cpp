@@ -60,7 +60,8 @@ std::string state_text(const IncidentReport& report) {
   const Incident& incident = report.incident;
   std::vector<std::string> lasting;
   for (const Disruption& each : incident.disruptions) {
-    if (each.is_lasting) lasting.push_back(disruption_text(report, each));
+    if (each.is_lasting && each.may_have_ended == (incident.final_state == FinalState::kUnknown))
+      lasting.push_back(disruption_text(report, each));
   }
   switch (incident.final_state) {
     case FinalState::kBroken:
@@ -70,6 +71,11 @@ std::string state_text(const IncidentReport& report) {
     case FinalState::kStopped: return "Every Kafka node has been shut down when the logs end.";
     case FinalState::kWorking: return "The cluster has recovered when the logs end.";
     case FinalState::kUnknown: break;
+  }
+  if (!lasting.empty()) {
+    return fmt::format(
+        "Whether the cluster has recovered is unknown. These logs are incomplete, and show no end of: {}. {}",
+        abridged_list(lasting), incident.logs.gaps.front());
   }
   return "Whether the cluster has recovered is unknown: " +
          (incident.open_error != nullptr

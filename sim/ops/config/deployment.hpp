@@ -74,6 +74,7 @@ struct Deployment {
   std::map<std::int32_t, Properties> broker_configs{};  // dynamic settings of single brokers, which override both
   std::vector<Note> notes{};
   std::vector<Defect> defects{};
+  std::set<std::string> conditions{};  // see scenario::DeploymentFacts
   /// Each file that was read, with its format ("Docker Compose file").
   std::vector<std::pair<std::string, std::string>> files{};
   /// Where a user sets a broker or controller setting, with no name from the input; empty if it is unknown.

@@ -285,6 +285,7 @@ Importer::Document Importer::deployment_facts() {
   if (const std::vector<std::string> assumptions = deployment_assumptions(); !assumptions.empty())
     facts["assumptions"] = assumptions;
   write_topic_parts(facts);
+  for (const std::string& condition : deployment_.conditions) facts["conditions"].push_back(condition);
   const Properties of_brokers = usual_broker_settings();
   const bool has_broker_settings =
       std::ranges::any_of(quorum_.nodes, [&](const QuorumNode& node) { return is_broker(node); });

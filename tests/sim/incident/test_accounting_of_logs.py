@@ -13,7 +13,7 @@ from incident_logs import command, conclusions, moment, nodes, read, records, re
 
 SAMPLES = [
     "4.1.1-combined-pause-active",
-    "3.9.1-zookeeper-kill-controller",
+    "3.9.1-zookeeper-pause-ensemble-leader",
     "4.4.0-dedicated-partition-active",
     "4.4.0-dedicated-no-fault",
 ]
@@ -52,8 +52,13 @@ def test_an_error_with_an_unknown_text_appears_in_the_report(incidents, tmp_path
         assert text in " ".join(command(logs).stdout.split()), incident.name
 
 
-def test_a_secret_in_an_error_is_not_printed(incidents, tmp_path):
-    message = 'Login failed for PlainLoginModule required username="a" password="PLANTED";'
+@pytest.mark.parametrize(
+    "secret",
+    ['password="PLANTED";', "--password PLANTED", "-storepass PLANTED", r'{\"password\":\"PLANTED\"}',
+     "<password>PLANTED</password>", "curl -u admin:PLANTED", "digest:admin:PLANTED"],
+)
+def test_a_secret_in_an_error_is_not_printed(secret, incidents, tmp_path):
+    message = f"Login failed with {secret}"
     logs = with_lines(incidents / QUIET, tmp_path, random.Random(1), lambda at: stock(at, "ERROR", message, "x.Y", []))
     for options in ([], ["--format", "json"]):
         printed = command(logs, *options).stdout
@@ -125,6 +130,7 @@ EXPORTS = {
         {"events": [{"logStreamName": h, "timestamp": round(t.timestamp() * 1000), "message": m} for t, h, m in rows]}
     ),
     "loki.json": loki,
+    "with_banner.json": lambda rows: "Fetching logs...\n" + loki(rows),
     "elastic.json": elastic,
 }
 
@@ -149,7 +155,7 @@ def test_an_archive_that_cannot_be_read_is_named(incidents, tmp_path):
 
 
 def test_logs_without_info_lines_give_no_all_clear(incidents, tmp_path):
-    assert read(incidents / QUIET, "--since", "2026-12-29 03:04:13")["verdict"] == "all_clear"
+    assert read(incidents / QUIET)["verdict"] == "all_clear"
     done = command(rewrite(incidents / QUIET, tmp_path, lambda _, r: stock(*r) if r[1] != "INFO" else []))
     assert done.returncode in (3, 4)
     assert "INFO" in done.stdout + done.stderr
@@ -176,6 +182,20 @@ def test_a_disruption_that_lasts_to_the_end_leads(incidents):
     cut = read(incident, "--until", stamp(moment(lost["until"]) - datetime.timedelta(seconds=4)).replace(",", "."))
     assert (whole["final_state"], cut["final_state"]) == ("working", "broken")
     assert "still broken" in cut["summary"]
+
+
+def test_a_recovery_that_the_logs_cannot_show_is_unknown(incidents, tmp_path):
+    roll = rewrite(incidents / "4.1.1-combined-roll", tmp_path / "a", lambda _, r: stock(*r) if r[1] != "INFO" else [])
+    assert read(roll)["final_state"] == "unknown"
+    without_node = shutil.copytree(incidents / "3.9.1-dedicated-kill-active", tmp_path / "b")
+    shutil.rmtree(without_node / "controller-2")
+    assert read(without_node)["final_state"] == "unknown"
+
+
+def test_logs_that_end_with_a_fetch_timeout_give_no_all_clear(tmp_path):
+    line = "[RaftManager id=1] Transitioning to Prospective state due to fetch timeout"
+    (tmp_path / "server.log").write_text(f"[2026-12-27 00:09:01,247] INFO {line} (org.apache.kafka.raft.X)\n")
+    assert read(tmp_path)["verdict"] == "inconclusive"
 
 
 def test_an_exit_names_its_logged_cause(tmp_path):

@@ -214,6 +214,7 @@ def test_harmless_commands_withhold_nothing(form, facts):
         f"grep node.id {DATA}/meta.properties",
         "rm -f /tmp/*.pid",
         f"{TOOL} --list",
+        "kafka-configs --alter --topic t --add-config retention.ms=1000",
         "kafka-configs --alter --entity-type users --entity-name a --add-config SCRAM-SHA-256=[password=b]",
         "until nc -z kafka-0 9092; do sleep 1; done",
     ]
@@ -258,9 +259,18 @@ def test_a_certain_defect_fails_the_assessment(script, defect, cli, write):
     assert cli("quorum", "describe", "input.yaml").returncode == 1
 
 
-def test_a_guarded_deletion_is_not_certain(facts):
+@pytest.mark.parametrize(
+    "script",
+    [
+        f"if [ -f {DATA}/reset ]; then rm -rf {DATA}/*; fi",
+        f"if [ -f {DATA}/meta.properties ]; then exit 0; fi; rm -rf {DATA}/*",
+        f"[ -f {DATA}/meta.properties ] && exit; rm -rf {DATA}/*",
+        f'rm -rf "{DATA}/*"',
+    ],
+)
+def test_a_guarded_deletion_is_not_certain(script, facts):
     files = Manifests()
-    files.run("start", f"if [ -f {DATA}/reset ]; then rm -rf {DATA}/*; fi")
+    files.run("initContainers", script)
     found = facts(files)
     assert withholds(found)
     assert not certain(found)
@@ -360,6 +370,37 @@ def test_a_stated_host_replaces_the_assumption_and_anti_affinity_settles_a_selec
     files.pod["nodeSelector"] = {"disk": "ssd"}
     files.pod["affinity"] = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": ON_ONE_HOST}}
     assert not withholds(facts(files))
+
+
+def test_an_anti_affinity_settles_neither_other_pods_nor_zones(facts):
+    for labels, selector in (({"app": "other"}, {"disk": "ssd"}), ({"app": "kafka"}, {"topology.gke.io/zone": "a"})):
+        files = Manifests()
+        files.spec["template"]["metadata"] = {"labels": labels}
+        files.pod["nodeSelector"] = selector
+        files.pod["affinity"] = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": ON_ONE_HOST}}
+        assert withholds(facts(files)), labels
+
+
+def test_a_tool_that_is_the_entrypoint_of_its_image(facts):
+    files = Compose()
+    files.services["extra"] = {"image": "docker:cli", "command": "restart kafka-1"}
+    assert withholds(facts(files))
+
+
+def test_a_file_server_behind_a_storage_class(facts):
+    files = Manifests()
+    files.spec["volumeClaimTemplates"][0]["spec"] = {"storageClassName": "shared"}
+    assert not withholds(facts(files))
+    storage_class = {"kind": "StorageClass", "metadata": {"name": "shared"}, "provisioner": "nfs.csi.k8s.io"}
+    files.documents.append({"apiVersion": "storage.k8s.io/v1"} | storage_class)
+    assert withholds(facts(files))
+
+
+def test_a_pass_says_that_a_volume_misses_the_log_directory(facts):
+    files = Compose()
+    assert "conditions" not in facts(files)
+    files.services["kafka-1"]["volumes"] = ["data1:/bitnami/kafka"]
+    assert "recreated" in facts(files)["conditions"][0]
 
 
 def test_jvm_options(facts):

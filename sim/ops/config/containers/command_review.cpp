@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/ops/config/compose/container_survey.hpp"
 #include "sim/ops/config/containers/filters.hpp"
@@ -108,7 +110,8 @@ class ContainerReview {
     for (const std::string& path : changed_paths(name, command.words)) {
       // File systems create lost+found, images write myid, and Kafka locks the file .lock instead of relying on it.
       const Words parts = split_words(path, "/");
-      if (parts.empty() ? !is_recursive : is_one_of(parts.back(), {"lost+found", "myid", ".lock"})) continue;
+      if (parts.empty() ? !is_recursive : is_one_of(parts.back(), {"lost+found", "myid", ".lock", "*.hprof", "*.pid"}))
+        continue;
       const Overlap found = overlap(path, command);
       const bool erases = is_recursive && (found == Overlap::kWhole || found == Overlap::kParent);
       if (erases && !is_unknown(path) && role_ == CommandRole::kServerStart && command.reach == Reach::kAlways) {
@@ -153,7 +156,8 @@ class ContainerReview {
     if (!has_option(command, {"--create"}) || has_option(command, {"--replica-assignment"})) return false;
     Deployment::Topic topic{.partitions = 0, .replicas = 0, .origin = run_.origin};
     for (const std::string& name : option_values(command, {"--topic"}))
-      topic.name = is_unknown(name) ? "" : without_control_characters(name);
+      topic.name = is_unknown(name) ? fmt::format("unknown-name-{}-at-line-{}", topics_.size() + 1, run_.origin.line)
+                                    : without_control_characters(name);
     for (const std::string& count : option_values(command, {"--partitions"}))
       topic.partitions = std::max(to_number<std::int32_t>(count).value_or(0), 0);
     for (const std::string& count : option_values(command, {"--replication-factor"})) {
@@ -196,10 +200,7 @@ void review_commands(const std::vector<ReviewedCommands>& all, const LogDirector
                      Deployment& deployment) {
   for (const ReviewedCommands& reviewed : all) {
     for (Deployment::Topic& topic : ContainerReview(reviewed, directories, deployment).review()) {
-      const auto is_same = [&](const Deployment::Topic& known) {
-        return known.name == topic.name &&
-               (!topic.name.empty() || (known.origin == topic.origin && known.replicas == topic.replicas));
-      };
+      const auto is_same = [&](const Deployment::Topic& known) { return known.name == topic.name; };
       if (std::ranges::none_of(deployment.topics, is_same))
         operators::add_topic_with_defaults(std::move(topic), deployment);
     }

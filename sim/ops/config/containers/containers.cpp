@@ -199,7 +199,7 @@ class ContainerReader {
     if (random_ids_.size() > 1) {
       deployment_.defects.push_back({Deployment::Defect::Kind::kRandomClusterId, random_ids_.front()});
     } else if (computed_ids_.size() + random_ids_.size() > 1) {
-      deployment_.assume("all nodes get the same cluster id, although the input does not state one", {},
+      deployment_.assume("the input states no cluster id, and the nodes may get different ones", {},
                          computed_ids_.front(), kWithholdsPass);
     }
   }

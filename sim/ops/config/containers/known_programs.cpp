@@ -32,7 +32,17 @@ bool is_client_tool(std::string_view name) {
 bool only_reads(std::string_view name, const Words& arguments) {
   if (arguments.empty()) return !is_one_of(name, {"zookeeper-shell", "zkCli"});
   if (has_option(arguments, {"--list", "--describe", "--help", "--version"})) return true;
+  if (name == "kafka-leader-election") return has_option(arguments, {"preferred", "PREFERRED"});
   if (name == "kafka-configs") {
+    const Words changes =
+        split_words(join_words(option_values(arguments, {"--add-config", "--delete-config"}), ","), ",");
+    const auto is_unrelated = [](const std::string& change) {
+      const std::string key = change.substr(0, change.find('='));
+      return is_one_of(key,
+                       {"retention.ms", "retention.bytes", "cleanup.policy", "compression.type", "max.message.bytes",
+                        "segment.ms", "delete.retention.ms", "min.compaction.lag.ms", "message.timestamp.type"});
+    };
+    if (!changes.empty() && std::ranges::all_of(changes, is_unrelated)) return true;
     const Words types = option_values(arguments, {"--entity-type"});
     return has_option(arguments, {"--user", "--client"}) ||
            (!types.empty() && is_one_of(types.front(), {"users", "clients", "ips"}));
@@ -83,6 +93,7 @@ bool is_harmless(const Words& command) {
   const std::string_view name = tool_name(command.front());
   const Words arguments = words_from(command, 1);
   if (is_administration_tool(name)) return only_reads(name, arguments);
+  if (name == "install" && has_option(arguments, {"-d"})) return true;
   if (name == "find") {
     const auto action = std::ranges::find_if(arguments, [](const auto& word) { return word.starts_with("-exec"); });
     if (has_option(arguments, {"-delete"})) return false;

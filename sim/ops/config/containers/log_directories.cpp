@@ -1,6 +1,7 @@
 // Two paths are the same directory if they have the same place in the tree of all volumes.
 #include "sim/ops/config/containers/log_directories.hpp"
 
+#include <array>
 #include <map>
 #include <ranges>
 
@@ -8,6 +9,8 @@
 
 namespace kraftsim::tools::containers {
 namespace {
+
+constexpr std::array<std::string_view, 2> kZookeeperDefaults{"/var/lib/zookeeper/data", "/bitnami/zookeeper/data"};
 
 std::string joined_path(const std::string& directory, const std::string& rest) {
   return "/" + path_below("/", directory + "/" + rest).value_or("");
@@ -18,7 +21,7 @@ std::string joined_path(const std::string& directory, const std::string& rest) {
 Words data_directories(const Properties& settings, bool of_zookeeper) {
   Words paths = settings.list(of_zookeeper ? "dataDir" : settings.contains("log.dirs") ? "log.dirs" : "log.dir");
   if (paths.empty()) {
-    paths = of_zookeeper ? Words{"/var/lib/zookeeper/data", "/bitnami/zookeeper/data"} : Words{"/tmp/kafka-logs"};
+    paths = of_zookeeper ? Words(kZookeeperDefaults.begin(), kZookeeperDefaults.end()) : Words{"/tmp/kafka-logs"};
   }
   for (const std::string& path : settings.list(of_zookeeper ? "dataLogDir" : "metadata.log.dir")) paths.push_back(path);
   return paths;
@@ -32,7 +35,10 @@ LogDirectories::LogDirectories(const Deployment& deployment) {
 
 void LogDirectories::add(const Container& server, const Words& paths) {
   for (const std::string& path : paths) {
-    Directory& directory = directories_.emplace_back(Directory{.server = &server, .path = joined_path(path, "")});
+    Directory& directory =
+        directories_.emplace_back(Directory{.server = &server,
+                                            .path = joined_path(path, ""),
+                                            .is_stated = std::ranges::count(kZookeeperDefaults, path) == 0});
     for (const auto& [mount, volume] : std::views::reverse(server.mount_points)) {
       const std::optional<std::string> rest = path_below(mount, path);
       if (!rest) continue;
@@ -47,14 +53,20 @@ void LogDirectories::report(Deployment& deployment) const {
   using enum Deployment::Defect::Kind;
   std::map<std::string, const Container*> owners;
   for (const Directory& directory : directories_) {
-    if (directory.volume == nullptr) continue;
+    if (directory.volume == nullptr) {
+      // A pod's storage is then simulated as ephemeral.
+      if (directory.is_stated && directory.server->runtime.manager.value != NodeRuntime::Manager::kKubernetes)
+        deployment.conditions.insert(
+            "no container is recreated, because a log directory is on none of its declared volumes");
+      continue;
+    }
     const Volume& volume = *directory.volume;
     const auto withhold = [&](const char* text) { deployment.ignore(text, {}, volume.origin, kWithholdsPass); };
     const bool is_shared = owners.try_emplace(directory.storage, directory.server).first->second != directory.server &&
                            !is_unknown(directory.path);
     if (volume.is_read_only) {
       deployment.defects.push_back({kReadOnlyDirectory, volume.origin});
-    } else if (volume.kind == Volume::Kind::kUnread) {
+    } else if (volume.kind == Volume::Kind::kUnread || contains(directory.storage, "/host/dev/shm/")) {
       withhold("a log directory is on a kind of volume whose durability and sharing are not known");
     } else if (volume.kind == Volume::Kind::kFollowsPod) {
       withhold(

@@ -29,6 +29,7 @@ class LogDirectories {
   struct Directory {
     const Container* server = nullptr;
     std::string path{};
+    bool is_stated = true;           // false: it is one of several defaults of the images
     const Volume* volume = nullptr;  // nullptr: it is in the container's own file system
     std::string storage{};           // as Volume::storage; empty without a volume
   };

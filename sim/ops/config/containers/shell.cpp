@@ -33,6 +33,15 @@ bool is_test(const Command& command) {
          (!command.words.empty() && is_one_of(command.words.front(), {"[", "test", "grep", "ls", "stat", "diff"}));
 }
 
+/// Whether the command contains one that ends its script or function, other than to report an error.
+bool can_leave(const Command& command) {
+  const Words& words = command.words;
+  if (command.kind != Command::Kind::kSimple) return std::ranges::any_of(command.parts, can_leave);
+  if (words.empty()) return false;
+  if (words.front() == "exec") return words.size() > 1;
+  return is_one_of(words.front(), {"exit", "return", "continue", "break"}) && (words.size() == 1 || words[1] == "0");
+}
+
 Status do_nothing() { return Status::kSuccess; }
 
 }  // namespace
@@ -111,6 +120,9 @@ Status Shell::run(const Command& command) {
   if (input) std::swap(*input, input_);
   if (output != nullptr) std::swap(outer_output, output_);
   status_ = run_unredirected(command);
+  const bool is_choice = command.kind == Command::Kind::kIf || command.kind == Command::Kind::kCase ||
+                         command.kind == Command::Kind::kAndOr;
+  may_have_left_ = may_have_left_ || (is_choice && can_leave(command));
   if (input) std::swap(*input, input_);
   if (output != nullptr) {
     std::string text = std::exchange(output_, std::move(outer_output));
@@ -177,7 +189,11 @@ Status Shell::run_simple(const Words& words) {
     assign_word(words[i]);
     state_.variables[name].is_exported = true;
   }
-  const Status status = invoke(command);
+  // The expansion does not keep the difference between a wildcard and a quoted asterisk.
+  const bool quotes_wildcard =
+      std::ranges::any_of(rest, [](const auto& word) { return word.ends_with("/*\"") || word.ends_with("/*'"); });
+  const Action action = [&] { return invoke(command); };
+  const Status status = quotes_wildcard && rest.front() == "rm" ? guarded(action) : action();
   restore(saved);
   return status;
 }

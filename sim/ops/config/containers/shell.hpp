@@ -192,6 +192,7 @@ class Shell {
   std::string output_;
   Status status_ = Status::kSuccess;
   Flow flow_ = Flow::kNext;
+  bool may_have_left_ = false;  // an earlier condition can end the script without an error
   int depth_ = 0;
 };
 

@@ -14,11 +14,12 @@ constexpr std::size_t kLongestValue = 4096;
 
 void Shell::record(Words command) {
   using enum ScriptCommand::Reach;
-  ScriptCommand entry{.words = command, .directory = state_.directory, .reach = guards_ > 0 ? kConditionally : kAlways};
+  const bool is_certain = guards_ == 0 && !may_have_left_;
+  ScriptCommand entry{.words = command, .directory = state_.directory, .reach = is_certain ? kAlways : kConditionally};
   work_.spend(state_.directory.size());
   command.push_back(state_.directory);
   ScriptCommand& known = recorded_.try_emplace(std::move(command), std::move(entry)).first->second;
-  if (guards_ == 0) known.reach = kAlways;
+  if (is_certain) known.reach = kAlways;
 }
 
 void Shell::collect_commands(const Command& command) {

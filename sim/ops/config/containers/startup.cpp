@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/ops/config/containers/known_programs.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/log_file.hpp"
 
@@ -75,6 +76,12 @@ void Startup::run_command() {
   Words command = container_.entrypoint;
   command.insert(command.end(), container_.command.begin(), container_.command.end());
   const bool has_own_entrypoint = container_.entrypoint.empty();
+  if (has_own_entrypoint && !command.empty()) {
+    // The images of these tools have them as their entrypoint.
+    Words of_tool = command;
+    of_tool.insert(of_tool.begin(), image_.name);
+    if (controls_containers(of_tool)) record(std::move(of_tool));
+  }
   // The arguments of an unknown entrypoint are not a command.
   const bool has_only_arguments =
       has_own_entrypoint && !command.empty() && (command.front().starts_with('-') || command.front() == "start");

@@ -112,7 +112,7 @@ NodeRuntime confluent_runtime(const Yaml& spec) {
 
 NodeRuntime confluent_chart_runtime(const Yaml& values) {
   NodeRuntime runtime = pod_runtime(kAbsentValue, Origin::default_of("the cp-kafka chart"));
-  add_placement(runtime, values, /*has_one_pod_per_host=*/false);
+  add_placement(runtime, values, /*has_one_pod_per_host=*/false, kAbsentValue);
   read_jvm_variables(settings_at(values, {"customEnv"}), runtime);
   add_stateful_roll(runtime, values, kAbsentValue, 1);  // the charts cannot set maxUnavailable
   return runtime;

@@ -16,7 +16,7 @@ inline constexpr const char* kZoneLabel = "topology.kubernetes.io/zone";
 [[nodiscard]] std::vector<const Yaml*> required_label_values(const Yaml& pod, const std::string& label);
 /// The only machine on which the pod can run; empty if there are several.
 [[nodiscard]] Sourced<std::string> pinned_host(const Yaml& pod);
-/// `pod` is a PodSpec, or the values of a chart with the same keys.
-void add_placement(NodeRuntime& runtime, const Yaml& pod, bool has_one_pod_per_host);
+/// `pod` is a PodSpec, or the values of a chart with the same keys. `labels` are the pod's, if they are known.
+void add_placement(NodeRuntime& runtime, const Yaml& pod, bool has_one_pod_per_host, const Yaml& labels);
 
 }  // namespace kraftsim::tools::operators

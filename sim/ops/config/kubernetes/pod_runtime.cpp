@@ -69,10 +69,10 @@ const Yaml& volume_size(const std::string& name, const Yaml& pod, const Yaml& wo
 }  // namespace
 }  // namespace pod_fields
 
-NodeRuntime pod_runtime(const Yaml& pod, Origin origin, bool has_one_pod_per_host) {
+NodeRuntime pod_runtime(const Yaml& pod, Origin origin, bool has_one_pod_per_host, const Yaml& labels) {
   NodeRuntime runtime{.manager = {NodeRuntime::Manager::kKubernetes, std::move(origin)},
                       .has_stable_address = support::lower(pod.text_at({"hostNetwork"})) == "true"};
-  add_placement(runtime, pod, has_one_pod_per_host);
+  add_placement(runtime, pod, has_one_pod_per_host, labels);
   if (!is_set(pod, {"terminationGracePeriodSeconds"})) return runtime;
   const Yaml& grace = section(pod, {"terminationGracePeriodSeconds"});
   if (const auto seconds = pod_fields::whole_number(grace)) {
@@ -156,7 +156,9 @@ void add_volume(NodeRuntime& runtime, const std::string& path, const Yaml& size)
 }
 
 NodeRuntime container_runtime(const Yaml& container, const Yaml& pod, const Yaml& workload) {
-  NodeRuntime runtime = pod_runtime(pod, origin_or(pod, {"restartPolicy"}, container.origin));
+  NodeRuntime runtime =
+      pod_runtime(pod, origin_or(pod, {"restartPolicy"}, container.origin), /*has_one_pod_per_host=*/false,
+                  section(workload, {"spec", "template", "metadata", "labels"}));
   // Only the pods of a StatefulSet have DNS names of their own. Others are reached through a Service's cluster IP.
   const bool is_stateful = workload.text_at({"kind"}) == "StatefulSet";
   runtime.has_stable_address = runtime.has_stable_address || !is_stateful;

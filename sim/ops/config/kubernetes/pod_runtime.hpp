@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/node_runtime.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/ops/config/yaml.hpp"
@@ -15,7 +16,8 @@ namespace kraftsim::tools::operators {
 
 /// A pod that is always restarted and has no probes. `pod` may have terminationGracePeriodSeconds, hostNetwork
 /// and scheduling constraints. `has_one_pod_per_host`: an operator adds the anti-affinity.
-[[nodiscard]] NodeRuntime pod_runtime(const Yaml& pod, Origin origin, bool has_one_pod_per_host = false);
+[[nodiscard]] NodeRuntime pod_runtime(const Yaml& pod, Origin origin, bool has_one_pod_per_host = false,
+                                      const Yaml& labels = kAbsentValue);
 
 /// Overrides the times and the threshold of `defaults` with those that `stated` has.
 [[nodiscard]] DeclaredProbe with_timing(DeclaredProbe defaults, const Yaml& stated);

@@ -2,6 +2,7 @@
 #include "sim/ops/config/kubernetes/workload_volumes.hpp"
 
 #include <algorithm>
+#include <array>
 #include <ranges>
 
 #include "sim/ops/config/compose/container_survey.hpp"
@@ -18,6 +19,20 @@ bool is_scratch_volume(const Yaml& volume) {
 bool is_projected_volume(const Yaml& volume) {
   const auto has = [&](const char* key) { return volume.entries.contains(key); };
   return has("configMap") || has("secret") || has("projected") || has("downwardAPI");
+}
+
+/// Whether the storage class of a claim template is, by its name or provisioner, a file server that all pods depend on.
+bool has_network_file_system(const std::string& name, const Yaml& workload, const ResourceIndex& index,
+                             ExpansionBudget& budget) {
+  for (const Yaml& claim : section(workload, {"spec", "volumeClaimTemplates"}).items) {
+    if (claim.text_at({"metadata", "name"}) != name) continue;
+    std::string text = claim.text_at({"spec", "storageClassName"});
+    if (const Yaml* storage_class = index.find("StorageClass", text, "", budget))
+      text += " " + storage_class->text_at({"provisioner"});
+    return std::ranges::any_of(std::array{"nfs", "efs", "smb", "azurefile", "file.csi", "filestore"},
+                               [&](const char* kind) { return operators::contains(text, kind); });
+  }
+  return false;
 }
 
 /// `source` is the entry of the pod's volumes; nullptr for a claim template.
@@ -74,6 +89,8 @@ ContainerVolumes::ContainerVolumes(const Yaml& specification, const Pod& pod, co
     const auto found = volumes.find(entry.text_at({"name"}));
     mount.volume = volume_of(entry, found == volumes.end() ? nullptr : found->second, pod, workload);
     if (found == volumes.end()) {
+      if (has_network_file_system(entry.text_at({"name"}), workload, index, budget))
+        mount.volume.kind = Volume::Kind::kUnread;
       mount.is_persistent = true;
     } else {
       const Yaml& volume = *found->second;
