@@ -104,7 +104,17 @@ bool is_refuted(const Logs& logs, const InferredFault& fault) {
   };
   return !fault.until && std::ranges::all_of(fault.types, is_exit) && has_log(logs, fault.node) &&
          logs.nodes.at(fault.node).activity.back().to > fault.latest + kLongestExit &&
-         first_event(logs, fault.earliest.value_or(0) - kMinute, kNever, is_own_exit) == nullptr;
+         first_event(logs, fault.earliest.value_or(0) - kSecond, kNever, is_own_exit) == nullptr;
+}
+
+void drop_refuted_exits(Logs& logs, std::vector<InferredFault>& faults) {
+  std::erase_if(faults, [&](const InferredFault& fault) {
+    if (!is_refuted(logs, fault)) return false;
+    logs.gaps.push_back(fmt::format(
+        "The logs do not show why {} was unreachable ({}) while it kept running. Check its address and DNS.",
+        node_name(logs, fault.node), logs.cite(fault.evidence.front().line.source)));
+    return true;
+  });
 }
 
 void note_open_timeout(Logs& logs) {
@@ -199,7 +209,7 @@ Incident::Incident(Logs read) : logs(std::move(read)), clock_offsets(correct_clo
   note_gaps(logs, history);
   const auto incarnations = find_incarnations(logs);
   if (!history.conflict) faults = infer_faults(logs, history, incarnations);
-  std::erase_if(faults, [&](const InferredFault& fault) { return is_refuted(logs, fault); });
+  drop_refuted_exits(logs, faults);
   note_unchecked_clocks(logs, faults);
   if (faults.empty()) note_open_timeout(logs);
   add_first_controller(logs, faults, history.zookeeper_controllers);

@@ -23,7 +23,7 @@ std::string command_of(const Request& request, bool replays) {
   for (const std::string& path : request.paths) command += ' ' + scenario::shell_word(path);
   for (const auto& [option, value] :
        {std::pair("since", request.since), {"until", request.until}, {"time-zone", request.time_zone}}) {
-    if (!value.empty()) command += fmt::format(" --{}={}", option, scenario::shell_word(value));
+    if (!value.empty() && value != "UTC") command += fmt::format(" --{}={}", option, scenario::shell_word(value));
   }
   return command + (replays ? " --replay" : "");
 }

@@ -61,6 +61,9 @@ Document draw_rolling_restart(Dice& dice, const GeneratedScenario& scenario) {
   if (roll["gate"] == "port" && dice.chance(1, 2)) roll["gate"] = "controller_port";
   if (dice.chance(1, 8)) roll["initial_delay"] = up_to_timeout();
   if (roll["node"] == "brokers" && dice.chance(may_block, 8)) roll["wipe"] = "broker:1";
+  // The combinations of a Parallel StatefulSet and of Strimzi.
+  if (roll["order"] == "reverse" && roll["down_nodes"] == "wait") roll["down_nodes"] = "ignore";
+  if (roll["order"] == "controllers_first") roll["blocked_nodes"] = roll["gate"] == "min_isr" ? "retry" : "wait";
   return roll;
 }
 

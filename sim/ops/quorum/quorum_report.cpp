@@ -257,9 +257,9 @@ std::string election_note(const Quorum& quorum) {
   const quorum_report::Election latest = quorum_report::latest_election(quorum);
   if (quorum.mode() == MetadataMode::kZookeeper || latest.epoch < 1) return {};
   const std::string elections =
-      latest.epoch == 1 ? "there has been one election since the cluster was formatted"
+      latest.epoch == 1 ? "there has been one election since the cluster was created"
                         : fmt::format(
-                              "there have been {} rounds of election since the cluster was formatted, not all of "
+                              "there have been {} rounds of election since the cluster was created, not all of "
                               "which need have chosen a leader",
                               latest.epoch);
   return fmt::format(

@@ -54,8 +54,15 @@ def test_an_error_with_an_unknown_text_appears_in_the_report(incidents, tmp_path
 
 @pytest.mark.parametrize(
     "secret",
-    ['password="PLANTED";', "--password PLANTED", "-storepass PLANTED", r'{\"password\":\"PLANTED\"}',
-     "<password>PLANTED</password>", "curl -u admin:PLANTED", "digest:admin:PLANTED"],
+    [
+        'password="PLANTED";',
+        "--password PLANTED",
+        "-storepass PLANTED",
+        r"{\"password\":\"PLANTED\"}",
+        "<password>PLANTED</password>",
+        "curl -u admin:PLANTED",
+        "digest:admin:PLANTED",
+    ],
 )
 def test_a_secret_in_an_error_is_not_printed(secret, incidents, tmp_path):
     message = f"Login failed with {secret}"
@@ -187,8 +194,8 @@ def test_a_disruption_that_lasts_to_the_end_leads(incidents):
 def test_a_recovery_that_the_logs_cannot_show_is_unknown(incidents, tmp_path):
     roll = rewrite(incidents / "4.1.1-combined-roll", tmp_path / "a", lambda _, r: stock(*r) if r[1] != "INFO" else [])
     assert read(roll)["final_state"] == "unknown"
-    without_node = shutil.copytree(incidents / "3.9.1-dedicated-kill-active", tmp_path / "b")
-    shutil.rmtree(without_node / "controller-2")
+    without_node = shutil.copytree(incidents / "4.4.0-dedicated-partition-active", tmp_path / "b")
+    shutil.rmtree(without_node / "controller-1")
     assert read(without_node)["final_state"] == "unknown"
 
 
@@ -196,6 +203,26 @@ def test_logs_that_end_with_a_fetch_timeout_give_no_all_clear(tmp_path):
     line = "[RaftManager id=1] Transitioning to Prospective state due to fetch timeout"
     (tmp_path / "server.log").write_text(f"[2026-12-27 00:09:01,247] INFO {line} (org.apache.kafka.raft.X)\n")
     assert read(tmp_path)["verdict"] == "inconclusive"
+
+
+def test_an_unreachable_node_that_keeps_logging_has_not_crashed(incidents, tmp_path):
+    logs = rewrite(incidents / QUIET, tmp_path, plain)
+    end = records(logs / "broker-101")[-1][0]
+    failure = "[ReplicaFetcher replicaId=101, leaderId=102, fetcherId=0] Error connecting to node kafka-2:9092 (id: 102 rack: null)"
+    trace = ["java.net.UnknownHostException: kafka-2"]
+    added = {
+        "broker-101": [
+            (second, "WARN", failure, "org.apache.kafka.clients.NetworkClient", trace) for second in range(5, 25)
+        ],
+        "broker-102": [(60, "INFO", "Rolled new log segment at offset 9 in 1 ms.", "kafka.log.LocalLog", [])],
+    }
+    for node, entries_of_node in added.items():
+        with (logs / node / "server.log").open("a") as log:
+            for second, *record in entries_of_node:
+                log.writelines(line + "\n" for line in stock(end + datetime.timedelta(seconds=second), *record))
+    result = read(logs)
+    assert result["faults"] == []
+    assert result["verdict"] != "all_clear"
 
 
 def test_an_exit_names_its_logged_cause(tmp_path):
