@@ -2,6 +2,20 @@
 #include "sim/incident/incarnations.hpp"
 
 namespace kraftsim::incident {
+namespace {
+
+constexpr Millis kLongestExit = 45 * kSecond;
+constexpr Millis kRepeatedStep = 5 * kSecond;  // a single ZooKeeper server reads its configuration twice
+
+/// The earlier lines of a start may name no node, and a process may fail before it logs its start.
+bool shows_unlogged_start(const Event& event, const Incarnation& last) {
+  if (is(event, EventType::kFatalError)) return last.exit != nullptr && event.at > last.exit->at + kLongestExit;
+  const Event* const previous = last.exit != nullptr ? last.exit : last.ready;
+  return is(event, EventType::kReady) && !event.node.is_zookeeper && previous != nullptr &&
+         event.at > previous->at + kRepeatedStep;
+}
+
+}  // namespace
 
 std::string fatal_exit_text(const Logs& logs, const Incarnation& incarnation) {
   const Event& exit = *incarnation.exit;
@@ -12,10 +26,8 @@ std::string fatal_exit_text(const Logs& logs, const Incarnation& incarnation) {
 
 std::map<Node, std::vector<Incarnation>> find_incarnations(const Logs& logs) {
   using enum EventType;
-  constexpr Millis kScriptOutput = kMinute;      // an entry point can log for that long before the server does
-  constexpr int kBrokerStep = 4;                 // follows the start of the controller in a combined node
-  constexpr Millis kRepeatedStep = 5 * kSecond;  // a single ZooKeeper server reads its configuration twice
-  constexpr Millis kLongestExit = 45 * kSecond;
+  constexpr Millis kScriptOutput = kMinute;  // an entry point can log for that long before the server does
+  constexpr int kBrokerStep = 4;             // follows the start of the controller in a combined node
   struct Progress {
     int step = 0;
     Millis step_at = 0;
@@ -43,12 +55,8 @@ std::map<Node, std::vector<Incarnation>> find_incarnations(const Logs& logs) {
       }
       state.step = event.detail;
       state.step_at = event.at;
-    } else if (is(event, kReady) && !event.node.is_zookeeper &&
-               (own.back().ready != nullptr || own.back().exit != nullptr) &&
-               event.at > (own.back().exit != nullptr ? own.back().exit : own.back().ready)->at + kRepeatedStep) {
-      own.push_back({event.node, &event});  // the earlier lines of this start name no node
-    } else if (is(event, kFatalError) && own.back().exit != nullptr && event.at > own.back().exit->at + kLongestExit) {
-      own.push_back({event.node, &event});  // it fails before it logs its start
+    } else if (shows_unlogged_start(event, own.back())) {
+      own.push_back({event.node, &event});
     }
     Incarnation& current = own.back();
     const auto keep_first = [&](const Event*& slot, bool applies) {

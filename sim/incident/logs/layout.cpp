@@ -185,6 +185,7 @@ std::pair<Level, std::size_t> find_level(std::string_view text) {
     const std::size_t start = at;
     while (at < text.size() && is_in_word(text[at])) ++at;
     std::string_view word = text.substr(start, at - start);
+    if (word.size() < 4 || word[1] > 'Z') continue;  // levels are in capitals
     word = word == "TRACE" ? "DEBUG" : word == "WARNING" ? "WARN" : word == "SEVERE" ? "ERROR" : word;
     const auto* const known = std::ranges::find(kLevelNames, word);
     if (known != kLevelNames.end()) return {static_cast<Level>(known - kLevelNames.begin()), at};

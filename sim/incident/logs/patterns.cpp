@@ -150,7 +150,7 @@ Context context_of(std::string_view text) {
     context.node.is_zookeeper = consume(inside, "myid:") || consume(inside, "myid=");
     if (context.node.is_zookeeper && take_number(inside, context.node.id)) return context;
     for (const ContextForm& form : kContexts) {
-      if (!inside.starts_with(form.start)) continue;
+      if (!inside.starts_with(form.start.front()) || !inside.starts_with(form.start)) continue;
       std::string_view id = after(inside.substr(form.start.size()), form.before_id);
       if (!take_number(id, context.node.id)) continue;
       // Before Kafka 1.0, the controller of ZooKeeper mode wrote "[Controller 1]:".

@@ -167,7 +167,8 @@ class LogReader {
   void read_settings(const fs::path& path, const Chunks& bytes) {
     std::string text;
     for (std::string_view chunk = bytes(); !chunk.empty(); chunk = bytes()) {
-      if (std::ssize(text += chunk) <= tools::kMaxSettingsBytes) continue;
+      text += chunk;
+      if (std::ssize(text) <= tools::kMaxSettingsBytes) continue;
       throw tools::FileError(
           fmt::format("{}: expected a properties file of at most {} bytes", path.string(), tools::kMaxSettingsBytes));
     }

@@ -49,13 +49,22 @@ constexpr KnownName kFieldNames[] = {
 
 std::string_view last_segment(std::string_view path) { return path.substr(path.rfind('.') + 1); }
 
+/// The end of the string that begins at `opening`; the size of the text if it is cut.
+std::size_t closing_quote(std::string_view text, std::size_t opening) {
+  for (std::size_t at = text.find('"', opening + 1); at != kNowhere; at = text.find('"', at + 1)) {
+    const std::size_t backslashes = at - 1 - text.find_last_not_of('\\', at - 1);
+    if (backslashes % 2 == 0) return at;
+  }
+  return text.size();
+}
+
 /// The length of the JSON value at the start of `text`.
 std::size_t value_length(std::string_view text) {
   int depth = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
     if (c == '"') {
-      for (++i; i < text.size() && text[i] != '"'; ++i) i += text[i] == '\\' ? 1U : 0U;
+      i = closing_quote(text, i);
       if (depth == 0) return std::min(text.size(), i + 1);
     } else if (c == '{' || c == '[') {
       ++depth;

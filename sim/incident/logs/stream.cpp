@@ -28,11 +28,12 @@ bool may_be_warning(EventType type) {
 }  // namespace
 
 void keep_setting(std::string_view key, std::string_view value, keys::Values& settings) {
-  const keys::Declaration* const declared = cluster::find_key(key);
-  if (declared == nullptr || declared->simulator_only) return;
   const std::optional<bool> flag = tools::config_boolean(value);
   const std::optional<std::int64_t> number = flag ? std::optional<std::int64_t>(*flag) : tools::config_integer(value);
-  if (number && *number >= declared->min && *number <= declared->max) settings.emplace(key, *number);
+  if (!number) return;
+  const keys::Declaration* const declared = cluster::find_key(key);
+  if (declared == nullptr || declared->simulator_only) return;
+  if (*number >= declared->min && *number <= declared->max) settings.emplace(key, *number);
 }
 
 void Stream::finish() {

@@ -208,7 +208,8 @@ def test_logs_that_end_with_a_fetch_timeout_give_no_all_clear(tmp_path):
 def test_an_unreachable_node_that_keeps_logging_has_not_crashed(incidents, tmp_path):
     logs = rewrite(incidents / QUIET, tmp_path, plain)
     end = records(logs / "broker-101")[-1][0]
-    failure = "[ReplicaFetcher replicaId=101, leaderId=102, fetcherId=0] Error connecting to node kafka-2:9092 (id: 102 rack: null)"
+    failure = "[ReplicaFetcher replicaId=101, leaderId=102, fetcherId=0] "
+    failure += "Error connecting to node kafka-2:9092 (id: 102 rack: null)"
     trace = ["java.net.UnknownHostException: kafka-2"]
     added = {
         "broker-101": [

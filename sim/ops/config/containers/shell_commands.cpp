@@ -92,8 +92,10 @@ std::vector<ScriptCommand> Shell::commands() const {
       }
     }
     if (command.empty() || functions_.contains(command.front())) continue;
-    if (command.front() == "cd")
-      directory = command.back().starts_with('/') ? command.back() : directory + "/" + command.back();
+    if (command.front() == "cd") {
+      if (command.back().starts_with('/')) directory.clear();
+      directory.append("/").append(command.back());
+    }
     if (directory.size() > kLongestValue) directory = placeholder("PWD");
     all.push_back({std::move(command), directory, ScriptCommand::Reach::kNotAtFirstStart});
   }
