@@ -36,7 +36,7 @@ class DisruptionFinder {
       return !each.second.activity.empty() && !each.second.has_server_info;
     };
     if (std::ranges::any_of(logs_.nodes, is_filtered)) {
-      for (Disruption& each : found_) each.may_have_ended = each.is_lasting;
+      for (Disruption& each : found_) each.may_have_ended |= each.is_lasting && each.kind != kNodeDown;
     }
     std::ranges::stable_sort(found_, {}, [](const Disruption& each) { return std::pair(each.kind, each.from.at); });
     return std::move(found_);
@@ -120,8 +120,8 @@ class DisruptionFinder {
       const auto still_fails = [&](const Event& event) {
         return is(event, kConnectFailed) && event.peer() == fault.node;
       };
-      found_.back().may_have_ended =
-          !has_log(logs_, fault.node) && first_event(logs_, logs_.to - 10 * kSecond, kNever, still_fails) == nullptr;
+      found_.back().may_have_ended = !logs_.nodes.at(fault.node).has_server_info &&
+                                     first_event(logs_, logs_.to - 10 * kSecond, kNever, still_fails) == nullptr;
     }
   }
 

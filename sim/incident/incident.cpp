@@ -96,14 +96,14 @@ void note_unchecked_clocks(Logs& logs, const std::vector<InferredFault>& faults)
 
 /// A node that its peers cannot reach has not exited if it logs later without a new start.
 bool is_refuted(const Logs& logs, const InferredFault& fault) {
-  constexpr Millis kLongestExit = 30 * kSecond;
+  constexpr Millis kLastLinesOfExit = 30 * kSecond;
   const auto is_exit = [](FaultType type) { return type <= FaultType::kStop; };
   const auto is_own_exit = [&](const Event& event) {
     return event.node == fault.node &&
            is(event, EventType::kShuttingDown, EventType::kFatalError, EventType::kStarting);
   };
   return !fault.until && std::ranges::all_of(fault.types, is_exit) && has_log(logs, fault.node) &&
-         logs.nodes.at(fault.node).activity.back().to > fault.latest + kLongestExit &&
+         logs.nodes.at(fault.node).activity.back().to > fault.latest + kLastLinesOfExit &&
          first_event(logs, fault.earliest.value_or(0) - kSecond, kNever, is_own_exit) == nullptr;
 }
 

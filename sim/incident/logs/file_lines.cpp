@@ -57,6 +57,10 @@ std::uint32_t skip_preamble(std::string_view& start) {
   constexpr std::uint32_t kMostLines = 8;
   std::string_view rest = start;
   for (std::uint32_t skipped = 0; skipped <= kMostLines && !rest.empty(); ++skipped) {
+    // A container prints its own messages, and perhaps some JSON, before the server's first line.
+    const std::string_view following = after(rest, "\n");
+    const bool precedes_log = contains(following, "\n[2") && is_json_document(rest);
+    if (precedes_log && skipped > 0) break;
     if (is_json_document(rest) || csv_separator(rest)) {
       start = rest;
       return skipped;

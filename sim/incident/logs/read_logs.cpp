@@ -15,6 +15,7 @@
 #include "sim/ops/config/release.hpp"
 #include "sim/ops/limits.hpp"
 #include "sim/ops/text_lines.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::incident {
 namespace {
@@ -291,7 +292,9 @@ class LogReader {
   }
 
   [[noreturn]] void refuse(const std::vector<std::string>& paths, std::optional<std::pair<Millis, Millis>> span) const {
-    std::string found = fmt::format("no recognised message in {} lines of {} files", logs_.lines, logs_.files.size());
+    std::string found = fmt::format("no recognised message in {} of {}",
+                                    support::plural(static_cast<std::int64_t>(logs_.lines), "line", "lines"),
+                                    support::plural(std::ssize(logs_.files), "file", "files"));
     if (span && (span->second < options_.period.since || span->first > options_.period.until)) {
       throw tools::FileError(fmt::format("expected lines in the selected period, but the logs cover {} to {} ({})",
                                          options_.zone.text(span->first), options_.zone.text(span->second),

@@ -155,6 +155,13 @@ def test_exports_and_archives_give_the_clean_result(name, incidents, tmp_path):
         assert (conclusions(result), result["verdict"]) == (conclusions(clean), clean["verdict"]), form
 
 
+def test_json_in_a_banner_does_not_make_a_log_an_export(incidents, tmp_path):
+    logs = rewrite(incidents / PAUSE, tmp_path, plain)
+    for path in logs.glob("*/server.log"):
+        path.write_text('Starting\n{\n  "zone": "a"\n}\n' + path.read_text())
+    assert conclusions(read(logs)) == conclusions(read(incidents / PAUSE))
+
+
 def test_an_archive_that_cannot_be_read_is_named(incidents, tmp_path):
     done = command(shutil.make_archive(str(tmp_path / "bundle"), "xztar", incidents / QUIET))
     assert done.returncode == 3
