@@ -47,8 +47,15 @@ bool only_reads(std::string_view name, const Words& arguments) {
     return has_option(arguments, {"--user", "--client"}) ||
            (!types.empty() && is_one_of(types.front(), {"users", "clients", "ips"}));
   }
-  return has_option(arguments, {"describe", "cluster-id", "list-endpoints", "random-uuid", "info", "--verify", "ls",
-                                "get", "stat", "list"});
+  if (has_option(arguments, {"--verify"})) return true;
+  // A word such as "info" is a subcommand unless it is the value of an option, such as the name of a topic.
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const bool is_value = i > 0 && arguments[i - 1].starts_with('-') && !contains(arguments[i - 1], "=");
+    if (!is_value && is_one_of(arguments[i], {"describe", "cluster-id", "list-endpoints", "random-uuid", "info", "ls",
+                                              "get", "stat", "list"}))
+      return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -93,6 +100,8 @@ bool is_harmless(const Words& command) {
   const std::string_view name = tool_name(command.front());
   const Words arguments = words_from(command, 1);
   if (is_administration_tool(name)) return only_reads(name, arguments);
+  if (name == "sort" && has_option(arguments, {"-o", "--output"})) return false;
+  if (name == "awk" && contains_any(join_words(arguments), {"system(", "> \"", ">\""})) return false;
   if (name == "install" && has_option(arguments, {"-d"})) return true;
   if (name == "find") {
     const auto action = std::ranges::find_if(arguments, [](const auto& word) { return word.starts_with("-exec"); });
