@@ -68,8 +68,11 @@ Decision<BrokerRegistrationResponse> decide(const Image& image, const BrokerRegi
   if (const Error error = check_log_dirs(image, request); error != Error::kNone) {
     return {.records = {}, .response = {.error_code = error}, .refused = true};
   }
-  const std::optional<SupportedLevels> supported = levels_in(request.features);
-  if (supported && !supported->metadata_version.contains(finalized_metadata_version(image))) {
+  const auto is_metadata_version = [](const auto& feature) { return feature.name == kMetadataVersionFeature; };
+  if (!request.features.empty() && std::ranges::none_of(request.features, is_metadata_version)) {
+    return {.records = {}, .response = {.error_code = Error::kInvalidRegistration}, .refused = true};
+  }
+  if (!supports_finalized_levels(image, request.features)) {
     return {.records = {}, .response = {.error_code = Error::kUnsupportedVersion}, .refused = true};
   }
   // A new incarnation's epoch is the offset where its registration is written: unique and rising. The same incarnation
@@ -78,7 +81,7 @@ Decision<BrokerRegistrationResponse> decide(const Image& image, const BrokerRegi
                               .is_migrating_zk_broker = request.is_migrating_zk_broker,
                               .incarnation_id = request.incarnation_id,
                               .broker_epoch = BrokerEpoch(image.end_offset.value()),
-                              .features = feature_list(supported),
+                              .features = feature_list(levels_in(request.features)),
                               .rack = request.rack};
   if (amends) {
     record.broker_epoch = known->epoch;

@@ -16,13 +16,25 @@ constexpr std::int16_t kKraftSince[] = {21};
 constexpr std::int16_t kShareSince[] = {28, 31};
 constexpr std::int16_t kStreamsSince[] = {29};
 constexpr std::int16_t kTransactionSince[] = {24, 24};
+constexpr std::int16_t kFrom3_9[] = {21};
+constexpr std::int16_t kFrom4_0[] = {22};
+constexpr std::int16_t kFrom4_2[] = {28};
+constexpr std::int16_t kShareSupportedSince[] = {26, 31};
+constexpr std::int16_t kTransactionSupportedSince[] = {22, 22};
 constexpr Feature kFeatures[] = {
-    {.name = kEligibleLeaderReplicas, .stable = 1, .since = kElrSince, .needs_metadata_version = 23},
-    {.name = "group.version", .stable = 1, .since = kGroupSince},
-    {.name = "kraft.version", .stable = 1, .since = kKraftSince},
-    {.name = "share.version", .stable = 1, .since = kShareSince},
-    {.name = "streams.version", .stable = 0, .since = kStreamsSince},
-    {.name = "transaction.version", .stable = 2, .since = kTransactionSince},
+    {.name = kEligibleLeaderReplicas,
+     .stable = 1,
+     .since = kElrSince,
+     .needs_metadata_version = 23,
+     .supported_since = kFrom4_0},
+    {.name = "group.version", .stable = 1, .since = kGroupSince, .supported_since = kFrom4_0},
+    {.name = "kraft.version", .stable = 1, .since = kKraftSince, .supported_since = kFrom3_9},
+    {.name = "share.version", .stable = 1, .since = kShareSince, .supported_since = kShareSupportedSince},
+    {.name = "streams.version", .stable = 0, .since = kStreamsSince, .supported_since = kFrom4_2},
+    {.name = "transaction.version",
+     .stable = 2,
+     .since = kTransactionSince,
+     .supported_since = kTransactionSupportedSince},
 };
 
 /// Levels of metadata.version whose records differ from those of the level before: down from one of these, something

@@ -22,6 +22,10 @@ inline constexpr std::int16_t kNewestMetadataVersion = 33;
 inline constexpr std::int16_t kDefaultMetadataVersion = 27;
 inline constexpr std::int16_t kUnstableDefaultMetadataVersion = 29;
 
+/// Every level whose records this library can read.
+inline constexpr SupportedLevels kAllLevels{.metadata_version = {kOldestMetadataVersion, kNewestMetadataVersion},
+                                            .kraft_version = {0, 1}};
+
 /// "4.1-IV1" for level 27 of metadata.version; empty: Kafka up to 4.4 has no such level.
 [[nodiscard]] std::string_view metadata_version_name(std::int16_t level);
 /// The level of a name, or the newest level of a release such as "4.1" or "4.1.1"; 0: there is none.
@@ -36,6 +40,7 @@ struct Feature {
   std::int16_t stable;                      // the highest stable level in Kafka 4.1
   std::span<const std::int16_t> since;      // [i]: the metadata.version from which new clusters have level i + 1
   std::int16_t needs_metadata_version = 0;  // at level 1 and above
+  std::span<const std::int16_t> supported_since{};  // [i]: the first metadata.version of the release with level i + 1
 
   [[nodiscard]] std::int16_t highest() const { return static_cast<std::int16_t>(since.size()); }
   /// That a new cluster has, if nobody says otherwise.

@@ -1,6 +1,9 @@
 // The ranges of each release are those of its MetadataVersion and KRaftVersion, without unstable levels.
 #include "core/metadata/supported_levels.hpp"
 
+#include <algorithm>
+#include <string>
+
 #include "core/base/check.hpp"
 #include "core/metadata/feature_control.hpp"
 
@@ -11,14 +14,19 @@ constexpr std::int16_t kFirstWithControllerRegistration = 15;  // 3.7-IV0
 constexpr std::int16_t kFirstWithDynamicQuorum = 21;           // 3.9-IV0
 constexpr std::int16_t kFirstOfKafka4 = 22;                    // 4.0-IV0
 
-protocol::SupportedFeature listed_feature(const char* name, const LevelRange& range) {
-  return {.name = name, .min_supported_version = range.min, .max_supported_version = range.max};
+protocol::SupportedFeature listed_feature(std::string_view name, const LevelRange& range) {
+  return {.name = std::string(name), .min_supported_version = range.min, .max_supported_version = range.max};
 }
 
 }  // namespace
 
-const LevelRange& SupportedLevels::of(std::string_view feature) const {
-  return feature == kMetadataVersionFeature ? metadata_version : kraft_version;
+LevelRange SupportedLevels::of(std::string_view feature) const {
+  if (feature == kMetadataVersionFeature) return metadata_version;
+  if (feature == kKRaftVersionFeature) return kraft_version;
+  const auto known = std::ranges::find(features(), feature, &Feature::name);
+  if (known == features().end()) return {};
+  const auto is_released = [&](std::int16_t since) { return since <= metadata_version.max; };
+  return {.min = 0, .max = static_cast<std::int16_t>(std::ranges::count_if(known->supported_since, is_released))};
 }
 
 SupportedLevels levels_of_release(std::string_view release) {
@@ -43,6 +51,27 @@ std::optional<SupportedLevels> levels_in(const FeatureList& features) {
     return LevelRange{.min = feature.min_supported_version, .max = feature.max_supported_version};
   };
   return SupportedLevels{.metadata_version = range(features[0]), .kraft_version = range(features[1])};
+}
+
+FeatureList all_features(const SupportedLevels& levels) {
+  FeatureList list{listed_feature(kMetadataVersionFeature, levels.metadata_version)};
+  for (const Feature& feature : features()) {
+    if (const LevelRange range = levels.of(feature.name); range.max > 0) {
+      list.push_back(listed_feature(feature.name, range));
+    }
+  }
+  return list;
+}
+
+bool supports_finalized_levels(const Image& image, const FeatureList& listed) {
+  if (const auto levels = levels_in(listed))
+    return levels->metadata_version.contains(finalized_metadata_version(image));
+  return listed.empty() || std::ranges::all_of(image.features, [&](const auto& finalized) {
+           return std::ranges::any_of(listed, [&](const protocol::SupportedFeature& feature) {
+             return feature.name == finalized.key && feature.min_supported_version <= finalized.value &&
+                    finalized.value <= feature.max_supported_version;
+           });
+         });
 }
 
 std::int16_t finalized_metadata_version(const Image& image) {

@@ -27,8 +27,8 @@ struct SupportedLevels {
   LevelRange metadata_version{};
   LevelRange kraft_version{};
 
-  /// `feature` is one of the two.
-  [[nodiscard]] const LevelRange& of(std::string_view feature) const;
+  /// The range of any other feature follows from the newest metadata.version, which identifies the release.
+  [[nodiscard]] LevelRange of(std::string_view feature) const;
   friend bool operator==(const SupportedLevels&, const SupportedLevels&) = default;
 };
 
@@ -40,6 +40,9 @@ using FeatureList = records::Array<protocol::SupportedFeature>;
 [[nodiscard]] FeatureList feature_list(const std::optional<SupportedLevels>& levels);
 /// The inverse. None for any other list, which could not be written back to a snapshot unchanged.
 [[nodiscard]] std::optional<SupportedLevels> levels_in(const FeatureList& features);
+
+/// Every feature of which such a node supports a level above 0, as Kafka's registrations list them.
+[[nodiscard]] FeatureList all_features(const SupportedLevels& levels);
 
 /// What a controller needs beside the metadata to check a feature level. Nodes of a cluster in which all run one
 /// release need not state their levels, and its controllers need not register.
@@ -64,6 +67,9 @@ struct Image;
 
 /// Zero while the log is empty.
 [[nodiscard]] std::int16_t finalized_metadata_version(const Image& image);
+/// Whether a broker that lists these features can run the finalized levels (ClusterControlManager.registerBroker). Of
+/// a list from `feature_list`, only metadata.version is compared. An empty list states nothing, and is accepted.
+[[nodiscard]] bool supports_finalized_levels(const Image& image, const FeatureList& listed);
 /// Controllers register from metadata.version 3.7-IV0 on.
 [[nodiscard]] bool has_controller_registration(std::int16_t metadata_version);
 /// FeatureControlManager.reasonNotSupported, which reports only the first of them. Registrations count whether or not

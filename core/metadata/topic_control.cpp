@@ -138,6 +138,22 @@ void append_topic(const Image& image, const NewTopic& topic, TopicId id, const s
 
 using MorePartitions = CreatePartitionsRequest::CreatePartitionsTopic;
 
+bool is_named_once(const CreatePartitionsRequest& request, const MorePartitions& asked) {
+  return std::ranges::count(request.topics, asked.name, &MorePartitions::name) == 1;
+}
+
+/// ReplicationControlManager.validateTotalNumberOfPartitions, from Kafka 4.3.2 on.
+bool adds_too_many(const Image& image, const CreatePartitionsRequest& request) {
+  constexpr std::int64_t kMaxAddedPartitions = 10'000;
+  std::int64_t added = 0;
+  for (const MorePartitions& asked : request.topics) {
+    const Topic* const topic = image.topic(asked.name);
+    if (topic == nullptr || !is_named_once(request, asked)) continue;
+    added += std::max<std::int64_t>(0, asked.count - static_cast<std::int64_t>(topic->partitions.size()));
+  }
+  return added > kMaxAddedPartitions;
+}
+
 /// Every check, then every draw.
 Error add_partitions(const Image& image, const MorePartitions& asked, const std::vector<UsableBroker>& usable, Rng& rng,
                      MetadataRecords& records) {
@@ -221,9 +237,13 @@ Decision<CreateTopicsResponse> decide(const Image& image, const CreateTopicsRequ
 Decision<CreatePartitionsResponse> decide(const Image& image, const CreatePartitionsRequest& request, Rng& rng) {
   const std::vector<UsableBroker> usable = usable_brokers(image);
   Decision<CreatePartitionsResponse> decision{.records = {}, .response = answer_to(request)};
+  if (adds_too_many(image, request)) {
+    for (auto& result : decision.response.results) result.error_code = Error::kPolicyViolation;
+    return decision;
+  }
   auto result = decision.response.results.begin();
   for (const MorePartitions& asked : request.topics) {
-    const bool once = std::ranges::count(request.topics, asked.name, &MorePartitions::name) == 1;
+    const bool once = is_named_once(request, asked);
     result++->error_code = once ? add_partitions(image, asked, usable, rng, decision.records) : Error::kInvalidRequest;
   }
   return decision;

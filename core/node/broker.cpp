@@ -45,6 +45,7 @@ void Broker::step(Time now, Input&& input, const Surroundings& known, Effects& e
                         [](RaftNews&&) { ENSURE(false, "news of Raft are for the broker's metadata loader"); },
                         [](Tick&&) {},
                         [&](Disconnected&& in) {
+                          if (replacement_) replacement_->disconnected(now, in);
                           heartbeats_.disconnected(now, in);
                           forwarding_.disconnected(now, in);
                           altering_.disconnected(now, in);
@@ -86,6 +87,7 @@ void Broker::receive(Time now, Rpc&& rpc, Effects& effects) {
                          .client = ControllerChannel::Client{.id = rpc.from, .correlation_id = rpc.correlation_id}});
     return;
   }
+  if (replacement_ && replacement_->receive(now, rpc)) return;
   if (const auto own = heartbeats_.receive(now, rpc, effects)) {
     lifecycle().responded(now, *own->response);
   } else if (auto forwarded = forwarding_.receive(now, rpc, effects)) {
@@ -124,6 +126,7 @@ void Broker::converse(Time now, const Surroundings& known, Effects& effects) {
     heartbeats_.enqueue({.body = std::move(*request), .created = now, .client = std::nullopt});
   }
   heartbeats_.send(now, known.leader_id, next_correlation_id_, effects);
+  if (replacement_) replacement_->flush(next_correlation_id_, effects);
   failed.clear();
   forwarding_.expire(now, effects, failed);
   for (ControllerChannel::Result& result : failed) answer(std::move(result), effects);

@@ -27,6 +27,13 @@ class Lifecycle {
   /// Applies the timeouts of the first registration, the controlled shutdown and the report of a failed directory.
   virtual std::optional<LifecycleTimedOut> expire(Time now) = 0;
 
+  // An implementation with its own channel to the controller has no `next_request`, and overrides these.
+  /// Whether the response is for that channel.
+  [[nodiscard]] virtual bool receive(Time /*now*/, const Rpc& /*response*/) { return false; }
+  virtual void disconnected(Time /*now*/, const Disconnected& /*connection*/) {}
+  /// Adds the channel's requests, closed connections and notices to `effects`.
+  virtual void flush(CorrelationId& /*next_correlation_id*/, Effects& /*effects*/) {}
+
   [[nodiscard]] virtual BrokerState state() const = 0;
   /// None before the registration was accepted.
   [[nodiscard]] virtual std::optional<BrokerEpoch> broker_epoch() const = 0;

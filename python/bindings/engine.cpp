@@ -11,6 +11,7 @@
 #include "python/bindings/away.hpp"
 #include "sim/external/machine/environment.hpp"
 #include "sim/external/machine/installation.hpp"
+#include "sim/external/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_document.hpp"
 
@@ -145,9 +146,10 @@ void bind_engine(pybind11::module_& module) {
              "Makes later runs use a directory, and returns the release of its jars. None selects the cache.");
   module.def(
       "prepare_engine",
-      [](const std::string& release) { without_gil([&] { external::prepare(release, [](const std::string&) {}); }); },
-      "Raises EngineError unless runs on this release can start.");
-  module.def("known_release", &scenario::known_release, "The supported release that represents a release of jars.");
+      [](const std::vector<std::string>& releases) { without_gil([&] { external::prepare(releases, {}); }); },
+      "Raises EngineError unless a run with these releases can start.");
+  module.attr("LOCAL_SUFFIX") = std::string(cluster::kLocalSuffix);
+  module.def("known_release", &external::known_release, "The supported release that represents a release of jars.");
   module.def("check_engine", &check_engine, "Raises ValueError unless this is the name of an engine.");
 }
 

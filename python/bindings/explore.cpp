@@ -41,9 +41,9 @@ explore::Exploration exploration_of(const ExploreArguments& arguments) {
   return {text, path, options, settings};
 }
 
-/// The plan, and the options of the command that select it. `jars` is the release in a Kafka home directory.
+/// The plan, and the options of the command that select it.
 py::tuple plan_exploration(const ExploreArguments& arguments, const SeedRanges& seeds, int jobs,
-                           const PropertyArguments& predicate, const std::optional<std::string>& jars) {
+                           const PropertyArguments& predicate) {
   const explore::Exploration exploration = exploration_of(arguments);
   const PythonProperty property(predicate, exploration.path());
   std::optional<explore::Plan> plan = away_from_python(
@@ -53,7 +53,6 @@ py::tuple plan_exploration(const ExploreArguments& arguments, const SeedRanges& 
       },
       [] {});
   if (!plan) throw std::logic_error("only a signal stops the planning, and that raises an exception");
-  if (jars && !plan->engine_release.empty()) plan->engine_release = *jars;
   return py::make_tuple(saved_plan(*plan).dump(), exploration.options_text() + " --seeds " + plan->seeds);
 }
 

@@ -97,7 +97,7 @@ void bind_scenario(py::module_& module) {
       .def_readonly("description", &Scenario::description)
       .def_readonly("arguments", &Scenario::arguments)
       .def_property_readonly("engine", &kraft_engine)
-      .def_property_readonly("engine_release", &scenario::engine_release)
+      .def_property_readonly("engine_releases", &scenario::engine_releases)
       .def_property_readonly("hash", [](const Scenario& s) { return kraft::hex(s.hash); })
       .def_property_readonly("duration_ns", [](const Scenario& s) { return s.duration.count(); })
       .def_property_readonly("coordination", [](const Scenario& s) { return py::tuple(py::cast(coordinations(s))); })

@@ -10,6 +10,7 @@
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
 #include "python/bindings/property.hpp"
+#include "sim/external/machine/installation.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/swarm.hpp"
@@ -27,9 +28,11 @@ using scenario::mode_named;
 
 /// Raises ValueError unless a swarm can run with these arguments.
 scenario::SwarmEngine swarm_engine(const std::string& coordination, const std::string& name,
-                                   const std::string& release) {
+                                   const std::string& release, const std::vector<std::string>& upgrade_from) {
   const scenario::SwarmEngine engine = scenario::swarm_engine_named(name);
-  if (const auto error = swarm_usage_error(mode_named(coordination), engine, release)) throw py::value_error(*error);
+  if (const auto error = swarm_usage_error(mode_named(coordination), engine, release, upgrade_from)) {
+    throw py::value_error(*error);
+  }
   return engine;
 }
 
@@ -46,9 +49,11 @@ scenario::FaultSearch fault_search(const SearchArguments& arguments) {
   return {text, path, options, settings};
 }
 
-/// The seeds, the metadata mode, the engine, its release, the given scenario, stop_at_first and allow_known_bugs.
+/// The seeds, the metadata mode, the engine, its release, the given scenario, stop_at_first, allow_known_bugs, and the
+/// releases to upgrade from.
 using SwarmArguments =
-    std::tuple<SeedRanges, std::string, std::string, std::string, std::optional<SearchArguments>, bool, bool>;
+    std::tuple<SeedRanges, std::string, std::string, std::string, std::optional<SearchArguments>, bool, bool,
+               std::vector<std::string>>;
 
 /// One swarm and the parts that it has so far. Python stores and sends parts as text (saved_part.hpp).
 class PartialSwarm {
@@ -108,6 +113,8 @@ class PartialSwarm {
     facts.wall_ns = wall_ns;
     facts.engine_release = jars.value_or(result.release);
     facts.kafka_home_argument = home;
+    facts.upgrade_from = options_.upgrade_from;
+    if (!result.release.empty()) facts.engine_program = external::custom_program().value_or("");
     if (search_) {
       facts.file_arguments = " " + scenario::shell_word(search_->path()) + settings + search_->options_text();
       facts.notes = search_->notes();
@@ -123,7 +130,7 @@ class PartialSwarm {
  private:
   /// Sets `search_`, to which the options refer.
   scenario::SwarmOptions options_of(const SwarmArguments& arguments) {
-    const auto& [seeds, mode, engine, release, search, stop_at_first, allow_known_bugs] = arguments;
+    const auto& [seeds, mode, engine, release, search, stop_at_first, allow_known_bugs, upgrade_from] = arguments;
     scenario::SwarmOptions options;
     options.stop_at_first = stop_at_first;
     options.allow_known_bugs = allow_known_bugs;
@@ -131,7 +138,8 @@ class PartialSwarm {
       options.search = &search_.emplace(fault_search(*search));
     } else {
       options.coordination = mode_named(mode);
-      options.engine = swarm_engine(mode, engine, release);
+      options.engine = swarm_engine(mode, engine, release, upgrade_from);
+      options.upgrade_from = upgrade_from;
       options.release = release;
     }
     return options;
@@ -163,18 +171,21 @@ void bind_swarm(py::module_& module) {
       "The text of a given scenario with the faults that a seed generates.");
   module.def(
       "swarm_release",
-      [](const std::string& coordination, const std::string& engine, const std::string& release) {
-        const bool native = swarm_engine(coordination, engine, release) == scenario::SwarmEngine::kNative;
-        return native ? "" : external::full_release(release);
+      [](const std::string& coordination, const std::string& engine, const std::string& release,
+         const std::vector<std::string>& upgrade_from) {
+        const bool native = swarm_engine(coordination, engine, release, upgrade_from) == scenario::SwarmEngine::kNative;
+        return native ? "" : external::full_name(release);
       },
       "Checks the arguments of a swarm, and returns the release that it needs; empty for the native engine.");
   module.def(
       "draw",
-      [](std::uint64_t seed, const std::string& coordination, const std::string& engine, const std::string& release) {
-        return scenario::text_of(
-            draw_scenario(seed, mode_named(coordination), swarm_engine(coordination, engine, release), release));
+      [](std::uint64_t seed, const std::string& coordination, const std::string& engine, const std::string& release,
+         const std::vector<std::string>& upgrade_from) {
+        const scenario::SwarmEngine checked = swarm_engine(coordination, engine, release, upgrade_from);
+        return scenario::text_of(draw_scenario(seed, mode_named(coordination), checked, release, upgrade_from));
       },
       py::arg("seed"), py::arg("coordination"), py::arg("engine") = "native", py::arg("release") = "",
+      py::arg("upgrade_from") = std::vector<std::string>(),
       "The text of the scenario that a seed draws.");
 }
 

@@ -35,9 +35,9 @@ class Planned(NamedTuple):
     modes: Sequence[str]
 
     @property
-    def release(self) -> str | None:
-        """The Kafka release that these runs need; None if they are all native."""
-        return self.scenario._checked.engine_release if "kraft" in self.modes else None
+    def releases(self) -> tuple[str, ...]:
+        """The Kafka releases that these runs need; none if they are all native."""
+        return tuple(self.scenario._checked.engine_releases) if "kraft" in self.modes else ()
 
 
 def one_mode(scenario: Scenario, coordination: str | None) -> Planned:
@@ -66,7 +66,7 @@ def choose(
     if engine not in (None, "native") and not any("kraft" in one.modes for one in chosen):
         _core.check_engine(engine)
         raise ValueError(f'engine="{engine}" requires the metadata mode "kraft", got "{chosen[0].modes[0]}"')
-    if kafka_home is not None and not engine_varies and not any(one.release for one in chosen):
+    if kafka_home is not None and not engine_varies and not any(one.releases for one in chosen):
         raise ValueError(UNUSED_KAFKA_HOME)
     return [one.scenario for one in chosen]
 
@@ -77,7 +77,7 @@ def _with_choice(planned: Planned, engine: str | None, kafka_home: Directory | N
         return scenario
     if engine is None and defaults.engine and not scenario._names_engine:
         engine = defaults.engine
-    if not (engine_varies or (planned.release if engine is None else engine != "native")):
+    if not (engine_varies or (planned.releases if engine is None else engine != "native")):
         return scenario.with_engine(engine)
     if kafka_home is None and scenario.kafka_home is None:
         kafka_home = defaults.kafka_home
@@ -90,7 +90,7 @@ def engine_for(*planned: Planned) -> Iterator[None]:
     """Makes the engine of these runs ready, if they need one. Raises EngineError if it is unavailable."""
     with ExitStack() as stack:
         for one in planned:
-            stack.enter_context(ready(one.release, one.scenario._home))
+            stack.enter_context(ready(one.releases, one.scenario._home))
         yield
 
 
@@ -106,11 +106,11 @@ def given_scenario(
 
 
 @contextmanager
-def ready(release: str | None, home: KafkaHome | None) -> Iterator[None]:
-    """Runs of this release, if there is one, can start inside the block."""
-    with selected(home) if release else nullcontext():
-        if release:
-            _core.prepare_engine(release)
+def ready(releases: Sequence[str], home: KafkaHome | None) -> Iterator[None]:
+    """Runs with these releases, if there are any, can start inside the block."""
+    with selected(home) if releases else nullcontext():
+        if releases:
+            _core.prepare_engine(list(releases))
         yield
 
 

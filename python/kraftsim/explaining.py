@@ -116,7 +116,7 @@ def explain(scenario: Source, seed: int | None = None, *, what: str | None = Non
     at_ns = None if at is None else nanoseconds("at", at, SECOND_NS)
     seed = None if seed is None else checked(seed)
     planned = one_mode(scenario, coordination)
-    arguments = scenario._checked.arguments if planned.release else ""
+    arguments = scenario._checked.arguments if planned.releases else ""
     with engine_for(planned):
         text, result, page, stopped = _core.explain(scenario.text, scenario.path, seed, coordination, what, at_ns,
                                                     metric, reruns, forks, checked_jobs(jobs), arguments, progress)

@@ -58,7 +58,7 @@ class Planned(NamedTuple):
     plan: str  # as sim/explore/saved.hpp writes it
     command: str
     path: str
-    release: str | None  # of the Kafka engine
+    releases: tuple[str, ...]  # of the Kafka engine
     home: KafkaHome | None
     simulator: str = _core.SIMULATOR
 

@@ -148,19 +148,18 @@ def _plan(
     checked: Property | None,
 ) -> Planned:
     scenario = chosen.scenario
-    home = scenario._home if chosen.release else None
+    home = scenario._home if chosen.releases else None
     predicate = checked.for_core(home) if checked else None
-    jars = home.release if home else None
     try:
-        with engine_choice.ready(chosen.release, home):
-            plan, options = _core.plan_exploration(arguments, seed_ranges(seeds), jobs, predicate, jars)
+        with engine_choice.ready(chosen.releases, home):
+            plan, options = _core.plan_exploration(arguments, seed_ranges(seeds), jobs, predicate)
     except ValueError as error:
         option, _, problem = str(error).partition(":")
         if option not in _ARGUMENT_BY_OPTION:
             raise
         raise ValueError(f"{_ARGUMENT_BY_OPTION[option]}:{problem}") from None
     command = f"kraftsim explore {shlex.quote(scenario.path)}{scenario._checked.arguments}{argument(home)}{options}"
-    return Planned(arguments, plan, command, scenario.path, chosen.release, home)
+    return Planned(arguments, plan, command, scenario.path, chosen.releases, home)
 
 
 def _parts_of(exploration: Exploration, planned: Planned) -> list[str]:
@@ -185,7 +184,7 @@ def _run(  # noqa: PLR0913
 ) -> None:
     """Adds the missing runs to `partial`. Raises what interrupts it."""
     predicate = checked.for_core(planned.home) if checked else None
-    with engine_choice.ready(planned.release, planned.home):
+    with engine_choice.ready(planned.releases, planned.home):
         stopped = partial.run(planned.arguments, wanted.first, wanted.last, jobs, seconds, tell, predicate)
     if stopped:
         raise stopped

@@ -67,8 +67,9 @@ class Scenario:
 
     @property
     def _all_settings(self) -> tuple[tuple[str, str], ...]:
-        """The settings, and the release that the Kafka home directory implies."""
-        if self._home is None:
+        """The settings, and the release that the Kafka home directory implies if the scenario has only one."""
+        releases = self._checked.engine_releases
+        if self._home is None or len(releases) > 1 or any(name.endswith(_core.LOCAL_SUFFIX) for name in releases):
             return self._settings
         return (*self._settings, ("/kafka", json.dumps(_core.known_release(self._home.release))))
 

@@ -84,7 +84,7 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
     path, seconds = _beside(scenario, "<shrunk>"), in_seconds("seconds", seconds)
     planned = one_mode(scenario, coordination)
-    home = scenario._home if planned.release else None
+    home = scenario._home if planned.releases else None
     checked = Property.of(holds, fails)
     requested_replay.check(checked)
     tell = progress or Status().shrinking
@@ -124,7 +124,7 @@ def materialise(scenario: Source, seed: int | None = None, *, coordination: Mode
     path, planned = _beside(scenario, "<materialised>"), one_mode(scenario, coordination)
     with engine_for(planned):
         text = _core.materialise(scenario.text, path, seed, coordination)
-    return Scenario(text, path, home=scenario._home if planned.release else None)
+    return Scenario(text, path, home=scenario._home if planned.releases else None)
 
 
 def _beside(scenario: Scenario, name: str) -> str:

@@ -679,6 +679,7 @@ class Replay(SpecObject):
     - invariant: The invariant that the run violated.
     - property: The name of the Python predicate that the run failed.
     - digest: The digest of the run.
+    - builds: The code that ran on the Kafka engine. `kraftsim replay` reports if it runs other code.
     """
 
     seed: str
@@ -686,6 +687,24 @@ class Replay(SpecObject):
     invariant: str | None = None
     property: str | None = None
     digest: str | None = None
+    builds: Sequence[Build] | None = None
+    _classes = {"builds": "Build"}
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class Build(SpecObject):
+    """One release of Kafka in a saved run.
+
+    - release: The release that the engine reported.
+    - jars: The digest of the jars.
+    - local: Whether the jars were those of --kafka-home. Default: false.
+    - program: The program in KRAFTSIM_ENGINE_COMMAND, if one replaced the JVM.
+    """
+
+    release: str
+    jars: str | None = None
+    local: bool | None = None
+    program: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
@@ -1170,14 +1189,15 @@ class Administration(Workload):
       credentials, delegation tokens, features, and the partitions and replica assignments of created topics. A few
       of those requests are invalid, and fail. `fuzz` (KRaft only, without producers): every controller API, often
       with stale or invalid fields, for testing the controller. It reuses the topic names a to f, and registers
-      three brokers that have no process. Default: "all".
+      three brokers that have no process. `limits`: the same, but some requests have a number at the limit of its
+      type, and some registrations lack a finalized feature. Default: "all".
     - throttle_bytes: KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one
       request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's
       leader.replication.throttled.replicas (about eight per replica). Default: 0.
     """
 
     every: Duration
-    requests: Literal["all", "configs", "acls", "fuzz"] | None = None
+    requests: Literal["all", "configs", "acls", "fuzz", "limits"] | None = None
     throttle_bytes: int | None = None
     _kind = "administration"
 
@@ -1969,7 +1989,8 @@ class ScenarioFields(TypedDict, total=False):
     - migration: Timing and steps of the migration (migration only).
     - kafka: The Kafka release to simulate. Defaults to the newest supported. An older release, such as "3.6",
       reverts later changes in behaviour (`kraftsim list versions`). "3.9" means 3.9.0; a patch release, such as
-      "3.9.2", includes its backports. Explicit settings take precedence.
+      "3.9.2", includes its backports. Explicit settings take precedence. On the Kafka engine, "4.4.0-local" means
+      the build of that release in --kafka-home.
     - engine: The KRaft implementation that the controllers run (kraft only). native: kraftsim's own; kafka: Apache
       Kafka's Raft client and QuorumController, of the release in `kafka`; kafka-raft: Kafka's Raft client under
       kraftsim's controller. Brokers are native unless `nodes` specifies an engine. Default: "native".

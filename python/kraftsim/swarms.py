@@ -55,6 +55,11 @@ class _Engine(NamedTuple):
     runs_by_bug: dict[str, int] = {}
     bug_by_seed: dict[int, str] = {}
     search: _Search | None = None
+    other_releases: tuple[str, ...] = ()  # that generated scenarios upgrade from, or that the given scenario also runs
+
+    @property
+    def releases(self) -> tuple[str, ...]:
+        return (self.release, *self.other_releases) if self.release else ()
 
 
 class _Search(NamedTuple):
@@ -88,7 +93,8 @@ class _Plan(NamedTuple):
     def start(self) -> _core.PartialSwarm:
         """The swarm without runs."""
         return _core.PartialSwarm((self.seeds, self.coordination, self.engine.name, self.engine.release,
-                                   self.engine.search, self.stop_at_first, self.allow_known_bugs))
+                                   self.engine.search, self.stop_at_first, self.allow_known_bugs,
+                                   self.engine.other_releases))
 
     def parts_of(self, swarm: Swarm) -> list[str]:
         """Raises ValueError unless the swarm has this plan."""
@@ -109,7 +115,8 @@ class _EngineFailure(Failure):
         if search := self._engine.search:
             path = os.path.join(os.path.dirname(search.path), f"<swarm seed {self.seed}>")  # for relative paths
             return Scenario(_core.draw_faults(self.seed, search), path, home=self._engine.home)
-        text = _core.draw(self.seed, self.coordination, self._engine.name, self._engine.release)
+        text = _core.draw(self.seed, self.coordination, self._engine.name, self._engine.release,
+                          self._engine.other_releases)
         return Scenario(text, f"<swarm seed {self.seed}>", home=self._engine.home)
 
     @property
@@ -230,7 +237,8 @@ def swarm(seeds: Iterable[int] | str | None = None, *, seconds: Duration | None 
           kafka: str | None = None, kafka_home: Directory | None = None, scenario: Source | None = None,
           overlap: int = 1, faults: Sequence[str] = (), settle: Duration = 60, keep_faults: bool = False,
           holds: Predicate | None = None, fails: Predicate | None = None, allow_known_bugs: bool = False,
-          executor: Executor | None = None, shard: tuple[int, int] | None = None, resume: Swarm | None = None) -> Swarm:
+          executor: Executor | None = None, shard: tuple[int, int] | None = None, resume: Swarm | None = None,
+          upgrade_from: str | Sequence[str] = ()) -> Swarm:
     """Generates and runs a random scenario for each seed to find invariant violations, as `kraftsim swarm` does.
 
     - seeds: as for `sweep`. Default: "1-10000", or as many seeds as fit in `seconds`.
@@ -244,6 +252,7 @@ def swarm(seeds: Iterable[int] | str | None = None, *, seconds: Duration | None 
     - engine: as for `run`, or "mixed" to choose an engine for each controller. Default: "native".
     - kafka: the Kafka release of that engine. Default: the newest, or the one in `kafka_home`.
     - kafka_home: as for `run`.
+    - upgrade_from: start each cluster on one of these releases, and upgrade it to `kafka` or `kafka_home`.
     - holds, fails: your own property, as for `check`. It is evaluated on each run that passed, from several threads.
     - scenario: any source that `load` accepts. Only its faults are then generated, its expectations are checked too,
       and the default seeds are "1-200". The remaining arguments require it.
@@ -267,18 +276,22 @@ def swarm(seeds: Iterable[int] | str | None = None, *, seconds: Duration | None 
         raise ValueError(f'seeds: expected a range such as "1-10000", got {seeds!r}')
     checked = Property.of(holds, fails)
     requested_replay.check(checked)
+    older = (upgrade_from,) if isinstance(upgrade_from, str) else tuple(upgrade_from)
     if scenario is None:
         if (overlap, tuple(faults), settle, keep_faults) != (1, (), 60, False):
             raise ValueError("overlap, faults, settle and keep_faults require a scenario")
         coordination = coordination or "kraft"
-        chosen = _choose_engine(coordination, engine, kafka, kafka_home)
+        chosen = _choose_engine(coordination, engine, kafka, kafka_home, older)
         settings = ""
+    elif older:
+        raise ValueError('upgrade_from: expected no scenario; give its restarts a "kafka" and pass keep_faults instead')
     else:
         planned = engine_choice.given_scenario(scenario, coordination, engine, kafka, kafka_home)
         given = planned.scenario
         search = _Search(given.text, given.path, coordination, overlap, nanoseconds("settle", settle, SECOND_NS),
                          [faults] if isinstance(faults, str) else list(faults), keep_faults)
-        chosen = _Engine(given.engine, planned.release or "", given._home, search=search)
+        release, *others = planned.releases or ("",)
+        chosen = _Engine(given.engine, release, given._home, search=search, other_releases=tuple(others))
         coordination, settings = "kraft", given._checked.arguments  # the scenario decides the modes
     plan = _Plan(some, coordination, chosen, stop_at_first, allow_known_bugs, settings, checked.name if checked else None)
     partial, threads = plan.start(), checked_jobs(jobs)
@@ -325,7 +338,7 @@ def merge_swarms(swarms: list[Swarm]) -> Swarm:
 def _run(plan: _Plan, partial: _core.PartialSwarm, wanted: Gap, jobs: int, seconds: float | None,
          checked: Property | None, tell: Callable[[int, int], object] | None) -> None:
     """Adds the missing runs to `partial`. Raises what interrupts it."""
-    with engine_choice.ready(plan.engine.release, plan.engine.home):
+    with engine_choice.ready(plan.engine.releases, plan.engine.home):
         stopped = partial.run(wanted.first, wanted.last, jobs, seconds, tell,
                               checked.for_core(plan.engine.home) if checked else None)
     if stopped:
@@ -364,19 +377,21 @@ def _ascending(ranges: Iterable[Stretch]) -> list[Stretch]:
     return joined
 
 
-def _choose_engine(coordination: str, engine: str | None, kafka: str | None, kafka_home: Directory | None) -> _Engine:
+def _choose_engine(coordination: str, engine: str | None, kafka: str | None, kafka_home: Directory | None,
+                   upgrade_from: tuple[str, ...]) -> _Engine:
     """Applies the defaults and checks the arguments. Raises ValueError."""
     defaults = engine_choice.defaults if coordination == "kraft" else engine_choice.Defaults()
     name = engine if engine is not None else defaults.engine or "native"
     if name != "native" and kafka is None and kafka_home is None:
         kafka, kafka_home = defaults.kafka, defaults.kafka_home
-    release = _core.swarm_release(coordination, name, kafka or "")
+    release = _core.swarm_release(coordination, name, kafka or "", upgrade_from)
+    older = tuple(_core.swarm_release(coordination, name, each, ()) for each in upgrade_from)
     if kafka_home is None:
-        return _Engine(name, release)
+        return _Engine(name, release, other_releases=older)
     if not release:
         raise ValueError(engine_choice.UNUSED_KAFKA_HOME)
     home = locate(kafka_home)
     in_home = _core.known_release(home.release)
     if kafka and not f"{in_home}.".startswith(f"{kafka}."):
         raise ValueError(f'kafka: expected "{in_home}", the release in kafka_home, got "{kafka}"')
-    return _Engine(name, in_home, home)
+    return _Engine(name, in_home + _core.LOCAL_SUFFIX if older else in_home, home, other_releases=older)

@@ -91,6 +91,7 @@ const std::vector<Card>& invariants() {
       SnapshotTellsVoters::kCard,
       JoinsWithoutWaiting::kCard,
       NoFatalFault::kCard,
+      SettingsTakeEffect::kCard,
   });
   return kCards;
 }
@@ -150,9 +151,10 @@ std::optional<Violation> Checker::after_step(const kraft_host::KraftCluster& clu
   if (node.is_external()) {
     step.busy_loop = cluster.busy_loop() ? &*cluster.busy_loop() : nullptr;
     step.fatal_fault = cluster.fatal_fault() ? &*cluster.fatal_fault() : nullptr;
+    step.ignored_setting = cluster.ignored_setting() ? &*cluster.ignored_setting() : nullptr;
   }
   note_facets(step, changes);
-  if (node.is_external()) observe_external(step, received);
+  if (node.is_external()) observe_external(cluster, *host, step, received);
   // An exception makes the controller resign, so it is reported before the consequences for Raft.
   const bool has_thrown = cluster.controller_fault().has_value() && host == cluster.touched();
   bool violated = has_thrown && check_controller(cluster, arrived, step);
@@ -161,7 +163,7 @@ std::optional<Violation> Checker::after_step(const kraft_host::KraftCluster& clu
   if (!violated && !has_thrown && !cluster.controller_steps().empty() && host == cluster.touched()) {
     violated = check_controller(cluster, arrived, step);
   }
-  if (!violated && step.is_about(about::kSnapshots) && node.is_external()) violated = check_kafka_snapshot(*host, step);
+  if (!violated && node.is_external()) violated = check_external(*host, step);
   if (violated) return violation_;
   return std::nullopt;
 }
@@ -173,7 +175,14 @@ std::optional<Violation> Checker::after_step(const kraft_host::KraftCluster& clu
   return std::ranges::any_of(findings, [&](const Finding& finding) { return is_violation(finding, step); });
 }
 
-[[gnu::noinline]] bool Checker::check_kafka_snapshot(const kraft_host::Host& host, const Step& step) {
+[[gnu::noinline]] bool Checker::check_external(const kraft_host::Host& host, const Step& step) {
+  if (step.is_about(about::kSnapshots) && check_kafka_snapshot(host, step)) return true;
+  if (host.process.stopping) return false;  // Kafka ignores its timers during a shutdown
+  const Broken broken = settings_take_effect_.check(step);
+  return broken && is_violation(SettingsTakeEffect::kCard, *broken, step);
+}
+
+bool Checker::check_kafka_snapshot(const kraft_host::Host& host, const Step& step) {
   const NodeView& node = *step.after;
   if (!node.voter || node.engine != cluster::Engine::kKafka || !same_process(step)) return false;
   if (node.snapshot == nullptr || node.snapshot == step.before->snapshot) return false;
@@ -182,7 +191,11 @@ std::optional<Violation> Checker::after_step(const kraft_host::KraftCluster& clu
   return finding && is_violation(*finding, step);
 }
 
-[[gnu::noinline]] void Checker::observe_external(const Step& step, const kraft::node::Message* received) {
+[[gnu::noinline]] void Checker::observe_external(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
+                                                 const Step& step, const kraft::node::Message* received) {
+  if (step.after->incarnation != step.before->incarnation) {
+    known_bugs_.set_build(step.index, cluster.engine_release(host), cluster.engine_changes(host));
+  }
   if (const auto* rpc = received == nullptr ? nullptr : get_if<kraft::node::Rpc>(received)) {
     const auto* deletion = get_if<kraft::node::DeleteTopicsRequest>(&rpc->body);
     if (deletion != nullptr) known_bugs_.observe_deletion(*deletion, step, committed());
@@ -193,10 +206,7 @@ std::optional<Violation> Checker::after_step(const kraft_host::KraftCluster& clu
 /// Makes the views of nodes that have not been looked at yet, and finds their disks again in a forked cluster.
 [[gnu::noinline]] void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
   const auto& hosts = cluster.hosts();
-  if (nodes_.empty()) {
-    known_bugs_ = KnownBugDetector(cluster.engine_release(), cluster.engine_changes());
-    controllers_ = ControllerAudit(cluster);
-  }
+  if (nodes_.empty()) controllers_ = ControllerAudit(cluster);
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (i < nodes_.size()) {
       nodes_[i].disk_log = &hosts[i].disk.contents().log;
@@ -228,7 +238,8 @@ void Checker::Held::update(const NodeState& node) {
 [[gnu::cold, gnu::noinline]] bool Checker::is_violation(const Finding& finding, const Step& step) {
   violation_ = violation_of(*finding.card, finding.detail);
   const bool is_kafka = step.after->engine == cluster::Engine::kKafka;
-  return !(is_kafka && finding.signature && known_bugs_.tolerates(*finding.signature, violation_, step.now));
+  return !(is_kafka && finding.signature && known_bugs_.applies(*finding.signature, step.index) &&
+           known_bugs_.tolerates(*finding.signature, violation_, step.now));
 }
 
 template <class Invariant, class... Others>
@@ -303,7 +314,7 @@ bool Checker::check_state(const Step& step) {
     return true;
   }
   std::optional<Violation> violation = metadata_promises_.check(step, fresh, [&](KnownBugId bug, Violation& found) {
-    return known_bugs_.is_written_by_kafka(step) && known_bugs_.tolerates(bug, found, step.now);
+    return known_bugs_.is_written_with(bug, step) && known_bugs_.tolerates(bug, found, step.now);
   });
   if (violation) violation_ = *violation;
   return violation.has_value();

@@ -70,6 +70,7 @@
 #include "sim/check/raft/voters_change_one_by_one.hpp"
 #include "sim/check/raft/voters_match_log.hpp"
 #include "sim/check/raft/waits_are_drawn.hpp"
+#include "sim/check/settings_take_effect.hpp"
 #include "sim/check/view.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
@@ -105,7 +106,8 @@ class Checker {
                                                     std::span<const VoteCast> votes);
   void look_at_all(const kraft_host::KraftCluster& cluster);
   /// Shows a step of a node on an external engine to the known-bug detector.
-  void observe_external(const Step& step, const kraft::node::Message* received);
+  void observe_external(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host, const Step& step,
+                        const kraft::node::Message* received);
 
   // The following return true if an invariant is violated, and leave the violation in `violation_`.
 
@@ -118,6 +120,8 @@ class Checker {
   [[nodiscard]] bool check_applied(const Step& step);
   [[nodiscard]] bool check_controller(const kraft_host::KraftCluster& cluster, const world::Arrived* arrived,
                                       const Step& step);
+  /// The invariants that apply only to a node on an external engine, after each of its steps.
+  [[nodiscard]] bool check_external(const kraft_host::Host& host, const Step& step);
   [[nodiscard]] bool check_kafka_snapshot(const kraft_host::Host& host, const Step& step);
   /// The same for a step with a fatal fault.
   [[nodiscard]] bool check_halt(const Step& halt);
@@ -155,6 +159,7 @@ class Checker {
   FetchTimeoutHolds fetch_timeout_holds_;
   NoBusyLoop no_busy_loop_;
   NoFatalFault no_fatal_fault_;
+  SettingsTakeEffect settings_take_effect_;
   // of what it is
   EpochMonotonic epoch_monotonic_;
   VoteNotForgotten vote_not_forgotten_;

@@ -38,7 +38,7 @@ std::span<const KnownBug> known_bugs() {
        .name = "commit_before_fsync",
        .summary = "A single voter commits records before its fsync, so a power failure in between loses them.",
        .invariant = "CommittedIsDurable",
-       .releases = {{.first = "3.9.0"}},
+       .releases = {{.first = "2.8.0"}},
        .affects_safety = true,
        .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_commit_before_fsync"},
@@ -109,7 +109,7 @@ std::span<const KnownBug> known_bugs() {
        .name = "deleted_topic_keeps_config",
        .summary = "A deleted topic's configuration survives, and applies to the next topic of that name.",
        .invariant = "ImagesAgree",
-       .releases = {{.first = "3.9.0"}},
+       .releases = {{.first = "3.8.0"}},
        .affects_safety = true,
        .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_deleted_topic_keeps_config"},
@@ -153,14 +153,14 @@ std::span<const KnownBug> known_bugs() {
        .summary =
            "With leading white space in min.insync.replicas, the controller cannot change the topic's partitions.",
        .invariant = "NoControllerFault",
-       .releases = {{.first = "3.9.0"}},
+       .releases = {{.first = "3.7.0"}},
        .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_padded_min_isr"},
       {.id = KnownBugId::kLostScramCredentials,
        .name = "lost_scram_credentials",
        .summary = "If a mechanism's only SCRAM credential is deleted, a node can lose others that it loads together.",
        .invariant = "ImagesAgree",
-       .releases = {{.first = "3.9.0"}},
+       .releases = {{.first = "3.5.0"}},
        .affects_safety = true,
        .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_lost_scram_credentials"},
@@ -192,6 +192,21 @@ std::span<const KnownBug> known_bugs() {
        .releases = {{.first = "3.9.0"}},
        .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_failed_directory_leads"},
+      {.id = KnownBugId::kUnknownTypeInSnapshot,
+       .name = "unknown_type_in_snapshot",
+       .summary = "In an upgrade or a rollback, an older node loses group settings and ACLs of a newer type.",
+       .invariant = "ImagesAgree",
+       .releases = {{.first = "3.9.0", .last = "4.0.2"}},
+       .affects_safety = true,
+       .evidence = BugEvidence::kOrdinaryProcesses,
+       .scenario = "kafka_bug_unknown_type_in_snapshot"},
+      {.id = KnownBugId::kUnboundedPartitionCount,
+       .name = "unbounded_partition_count",
+       .summary = "A CreatePartitions request with a very large count exhausts the heap of the active controller.",
+       .invariant = "NoFatalFault",
+       .releases = {{.first = "3.9.0", .last = "4.3.1"}},
+       .evidence = BugEvidence::kOrdinaryProcesses,
+       .scenario = "kafka_bug_unbounded_partition_count"},
       {.id = KnownBugId::kMigrationZnodeOverwritten,
        .name = "migration_znode_overwritten",
        .summary = "A former controller overwrites /migration, and its successor stops writing to ZooKeeper.",
@@ -236,6 +251,13 @@ std::span<const KnownBug> known_bugs() {
        .affects_safety = true,
        .evidence = BugEvidence::kUpstreamTicket,
        .scenario = "kafka_bug_19383"},
+      {.id = KnownBugId::kClearElrAfterDeletionHalts,
+       .name = "KAFKA-19497",
+       .summary = "A node halts if it loads a topic's creation, its deletion and a ClearElrRecord together.",
+       .invariant = "NoFatalFault",
+       .releases = {{.first = "4.0.1", .last = "4.1.2"}},
+       .evidence = BugEvidence::kUpstreamTicket,
+       .scenario = "kafka_bug_19497"},
       {.id = KnownBugId::kFencedLeaderElected,
        .name = "KAFKA-19522",
        .summary = "With eligible leader replicas, the controller elects a last known leader that is still fenced.",
@@ -251,6 +273,13 @@ std::span<const KnownBug> known_bugs() {
        .releases = {{.first = "4.1.0", .last = "4.1.2"}},
        .evidence = BugEvidence::kUpstreamTicket,
        .scenario = "kafka_bug_19605"},
+      {.id = KnownBugId::kRegistrationNotRetried,
+       .name = "KAFKA-20247",
+       .summary = "A controller whose registration times out never repeats it, which blocks feature upgrades.",
+       .invariant = "ControllersRegister",
+       .releases = {{.first = "3.7.0", .last = "4.2.0"}},
+       .evidence = BugEvidence::kUpstreamTicket,
+       .scenario = "kafka_bug_20247"},
   };
   return kBugs;
 }
@@ -258,11 +287,12 @@ std::span<const KnownBug> known_bugs() {
 const KnownBug& known_bug(KnownBugId id) { return known_bugs()[static_cast<std::size_t>(id)]; }
 
 bool affects(const KnownBug& bug, std::string_view release) {
-  // An unknown release is not found, and therefore comes after all others.
-  const auto position = [](std::string_view name) { return std::ranges::find(external::kReleases, name); };
+  const bool is_known = std::ranges::count(external::kReleases, release) > 0;
+  const auto numbers = external::release_numbers(release);
   return std::ranges::any_of(bug.releases, [&](const ReleaseRange& range) {
-    return position(range.first) <= position(release) &&
-           (range.last.empty() || position(release) <= position(range.last));
+    if (!is_known) return range.last.empty();
+    return external::release_numbers(range.first) <= numbers &&
+           (range.last.empty() || numbers <= external::release_numbers(range.last));
   });
 }
 

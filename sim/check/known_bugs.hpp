@@ -36,14 +36,18 @@ enum class KnownBugId : std::uint8_t {
   kAutoJoinStalls,
   kUncleanCancellation,
   kFailedDirectoryLeads,
+  kUnknownTypeInSnapshot,
+  kUnboundedPartitionCount,
   kMigrationZnodeOverwritten,
   kSecondFetchInFlight,
   kVoterIgnoresBootstrapServers,
   kDeadBrokerNotFenced,
   kObserverIgnoresLeader,
   kDeletedTopicReturns,
+  kClearElrAfterDeletionHalts,
   kFencedLeaderElected,
   kUpdateVoterBusyLoop,
+  kRegistrationNotRetried,
 };
 
 enum class BugEvidence : std::uint8_t {
@@ -52,7 +56,8 @@ enum class BugEvidence : std::uint8_t {
   kSimulationOnly,
 };
 
-/// The releases from `first` to `last`. An empty `last` means that no release has a fix.
+/// The releases from `first` to `last`. An empty `last` means that no release has a fix. A `first` that the
+/// engine cannot run is taken from Kafka's source.
 struct ReleaseRange {
   std::string_view first{};
   std::string_view last{};

@@ -169,6 +169,7 @@ struct Step {
   bool disconnected = false;         // it lost or dropped a connection: a request may have failed
   const std::string* busy_loop = nullptr;    // its external Raft client polled without waiting, for these timers
   const std::string* fatal_fault = nullptr;  // the exception that halted its external process
+  const std::string* ignored_setting = nullptr;  // as its external engine reported it
   const Message* received = nullptr;         // the Raft message that the event brought to the node
   std::span<const Message* const> sent{};    // the Raft messages that left it in this event
   Facets facets = 0;                         // all that applies, by `note_facets`

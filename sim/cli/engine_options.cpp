@@ -13,6 +13,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/external/machine/installation.hpp"
+#include "sim/external/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_support.hpp"
 #include "sim/scenario/versions.hpp"
@@ -133,7 +134,7 @@ std::string selected_release(const Arguments& arguments) {
   if (const auto conflict = scenario::kafka_home_conflict(jars, named); conflict && !named.empty()) {
     throw UsageError("--kafka: " + *conflict);
   }
-  return scenario::known_release(jars);
+  return external::known_release(jars);
 }
 
 std::string engine_arguments(const Arguments& arguments) {
@@ -167,10 +168,10 @@ scenario::Scenario first_mode_of(scenario::Scenario scenario) {
 }
 
 void prepare_engines(const Arguments& arguments, const std::vector<const scenario::Scenario*>& scenarios) {
-  std::set<std::string> releases;
+  std::set<std::vector<std::string>> releases;  // of each scenario
   bool selected = false;
   for (const scenario::Scenario* each : scenarios) {
-    if (const auto release = scenario::engine_release(*each)) releases.insert(*release);
+    if (auto needed = scenario::engine_releases(*each); !needed.empty()) releases.insert(std::move(needed));
     selected = selected || scenario::selects_kafka_engine(*each);
   }
   if (const std::string engine = engine_options::value_of(arguments, "engine");
@@ -182,12 +183,18 @@ void prepare_engines(const Arguments& arguments, const std::vector<const scenari
   if (!selected && arguments.contains("kafka-home")) {
     throw UsageError("--kafka-home: expected a Kafka engine, but every controller is native; add --engine kafka");
   }
-  for (const std::string& release : releases) prepare_release(arguments, release);
+  if (releases.empty()) prepare_releases(arguments, {});
+  for (const std::vector<std::string>& needed : releases) prepare_releases(arguments, needed);
 }
 
-void prepare_release(const Arguments& arguments, std::string_view release) {
-  watch_for_interrupt();
-  external::prepare(release, [&](const std::string& step) { announce(arguments, step); });
+void prepare_releases(const Arguments& arguments, const std::vector<std::string>& releases) {
+  if (!releases.empty()) {
+    watch_for_interrupt();
+    external::prepare(releases, [&](const std::string& step) { announce(arguments, step); });
+  } else if (external::custom_program()) {
+    fmt::print(stderr, "kraftsim: warning: {} is not used, because every node is native; add --engine kafka-raft\n",
+               external::kCommandVariable);
+  }
 }
 
 bool engine_failed(const std::optional<external::EngineError>& error) {

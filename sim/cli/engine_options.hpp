@@ -38,8 +38,8 @@ void add_engine_options(Options& options, std::span<const std::string_view> engi
 /// Call this before the first run. Throws UsageError if the options ask for a Kafka engine that none of the scenarios
 /// uses, and external::EngineError if an engine that they need cannot be started.
 void prepare_engines(const Arguments& arguments, const std::vector<const scenario::Scenario*>& scenarios);
-/// The same for one release.
-void prepare_release(const Arguments& arguments, std::string_view release);
+/// The same for the releases of one run, which are none if it is native.
+void prepare_releases(const Arguments& arguments, const std::vector<std::string>& releases);
 
 /// Whether a command was stopped by a failure of the engine, as opposed to Ctrl-C or nothing.
 [[nodiscard]] bool engine_failed(const std::optional<external::EngineError>& error);

@@ -76,7 +76,7 @@ KafkaLog::KafkaLog(const Arguments& arguments, const scenario::Scenario& scenari
   if (!to_stdout_ && !file_ && !arguments.contains("trace")) {
     throw UsageError("expected --kafka-log FILE or --trace FILE for Kafka's log lines, got no file");
   }
-  if (!scenario::engine_release(scenario)) {
+  if (scenario::engine_releases(scenario).empty()) {
     throw UsageError("--kafka-log: expected a Kafka engine, but every node is native; add --engine kafka");
   }
 }

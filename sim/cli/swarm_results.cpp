@@ -25,6 +25,8 @@ scenario::Document swarm_header(const report::SwarmFacts& facts, const std::stri
                   {"allow_known_bugs", empty.allow_known_bugs},
                   {"of_file", empty.of_file},
                   {"generator", generator}};
+  if (!facts.engine_program.empty()) json["plan"]["engine_program"] = facts.engine_program;
+  if (!facts.upgrade_from.empty()) json["plan"]["upgrade_from"] = facts.upgrade_from;
   json["kafka_home_argument"] = facts.kafka_home_argument;
   json["file_arguments"] = facts.file_arguments;
   json["notes"] = facts.notes;
@@ -43,6 +45,8 @@ MergedSwarm parse_swarm_header(const scenario::Document& json) {
   facts.seeds = parse_saved_seeds(plan.at("seeds"));
   facts.is_merged = true;
   plan.at("engine_release").get_to(facts.engine_release);
+  facts.engine_program = plan.value("engine_program", "");
+  facts.upgrade_from = plan.value("upgrade_from", std::vector<std::string>());
   json.at("kafka_home_argument").get_to(facts.kafka_home_argument);
   json.at("file_arguments").get_to(facts.file_arguments);
   json.at("notes").get_to(facts.notes);

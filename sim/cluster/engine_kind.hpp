@@ -18,6 +18,9 @@ enum class Engine : std::uint8_t {
 /// The names that scenarios and commands use, in the order of `Engine`.
 inline constexpr std::array<std::string_view, 3> kEngineNames{"native", "kafka", "kafka-raft"};
 
+/// After a patch release, as in "4.4.0-local": on the Kafka engine, the node runs the jars of --kafka-home.
+inline constexpr std::string_view kLocalSuffix = "-local";
+
 [[nodiscard]] inline std::string line(Engine engine) {
   return std::string(kEngineNames.at(static_cast<std::size_t>(engine)));
 }

@@ -187,7 +187,8 @@ struct AdministrationLoad {
   Duration every{};
   std::int32_t throttle_bytes = 0;  // of each topic's list of throttled replicas; 0: the calls are drawn
   /// kAll: in ZooKeeper mode, configurations and ACLs.
-  enum class Requests : std::uint8_t { kAll, kConfigs, kAcls, kFuzz } requests = Requests::kAll;
+  enum class Requests : std::uint8_t { kAll, kConfigs, kAcls, kFuzz, kLimits } requests = Requests::kAll;
+  [[nodiscard]] bool is_fuzzing() const { return requests == Requests::kFuzz || requests == Requests::kLimits; }
   friend bool operator==(const AdministrationLoad&, const AdministrationLoad&) = default;
 };
 /// What an administrator asks of the quorum itself (KIP-853): kafka-metadata-quorum.sh add-controller and
@@ -328,6 +329,7 @@ struct ClusterSpec {
   Duration uptime{};               // before the warm-up; it ages idle connections and cached DNS lookups
   std::shared_ptr<const RecoverySpec> recovery{};  // null: topics are empty, and processes start instantly
   NodeIds ids{};
+  std::vector<std::string> engine_releases{};  // that nodes on the Kafka engine start with or change to
 
   [[nodiscard]] Naming naming() const { return {coordination, ids}; }
 };

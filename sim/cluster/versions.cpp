@@ -25,7 +25,8 @@ std::string_view series_of(std::string_view version) {
 std::int32_t patch_of(std::string_view version) {
   const std::size_t series = series_of(version).size();
   if (series == version.size()) return 0;
-  const std::string_view digits = version.substr(series + 1);
+  std::string_view digits = version.substr(series + 1);
+  if (digits.ends_with(kLocalSuffix)) digits.remove_suffix(kLocalSuffix.size());
   if (digits.size() > 2 || digits.find_first_not_of("0123456789") != std::string_view::npos) return -1;
   std::int32_t patch = -1;
   std::from_chars(digits.data(), digits.data() + digits.size(), patch);
@@ -116,7 +117,7 @@ bool has_gap(std::string_view version, ReleaseGap gap) {
 
 bool tracks_releases(const ClusterSpec& spec) {
   return spec.coordination == Coordination::kKraft && !spec.release.empty() && has(spec.release, spec.coordination) &&
-         !uses_external_engine(spec);
+         (!spec.metadata_version.empty() || !uses_external_engine(spec));
 }
 
 void set_release(NodeSpec& node, std::string_view version, Coordination coordination, KeyRole role) {

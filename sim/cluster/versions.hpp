@@ -61,8 +61,8 @@ struct VersionChange {
 [[nodiscard]] ConfigValues settings_of(std::string_view version, Coordination coordination, KeyRole role);
 /// Whether the release predates that change. An empty one is the newest.
 [[nodiscard]] bool has_gap(std::string_view version, ReleaseGap gap);
-/// Whether feature levels follow the nodes' releases: in KRaft mode on the native engine, if a release is named.
-/// Other clusters have fixed levels.
+/// Whether feature levels follow the nodes' releases: in KRaft mode, if a release is named. On the Kafka engine
+/// the cluster also needs a `metadata_version`. Other clusters have fixed levels.
 [[nodiscard]] bool tracks_releases(const ClusterSpec& spec);
 /// Gives the node that release, and its defaults for every key that is not set explicitly.
 void set_release(NodeSpec& node, std::string_view version, Coordination coordination, KeyRole role);

@@ -130,6 +130,17 @@ bool directory_assignment_clears_elr(Comparison& c) {
   });
 }
 
+/// Before Kafka 4.3.2, nothing limits the partitions that CreatePartitions adds, so other errors come first.
+bool unlimited_new_partitions(Comparison& c) {
+  constexpr std::int32_t kFixedInAll = 404;
+  const auto* native = c.native.as<CreatePartitionsResponse>();
+  if (native == nullptr || native->results.empty() || c.series >= kFixedInAll) return false;
+  if (native->results.front().error_code != Error::kPolicyViolation) return false;
+  c.diverges = !c.kafka.records.empty();
+  c.native = c.kafka;
+  return true;
+}
+
 /// Kafka's index of ELR members (BrokersToElrs) is not updated by a ClearElrRecord. When the broker registers or is
 /// unregistered, Kafka evaluates those partitions too, and throws if their topic has been deleted.
 bool stale_elr_index(Comparison& c) {
@@ -225,6 +236,7 @@ std::vector<KnownDifference> anomalies() {
       {"untrimmed-min-isr", untrimmed_min_isr},
       {"no-last-known-leader", no_last_known_leader},
       {"placement-during-shutdown", placement_during_shutdown},
+      {"unlimited-new-partitions", unlimited_new_partitions},
   };
 }
 

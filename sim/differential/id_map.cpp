@@ -8,6 +8,13 @@
 
 namespace kraft::differential {
 
+IdMap::IdMap(const Image& shared) {
+  for (const auto& [id, broker] : shared.brokers) to_kafka_.broker_epochs[broker.epoch.value()] = broker.epoch.value();
+  for (const auto& [id, topic] : shared.topics) to_kafka_.ids[id] = id;
+  for (const auto& [id, acl] : shared.settings.acls) to_kafka_.ids[id] = id;
+  to_native_ = to_kafka_;
+}
+
 void IdMap::translate(const Direction& direction, const Type& type, std::string_view field, void* value) {
   const auto replace = [&]<class Value>(const std::map<Value, Value>& counterparts) {
     Value& current = *static_cast<Value*>(value);

@@ -11,6 +11,11 @@ namespace kraft::differential {
 
 class IdMap {
  public:
+  IdMap() = default;
+  /// For two controllers that start from one image. Its IDs and epochs stand for themselves, so that neither side can
+  /// reuse one where the other chooses a new one.
+  explicit IdMap(const Image& shared);
+
   [[nodiscard]] Step to_kafka(Step step) const;
   /// Pairs the IDs that both outcomes introduce, and then rewrites Kafka's outcome.
   void to_native(const Outcome& native, Outcome& kafka);

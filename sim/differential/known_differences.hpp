@@ -37,7 +37,8 @@ struct Comparison {
   metadata::ElectionRules elections{};  // of the controller's static configuration
   Outcome native{};
   Outcome kafka{};
-  bool diverges = false;  // set by a rule if the states differ in a way that an image cannot show
+  bool diverges = false;      // set by a rule if the states differ in a way that an image cannot show
+  bool knows_levels = false;  // the native side has the feature levels of every node's release
 };
 
 struct KnownDifference {

@@ -23,6 +23,9 @@ std::string hash_key(const Step& step, const MetadataRecord& record) {
   if (const auto* change = get_if<PartitionChangeRecord>(&record)) {
     return lists_partitions(step) ? "" : line(TopicPartition{change->topic_id, change->partition_id});
   }
+  if (const auto* added = get_if<PartitionRecord>(&record)) {
+    return step.as<CreatePartitionsRequest>() != nullptr ? line(added->topic_id) : "";
+  }
   const bool hashed = holds_alternative<ConfigRecord>(record) || holds_alternative<ClearElrRecord>(record) ||
                       holds_alternative<ClientQuotaRecord>(record) || holds_alternative<FeatureLevelRecord>(record) ||
                       holds_alternative<RemoveTopicRecord>(record) ||

@@ -25,6 +25,13 @@ bool failed_with(const Outcome& outcome, Error error) {
   return outcome.response && node::error_of(*outcome.response) == error;
 }
 
+/// The native controller compares only metadata.version with the registrations, and Kafka's every feature.
+bool is_blocked(const UpdateFeaturesRequest& request, const Image& image, const metadata::FeatureSupport& support) {
+  return support.stated && std::ranges::any_of(request.feature_updates, [&](const auto& update) {
+           return !metadata::blockers_of(image, support, update.feature, update.max_version_level).empty();
+         });
+}
+
 /// Leaves out the records that both sides wrote, and adds the former state of the partitions in the others.
 std::string describe_difference(const Comparison& comparison) {
   std::set<TopicPartition> partitions;
@@ -77,6 +84,9 @@ std::optional<Outcome> ReferenceModel::predict(const Body& request, const Image&
         } else if constexpr (std::is_same_v<Message, AlterPartitionRequest> ||
                              std::is_same_v<Message, AssignReplicasToDirsRequest>) {
           return outcome_of(metadata::decide(before, message, rules.elections));
+        } else if constexpr (std::is_same_v<Message, UpdateFeaturesRequest>) {
+          if (!is_blocked(message, before, config_.features)) return outcome_of(metadata::administer(with, message));
+          return Outcome{.response = UpdateFeaturesResponse{.error_code = Error::kInvalidUpdateVersion}};
         } else if constexpr (kraft::Request<Message>) {
           return outcome_of(metadata::administer(with, message));
         } else {
@@ -136,13 +146,14 @@ std::optional<std::string> ReferenceModel::task_difference(const Image& before, 
     return std::nullopt;
   }
   if (!differs_from(metadata::elect_unclean_leaders(before, rules))) return std::nullopt;
-  return differs_from(metadata::balance_leaders(before, rules));
+  const bool balances = config_.leader_imbalance_check_interval > Duration::zero();
+  return differs_from(balances ? metadata::balance_leaders(before, rules) : MetadataRecords());
 }
 
 std::optional<std::string> ReferenceModel::compare_step(const Step& step, const Image& before,
                                                         const StaleIndexes& stale, Outcome native,
                                                         Outcome kafka) const {
-  IdMap().to_native(native, kafka);
+  (kafka.records.empty() ? IdMap() : IdMap(before)).to_native(native, kafka);
   sort_lists(native);
   sort_lists(kafka);
   const Comparison comparison{.step = step,
@@ -153,7 +164,8 @@ std::optional<std::string> ReferenceModel::compare_step(const Step& step, const 
                               .controller_id = self_,
                               .elections = config_.elections,
                               .native = std::move(native),
-                              .kafka = std::move(kafka)};
+                              .kafka = std::move(kafka),
+                              .knows_levels = config_.features.stated.has_value()};
   if (compare(comparison) != Agreement::kUnexplained) return std::nullopt;
   return describe_difference(comparison);
 }

@@ -13,6 +13,10 @@ namespace kraft::differential {
 /// The same in a running cluster. It registers brokers that have no process, and changes only its own topics.
 [[nodiscard]] Body request_for_cluster(const Image& image, Rng& rng);
 
+// limit_requests.cpp
+/// As `request_for_cluster`, but a number may be at a limit of its type, or a registration may lack a feature.
+[[nodiscard]] Body request_at_limits(const Image& image, Rng& rng);
+
 // broker_requests.cpp
 [[nodiscard]] Body registration_of(Choices& choose, NodeId broker);
 /// The heartbeat of a registered broker that has caught up and requests no change.

@@ -12,13 +12,25 @@ namespace {
 
 bool registration_details(Comparison& c) {
   bool found = false;
-  const auto clear = [&](auto* record) {
+  const auto clear = [&]<class Record>(Record* record) {
     found = found || !record->end_points.empty() || !record->features.empty();
     record->end_points.clear();
-    record->features.clear();
+    const auto lists_features = [](const Record* native) { return !native->features.empty(); };
+    if (std::ranges::none_of(records_of<Record>(c.native), lists_features)) record->features.clear();
   };
   std::ranges::for_each(records_of<RegisterBrokerRecord>(c.kafka), clear);
   std::ranges::for_each(records_of<RegisterControllerRecord>(c.kafka), clear);
+  // Kafka 3.9 takes a registration without metadata.version for one that supports only the oldest level.
+  constexpr std::int32_t kRequiresMetadataVersionFrom = 400;
+  const auto* request = c.step.as<BrokerRegistrationRequest>();
+  const auto is_metadata_version = [](const auto& feature) {
+    return feature.name == metadata::kMetadataVersionFeature;
+  };
+  if (request != nullptr && c.series < kRequiresMetadataVersionFrom && !request->features.empty() &&
+      std::ranges::none_of(request->features, is_metadata_version)) {
+    Error& error = c.kafka.as<BrokerRegistrationResponse>()->error_code;
+    if (error == Error::kUnsupportedVersion) error = Error::kInvalidRegistration;
+  }
   return found;
 }
 
@@ -47,8 +59,9 @@ bool repeated_controller_registration(Comparison& c) {
 
 bool repeated_result(Comparison& c) {
   const auto erase_repeats = [](auto& results) {
-    const auto all = std::exchange(results, {});
-    for (const auto& result : all) {
+    auto all = std::exchange(results, {});
+    for (auto& result : all) {
+      result.error_message = {};
       if (result.error_code != Error::kInvalidRequest || !contains(results, result)) results.push_back(result);
     }
     return results.size() < all.size();
@@ -97,6 +110,7 @@ bool feature_levels(Comparison& c) {
   const auto* request = c.step.as<UpdateFeaturesRequest>();
   if (request == nullptr) return false;
   const bool differs = std::ranges::any_of(request->feature_updates, [&](const auto& update) {
+    if (c.knows_levels) return update.feature == "share.version" && update.max_version_level > 1;
     const std::int16_t* ours = c.before.features.find(update.feature);
     const std::int16_t* theirs = c.kafka_before.features.find(update.feature);
     const bool same_start = ours == nullptr || theirs == nullptr ? ours == theirs : *ours == *theirs;

@@ -33,6 +33,7 @@ KRAFTSIM_KEPT(cluster::GateWait, node, before_restart, from, to, obstacle);
 KRAFTSIM_KEPT(cluster::Obstacle, kind, nodes, partitions, error);
 KRAFTSIM_KEPT(cluster::RollStep, node, stopped, killed, started, serving);
 KRAFTSIM_KEPT(cluster::Reason, kind, request, key, error, timeout, peer, client, partition);
+KRAFTSIM_KEPT(external::EngineBuild, release, jars, program, is_local);
 KRAFTSIM_KEPT(measure::Asked, at, took, error, answered);
 KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses, controller_offline, served_while_offline,
               longest_at_least);
@@ -81,7 +82,7 @@ KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lo
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults,
               armed_faults, digest, events, simulated, wall, measures, expect, only_lacks_samples, liveness, markers,
-              trace, log_dirs, engine_release, known_bugs, engine_log, engine_steps, epoch_lockout);
+              trace, log_dirs, engine_release, known_bugs, engine_log, engine_steps, epoch_lockout, engine_builds);
 
 #undef KRAFTSIM_KEPT
 #undef KRAFTSIM_VISIT_MEMBER

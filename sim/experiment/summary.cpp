@@ -67,9 +67,15 @@ std::vector<AtLeast> lower_bounds_of(const measure::Censored& observed) {
           {"max", quantile(1'000'000)}};
 }
 
+std::string command_name(const std::string& engine_program) {
+  if (engine_program.empty()) return "kraftsim";
+  return fmt::format("{}={} kraftsim", external::kCommandVariable, scenario::shell_word(engine_program));
+}
+
 std::string reproduce_line(const scenario::Scenario& scenario, const scenario::RunResult& run) {
-  return fmt::format("kraftsim run {} --coordination {} --seed {}{}", scenario::shell_word(scenario.path),
-                     line(run.coordination), run.seed, scenario.arguments);
+  const std::string program = run.engine_builds.empty() ? "" : run.engine_builds.front().program;
+  return fmt::format("{} run {} --coordination {} --seed {}{}", command_name(program),
+                     scenario::shell_word(scenario.path), line(run.coordination), run.seed, scenario.arguments);
 }
 
 const Samples& Summary::of(std::string_view metric) const {

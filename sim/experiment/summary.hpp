@@ -133,4 +133,7 @@ struct Difference {
 /// The phases of a coordination, in the order in which they are reported.
 [[nodiscard]] std::vector<cluster::Phase> phases_of(cluster::Coordination coordination);
 
+/// "kraftsim", preceded by the variable that selects this program as the engine unless it is empty.
+[[nodiscard]] std::string command_name(const std::string& engine_program);
+
 }  // namespace kraftsim::report

@@ -87,7 +87,7 @@ class Tuner {
     if (tuned.chosen && going()) influences(tuned);
     tuned.interrupted = !going();
     tuned.engine_error = engine_error_;
-    tuned.engine_release = engine_release_;
+    tuned.engine_builds = engine_builds_;
     return tuned;
   }
 
@@ -115,7 +115,7 @@ class Tuner {
     options.keep_going = how_.keep_going;
     const SweepResult result = sweep(scenario, seeds, how_.jobs, options);
     for (const RunResult& run : result.runs) look(run);
-    if (!result.runs.empty()) engine_release_ = result.runs.front().engine_release;
+    if (!result.runs.empty()) engine_builds_ = result.runs.front().engine_builds;
     engine_error_ = result.engine_error;
   }
 
@@ -219,7 +219,7 @@ class Tuner {
       const std::int64_t usual = key.declared->number(nodes.front().config);
       if (usual <= 1 || usual > 60'000) continue;  // nothing that matters within a minute
       const auto is_fixed_in_kafka = [&](const cluster::NodeSpec& node) {
-        return engine_refuses_key(node.engine, spec.release, key.name, 2 * usual).has_value();
+        return engine_refuses_key(node.engine, node.release, key.name, 2 * usual).has_value();
       };
       if (std::ranges::any_of(nodes, is_fixed_in_kafka)) continue;
       const char* place = broker ? "brokers" : kraft ? "controllers" : "zookeeper";
@@ -315,7 +315,7 @@ class Tuner {
   std::optional<std::string> not_modelled_;
   std::uint64_t hours_ = 0;  // that are simulated
   std::optional<external::EngineError> engine_error_;
-  std::string engine_release_;
+  std::vector<external::EngineBuild> engine_builds_;
 };
 
 }  // namespace

@@ -67,7 +67,7 @@ struct Tuned {
   Duration influence_length{};          // of each of them
   bool interrupted = false;             // by keep_going, or by `engine_error`
   std::optional<external::EngineError> engine_error{};  // it is not thrown
-  std::string engine_release{};         // of the Kafka jars that ran; empty if the runs were native
+  std::vector<external::EngineBuild> engine_builds{};  // that ran; empty if the runs were native
 };
 
 /// "1/day" as a rate per hour; none unless it is from 1/week to 60/hour.

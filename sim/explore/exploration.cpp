@@ -12,7 +12,6 @@
 #include "core/base/digest.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/explore/search.hpp"
-#include "sim/external/releases.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/mode_document.hpp"
 
@@ -183,8 +182,6 @@ Plan Exploration::empty_plan(const scenario::SeedList& seeds, const SearchOption
                               options.property != nullptr ? options.property->name : "");
   for (const auto& variant : variants_) {
     plan.modes.push_back(line(variant->spec().coordination));
-    if (cluster::uses_external_engine(variant->spec()))
-      plan.engine_release = external::full_release(variant->spec().release);
   }
   for (const std::string_view type : fault_types()) {
     if (variants_.front()->catalog().has(type)) plan.types.emplace_back(type);
@@ -218,7 +215,12 @@ std::optional<Plan> Exploration::plan(const scenario::SeedList& seeds, const Sea
       run.placements = instants.count;
       run.equivalent = instants.equivalent;
       run.ended_early = instants.ended_early;
-      run.settles = !trunk.finish().settled.pending;
+      const Branch whole = trunk.finish();
+      run.settles = !whole.settled.pending;
+      if (cluster::uses_external_engine(variants_[run.mode]->spec()) && run.seed == seeds.first) {
+        plan.engine_builds = whole.run.engine_builds;
+        plan.engine_release = whole.run.engine_release;
+      }
     });
     if (workers.interrupted()) return std::nullopt;
   } catch (const Stopped&) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/explore/result.hpp"
+#include "sim/external/engine_build.hpp"
 #include "sim/swarm/parts.hpp"
 
 namespace kraftsim::explore {
@@ -41,6 +42,7 @@ struct Plan {
   std::string engine_release;      // empty: native
   std::vector<std::string> notes;  // sentences on the faults and the checks
   std::vector<PlannedRun> runs;
+  std::vector<external::EngineBuild> engine_builds{};  // of the first run
 
   /// Of a first fault.
   [[nodiscard]] std::uint64_t placements() const;

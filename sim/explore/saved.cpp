@@ -37,9 +37,23 @@ KRAFTSIM_SAVED_MEMBERS(Plan, name, identity, seeds, modes, types, metrics, from_
                        stop_at_first, engine_release, notes, runs)
 #undef KRAFTSIM_SAVED_MEMBERS
 
-Document saved_plan(const Plan& plan) { return plan; }
+Document saved_plan(const Plan& plan) {
+  Document json = plan;
+  for (const external::EngineBuild& build : plan.engine_builds) {
+    json["engine_builds"].push_back(
+        {{"release", build.release}, {"local", build.is_local}, {"program", build.program}});
+  }
+  return json;
+}
 
-Plan parse_plan(const Document& json) { return json.get<Plan>(); }
+Plan parse_plan(const Document& json) {
+  Plan plan = json.get<Plan>();
+  for (const Document& build : json.value("engine_builds", Document::array())) {
+    plan.engine_builds.push_back(
+        {.release = build.at("release"), .program = build.at("program"), .is_local = build.at("local")});
+  }
+  return plan;
+}
 
 std::string part_text(const Part& part) {
   const Document json{{"first", part.positions.first}, {"end", part.positions.end}, {"result", part.result}};

@@ -9,6 +9,7 @@
 #include "core/base/digest.hpp"
 #include "sim/check/card.hpp"
 #include "sim/narrative/impact.hpp"
+#include "sim/scenario/replay_section.hpp"
 
 namespace kraftsim::explore {
 namespace {
@@ -55,7 +56,7 @@ class Counter {
     scenario::Document document = tally_.variant->document_of(branch_);
     if (run_.invariant && run_.invariant != scenario::kPropertyFailure)
       document["replay"]["invariant"] = *run_.invariant;
-    document["replay"]["digest"] = kraft::hex(run_.digest);
+    scenario::set_replay_outcome(document, run_.digest, run_.engine_builds);
     return {run_.seed, faults(), document.dump(-1, ' ', false, scenario::Document::error_handler_t::replace)};
   }
 

@@ -6,6 +6,9 @@
 #include <utility>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/upgrade_event.hpp"
+#include "sim/cluster/versions.hpp"
+#include "sim/external/releases.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
@@ -22,10 +25,24 @@ std::string exception_in(std::string_view fault) {
 
 }  // namespace
 
-std::string KraftCluster::engine_release() const { return engine_ ? external::release_of(*engine_.shared()) : ""; }
+void KraftCluster::open_engine() {
+  const std::vector<std::string>& releases = spec_->engine_releases;
+  engine_ = external::Unforkable(
+      external::open_session(releases.empty() ? spec_->release : releases.front(),
+                             {.tracks_releases = cluster::tracks_releases(*spec_),
+                              .has_local_release = std::ranges::any_of(releases, external::is_local)}));
+}
 
-external::BuildChanges KraftCluster::engine_changes() const {
-  return engine_ ? external::build_changes_of(*engine_.shared()) : external::BuildChanges();
+std::vector<external::EngineBuild> KraftCluster::engine_builds() const {
+  return engine_ ? external::builds_of(*engine_.shared()) : std::vector<external::EngineBuild>();
+}
+
+const std::string& KraftCluster::engine_release(const Host& host) const {
+  return external::build_of(*engine_.shared(), host.id).release;
+}
+
+external::BuildChanges KraftCluster::engine_changes(const Host& host) const {
+  return external::build_changes_of(*engine_.shared(), host.id);
 }
 
 std::uint64_t KraftCluster::engine_steps() const { return engine_ ? external::steps_of(*engine_.shared()) : 0; }
@@ -35,7 +52,8 @@ external::NodeStart KraftCluster::external_start(const Host& host, std::uint64_t
                             .configured_voters = configured_voters(*host.spec),
                             .cluster_id = host.spec->cluster_id,
                             .seed = seed,
-                            .settings = {{"process.roles", cluster::is_broker(host.id) ? "broker" : "controller"}}};
+                            .settings = {{"process.roles", cluster::is_broker(host.id) ? "broker" : "controller"}},
+                            .release = host.spec->release};
   for (const auto* key : {&keys::kMetadataLogSegmentBytes, &keys::kMetadataLogSegmentTime}) {
     start.settings.emplace_back(key->name, std::to_string(key->number(host.spec->config)));
   }
@@ -50,6 +68,7 @@ std::shared_ptr<kraft::node::Lifecycle> KraftCluster::start_external_broker(Host
   const Time now = world_->local_now(host.id);
   host.process.raft.emplace(external::start_raft_client(engine_.shared(), start, host.disk.contents(), now));
   if (host.spec->engine != cluster::Engine::kKafka) return nullptr;
+  if (!external::runs_server_classes(external::full_release(host.spec->release))) return nullptr;
   const auto applied = [&host] { return host.image()->last_offset(); };
   return external::attach_lifecycle(engine_.shared(), host.id, config, host.clean_shutdown, applied, now);
 }
@@ -59,6 +78,9 @@ void KraftCluster::start_external(Host& host, const kraft::node::ControllerConfi
   external::NodeStart start = external_start(host, raft_seed ^ controller_seed);
   start.config = config;
   start.runs_controller = host.spec->engine == cluster::Engine::kKafka;
+  if (start.runs_controller && config.features.stated) {
+    start.incarnation_id = kraft::Uuid{.high = controller_seed, .low = host.incarnation};
+  }
   const Time now = world_->local_now(host.id);
   const auto raft = external::start_raft_client(engine_.shared(), start, host.disk.contents(), now);
   host.process.raft.emplace(raft);
@@ -92,8 +114,13 @@ bool KraftCluster::settle_incidents(Host& host) {
   if (incidents.controller_resigned) emit(host.id, cluster::GaveUp{"Kafka threw " + *incidents.controller_fault});
   if (incidents.controller_fault) controller_fault_ = std::move(incidents.controller_fault);
   if (incidents.busy_loop) busy_loop_ = std::move(incidents.busy_loop);
+  if (incidents.ignored_setting) ignored_setting_ = std::move(incidents.ignored_setting);
   if (incidents.fatal_fault) {
     world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);
+    if (auto unsupported = unsupported_by_kafka(*host.spec)) {
+      halt_on_level(host, *std::move(unsupported));
+      return false;
+    }
     report(host.id,
            cluster::Reason{.kind = cluster::Reason::Kind::kExit, .error = exception_in(*incidents.fatal_fault)});
     fatal_fault_ = std::move(incidents.fatal_fault);

@@ -45,6 +45,10 @@ class HostedController {
   }
   [[nodiscard]] bool is_active() const { return native_ ? native_->is_active() : external_->state().is_active; }
   [[nodiscard]] kraft::Time wake_at() const { return native_ ? native_->wake_at() : external_->state().wake_at; }
+  /// nullptr for a native controller.
+  [[nodiscard]] const external::ControllerState* external_state() const {
+    return native_ ? nullptr : &external_->state();
+  }
 
  private:
   std::optional<kraft::node::Controller> native_;

@@ -13,6 +13,11 @@ std::int16_t initial_metadata_version(const cluster::ClusterSpec& spec) {
   using kraft::metadata::metadata_version_level;
   if (!spec.metadata_version.empty()) return metadata_version_level(spec.metadata_version);
   if (!cluster::tracks_releases(spec)) return kraft::metadata::kDefaultMetadataVersion;
+  return newest_common_metadata_version(spec);
+}
+
+std::int16_t newest_common_metadata_version(const cluster::ClusterSpec& spec) {
+  using kraft::metadata::metadata_version_level;
   std::int16_t level = kraft::metadata::kNewestMetadataVersion;
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
     for (const cluster::NodeSpec& node : *nodes) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -42,6 +43,7 @@ struct Upgrades {
   std::int16_t initial_metadata_version = 0;
   std::int16_t metadata_version = 0;  // the newest that any node has applied
   std::int16_t kraft_version = 0;
+  std::map<std::string, std::int16_t> written_levels{};  // by feature: the highest that Kafka's controller has written
   std::vector<kraft::NodeId> other_voters{};  // controllers that have run with another voter set than the first
 
   explicit Upgrades(const cluster::ClusterSpec& spec);
@@ -50,5 +52,7 @@ struct Upgrades {
 /// The metadata.version that the cluster was formatted with: as the scenario says, or else the newest that all of its
 /// nodes support.
 [[nodiscard]] std::int16_t initial_metadata_version(const cluster::ClusterSpec& spec);
+/// The newest that all nodes support at the start. The cluster must name a release.
+[[nodiscard]] std::int16_t newest_common_metadata_version(const cluster::ClusterSpec& spec);
 
 }  // namespace kraftsim::kraft_host

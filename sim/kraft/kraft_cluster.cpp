@@ -101,7 +101,7 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
     }
   }
   world_->add_node(cluster::kClientNode, {});
-  if (cluster::uses_external_engine(*spec_)) engine_ = external::Unforkable(external::open_session(spec_->release));
+  if (cluster::uses_external_engine(*spec_)) open_engine();
 }
 
 /// Two in one process have one clock. If something is said of both, the controller's counts.
@@ -174,6 +174,7 @@ void KraftCluster::forget_last_event() {
   fatal_fault_.reset();
   controller_fault_.reset();
   busy_loop_.reset();
+  ignored_setting_.reset();
   update_engine_log_level();
 }
 
@@ -408,6 +409,7 @@ void KraftCluster::shut_down(Host& host) {
   if (host.broker() != nullptr) {
     tell_main(host, kMainThread, node::Shutdown{});
   } else {
+    host.process.stopping = true;
     tell_raft(host, kRaftThread, raft::Shutdown{controller_config(*spec_, *host.spec).shutdown_timeout});
   }
 }

@@ -171,13 +171,17 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] const std::optional<std::string>& controller_fault() const { return controller_fault_; }
   /// Set if an external Raft client polled without waiting in the last `handle`; see external::Incidents.
   [[nodiscard]] const std::optional<std::string>& busy_loop() const { return busy_loop_; }
+  /// How an external engine contradicted one of its settings in the last `handle`.
+  [[nodiscard]] const std::optional<std::string>& ignored_setting() const { return ignored_setting_; }
   /// The steps in the last `handle` in which a controller was active or sent a response. None in a migration.
   [[nodiscard]] const std::vector<ControllerStep>& controller_steps() const { return controller_steps_; }
 
   // ---- external engines ----
-  /// The release that the engine reports; empty if every node is native.
-  [[nodiscard]] std::string engine_release() const;
-  [[nodiscard]] external::BuildChanges engine_changes() const;
+  /// Those that have run so far, in order; empty if every node is native.
+  [[nodiscard]] std::vector<external::EngineBuild> engine_builds() const;
+  /// Of an external node that has started. The release is the one that the engine reports.
+  [[nodiscard]] const std::string& engine_release(const Host& host) const;
+  [[nodiscard]] external::BuildChanges engine_changes(const Host& host) const;
   [[nodiscard]] std::uint64_t engine_steps() const;
   /// Keeps the engine's log lines from now on. A trace has them too, at INFO or this level.
   void keep_engine_log(external::LogLevel level) { engine_log_level_ = level; }
@@ -204,6 +208,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void shut_down(Host& host);
 
   // ---- external engines (external_nodes.cpp) ----
+  void open_engine();
   void start_external(Host& host, const kraft::node::ControllerConfig& config, std::uint64_t raft_seed,
                       std::uint64_t controller_seed);
   /// Returns the engine's lifecycle manager, if the broker runs it.
@@ -240,6 +245,10 @@ class KraftCluster final : public cluster::ControlPlane {
                                                                            std::int16_t metadata_version,
                                                                            std::int16_t kraft_version) const;
   void check_levels(Host& host);
+  /// Why Kafka's controller on this node must halt on the feature levels that have been written, if it must.
+  [[nodiscard]] std::optional<cluster::LevelUnsupported> unsupported_by_kafka(const cluster::NodeSpec& node) const;
+  void note_written_levels(const kraft::records::MetadataRecords& records);
+  void halt_on_level(const Host& host, cluster::LevelUnsupported&& unsupported);
   void note_refusal(const Host& host, const kraft::node::MetadataVersionRefused& refused);
   [[nodiscard]] bool refuses_kraft_version(const Host& host, std::int16_t level);
   /// True if the request was refused before it reached the replica.
@@ -323,6 +332,7 @@ class KraftCluster final : public cluster::ControlPlane {
   std::optional<std::string> fatal_fault_;
   std::optional<std::string> controller_fault_;
   std::optional<std::string> busy_loop_;
+  std::optional<std::string> ignored_setting_;
   std::vector<ControllerStep> controller_steps_;
   std::vector<Host> hosts_;            // coordinators, then brokers, in order of id
   std::vector<std::size_t> index_of_;  // in `hosts_`, by id; SIZE_MAX where there is none

@@ -7,6 +7,7 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/upgrade_event.hpp"
 #include "sim/cluster/versions.hpp"
+#include "sim/external/negotiation.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/kraft/kraft_payload.hpp"
 
@@ -83,7 +84,7 @@ void KraftCluster::set_feature_support(const Host& host, kraft::node::Controller
   support.stated = stated_levels(host);
   support.static_voters = configured_voters(*host.spec).ids();
   support.bootstrap_level = upgrades_.initial_metadata_version;
-  if (metadata::has_controller_registration(support.bootstrap_level)) {
+  if (metadata::has_controller_registration(support.bootstrap_level) && host.spec->engine != cluster::Engine::kKafka) {
     for (const cluster::NodeSpec& node : spec_->coordinators) support.implied_controllers.push_back(node.id);
   }
   // Whether a new cluster has ELR follows from the version that it is formatted with, not from the binaries.
@@ -130,6 +131,7 @@ void KraftCluster::check_levels(Host& host) {
   upgrades_.metadata_version = std::max(upgrades_.metadata_version, metadata_version);
   upgrades_.kraft_version = std::max(upgrades_.kraft_version, kraft_version);
   if (metadata_version == 0 || host.installation.level_reported_by == host.incarnation) return;
+  if (host.controller() != nullptr && host.spec->engine == cluster::Engine::kKafka) return;  // it halts by itself
   const Installation::LevelCheck check{.incarnation = host.incarnation,
                                        .metadata_version = metadata_version,
                                        .kraft_version = kraft_version,
@@ -138,14 +140,46 @@ void KraftCluster::check_levels(Host& host) {
   auto unsupported = unsupported_level(*host.spec, metadata_version, kraft_version);
   if (!unsupported) return;
   host.installation.level_reported_by = host.incarnation;
+  if (unsupported->halts) return halt_on_level(host, *std::move(unsupported));
   world_->note(host.id, "its release does not support the finalized " + unsupported->feature);
-  if (unsupported->halts) {
-    report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit,
-                                    .key = unsupported->feature,
-                                    .error = line(kraft::Error::kUnsupportedVersion)});
-    world_->crash(host.id);
-  }
   emit_upgrade(host.id, {*std::move(unsupported)});
+}
+
+void KraftCluster::halt_on_level(const Host& host, cluster::LevelUnsupported&& unsupported) {
+  world_->note(host.id, "its release does not support the finalized " + unsupported.feature);
+  report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit,
+                                  .key = unsupported.feature,
+                                  .error = line(kraft::Error::kUnsupportedVersion)});
+  world_->crash(host.id);
+  emit_upgrade(host.id, {std::move(unsupported)});
+}
+
+void KraftCluster::note_written_levels(const kraft::records::MetadataRecords& records) {
+  for (const kraft::records::MetadataRecord& record : records) {
+    if (const auto* feature = get_if<kraft::records::FeatureLevelRecord>(&record)) {
+      std::int16_t& highest = upgrades_.written_levels[feature->name];
+      highest = std::max(highest, feature->feature_level);
+    }
+  }
+}
+
+/// FeatureControlManager.replay throws for a level of any feature that the controller does not support.
+std::optional<cluster::LevelUnsupported> KraftCluster::unsupported_by_kafka(const cluster::NodeSpec& node) const {
+  namespace metadata = kraft::metadata;
+  if (node.engine != cluster::Engine::kKafka || cluster::is_broker(node.id) || !cluster::tracks_releases(*spec_)) {
+    return std::nullopt;
+  }
+  const metadata::SupportedLevels levels = metadata::levels_of_release(node.release);
+  for (const auto& [feature, level] : upgrades_.written_levels) {
+    const metadata::LevelRange range = levels.of(feature);
+    if (level <= range.max) continue;
+    return cluster::LevelUnsupported{.release = node.release,
+                                     .feature = feature,
+                                     .finalized = mixed_releases::nearest_level(feature, {level, level}, level),
+                                     .supported = mixed_releases::nearest_level(feature, range, level),
+                                     .halts = true};
+  }
+  return std::nullopt;
 }
 
 void KraftCluster::note_refusal(const Host& host, const kraft::node::MetadataVersionRefused& refused) {
@@ -188,9 +222,16 @@ bool KraftCluster::refuses(Host& host, const kraft::raft::Message& request) {
                     line(kraft::Error::kInvalidUpdateVersion), effects);
     carry_out(std::move(effects));
   } else {
-    auto body = mixed_releases::election_refusal(host, request);
+    std::optional<kraft::raft::Body> body;
+    if (host.replica()->external_client() != nullptr) body = external::negotiate_version(*engine_.shared(), request);
+    bool lacks_version = body.has_value();
+    if (!body) body = mixed_releases::election_refusal(host, request);
     if (!body) return false;
+    if (const auto* vote = get_if<kraft::raft::VoteResponse>(&*body)) {
+      lacks_version = vote->error == kraft::Error::kUnsupportedVersion;
+    }
     kraft::raft::Message response(host.id, request.from, request.correlation_id, *std::move(body));
+    if (engine_ && lacks_version) external::note_unsupported_version(*engine_.shared(), response);
     answer(host, kRaftThread, request.from, request.correlation_id,
            world::PayloadRef(new KraftPayload(std::move(response))));
   }

@@ -23,6 +23,11 @@ void forget_unlisted_leader(Host& host, const kraft::raft::VoterSet& configured,
 }  // namespace
 
 void KraftCluster::reinstall(NodeId id, const cluster::NodeChange& change) {
+  if (engine_ && !change.kafka.empty() && !cluster::tracks_releases(*spec_)) {
+    throw external::EngineError(external::EngineError::Kind::kUnsupported,
+                                "on the Kafka engine, a node can change its release during a run only if the scenario "
+                                "sets \"kafka\" and cluster.metadata_version");
+  }
   upgrades_.active = true;
   for (const NodeId each : world_->sharing(id)) {
     std::optional<Installation::Pending>& pending = find(each)->installation.pending;
@@ -137,7 +142,7 @@ bool KraftCluster::refuses_to_start(const Host& host) const {
   std::optional<cluster::NodeSpec> changed;
   const cluster::NodeSpec& next = host.installation.pending ? changed.emplace(next_spec(host)) : *host.spec;
   return (next.voters && next.voters->empty()) || quorum_state_mismatch(host) ||
-         unsupported_level(next, upgrades_.metadata_version, upgrades_.kraft_version);
+         unsupported_level(next, upgrades_.metadata_version, upgrades_.kraft_version) || unsupported_by_kafka(next);
 }
 
 /// Before Kafka 3.9, controller.quorum.voters is the only source of addresses.

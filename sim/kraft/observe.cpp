@@ -45,8 +45,7 @@ void KraftCluster::emit_and_trace(NodeId id, cluster::Fact fact) {
 void KraftCluster::report(NodeId id, std::optional<cluster::Reason> reason) {
   // A broker also forwards fuzzed registrations, whose failures would be taken for its own.
   if (reason && reason->request == "BrokerRegistration" &&
-      std::ranges::count(spec_->workload.administration, cluster::AdministrationLoad::Requests::kFuzz,
-                         &cluster::AdministrationLoad::requests) > 0) {
+      std::ranges::any_of(spec_->workload.administration, &cluster::AdministrationLoad::is_fuzzing)) {
     return;
   }
   if (!reason || !throttle_.admits(world_->now(), id, *reason)) return;

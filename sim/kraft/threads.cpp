@@ -387,6 +387,7 @@ void KraftCluster::step_controller(Host& host, HostedController& controller, nod
   for (const raft::Input& each : effects_.to_raft) {
     if (const auto* append = get_if<raft::Append>(&each); append != nullptr && engine_) {
       step.writes.push_back(append->records);
+      note_written_levels(append->records);
     }
   }
   controller_steps_.push_back(std::move(step));

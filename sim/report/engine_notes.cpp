@@ -23,7 +23,9 @@ bool is_mixed(const cluster::ClusterSpec& spec) {
 
 std::string side_engine_text(const Summary& summary) {
   const Side& side = *summary.side;
-  return engine_text(side.scenario->spec(side.coordination), engine_release(side));
+  const std::vector<external::EngineBuild> planned{{.release = engine_release(side)}};
+  return engine_text(side.scenario->spec(side.coordination),
+                     side.runs.empty() ? planned : builds_of(*side.runs.front()));
 }
 
 std::string known_bug_text(const check::KnownBugHit& hit) {
@@ -51,9 +53,24 @@ std::string engine_name(const cluster::ClusterSpec& spec) {
   return engine_notes::is_mixed(spec) ? "mixed" : line(spec.coordinators.front().engine);
 }
 
-std::string engine_text(const cluster::ClusterSpec& spec, std::string_view release) {
+std::string builds_text(std::span<const external::EngineBuild> builds) {
+  std::string releases;
+  for (const external::EngineBuild& build : builds) {
+    releases += (releases.empty() ? "" : ", ") + build.release;
+    if (build.is_local && builds.size() > 1) releases += " from --kafka-home";
+  }
+  if (builds.empty() || builds.front().program.empty()) return "Apache Kafka " + releases;
+  return fmt::format("the program {}, which reports Kafka {}", builds.front().program, releases);
+}
+
+std::vector<external::EngineBuild> builds_of(const scenario::RunResult& run) {
+  if (!run.engine_builds.empty() || run.engine_release.empty()) return run.engine_builds;
+  return {{.release = run.engine_release}};
+}
+
+std::string engine_text(const cluster::ClusterSpec& spec, std::span<const external::EngineBuild> builds) {
   if (!uses_external_engine(spec)) return {};
-  std::string text = fmt::format("{} (Apache Kafka {}", engine_name(spec), release);
+  std::string text = fmt::format("{} ({}", engine_name(spec), builds_text(builds));
   std::map<cluster::Engine, std::vector<cluster::NodeId>> nodes;
   for (const cluster::NodeSpec& node : spec.coordinators) {
     if (engine_notes::is_mixed(spec)) nodes[node.engine].push_back(node.id);
@@ -83,7 +100,7 @@ std::string invariant_text(const scenario::RunResult& run) {
 }
 
 std::string engine_lines(const scenario::Scenario& scenario, const scenario::RunResult& run) {
-  const std::string engine = engine_text(scenario.spec(run.coordination), run.engine_release);
+  const std::string engine = engine_text(scenario.spec(run.coordination), builds_of(run));
   if (engine.empty()) return {};
   std::string text = paragraph("engine: " + engine, 2);
   for (const check::KnownBugHit& hit : run.known_bugs) {

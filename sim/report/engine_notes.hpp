@@ -3,8 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "sim/experiment/summary.hpp"
@@ -13,8 +13,12 @@ namespace kraftsim::report {
 
 /// The engine of all controllers, or "mixed" if they differ.
 [[nodiscard]] std::string engine_name(const cluster::ClusterSpec& spec);
+/// "Apache Kafka 3.9.2, 4.4.0", or "the program PATH, which reports Kafka 4.4.0".
+[[nodiscard]] std::string builds_text(std::span<const external::EngineBuild> builds);
 /// "kafka (Apache Kafka 4.4.0)". A mixed quorum also lists its controllers.
-[[nodiscard]] std::string engine_text(const cluster::ClusterSpec& spec, std::string_view release);
+[[nodiscard]] std::string engine_text(const cluster::ClusterSpec& spec, std::span<const external::EngineBuild> builds);
+/// Those of the run. A result of kraftsim 0.4.0 or earlier has only the release.
+[[nodiscard]] std::vector<external::EngineBuild> builds_of(const scenario::RunResult& run);
 /// The release that the side's runs report, or the scenario's if no run has finished.
 [[nodiscard]] std::string engine_release(const Side& side);
 

@@ -2,6 +2,7 @@
 #include "sim/report/swarm.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -9,7 +10,9 @@
 
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/report/data/json.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/report/markup.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/fault_text.hpp"
@@ -34,10 +37,12 @@ constexpr std::size_t kMostShown = 20;
 bool is_native(const SwarmResult& result) { return result.engine == scenario::SwarmEngine::kNative; }
 
 std::string reproduce_line(const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure) {
-  std::string text = fmt::format("kraftsim swarm{} --seeds {}", facts.file_arguments, failure.seed);
+  std::string text =
+      fmt::format("{} swarm{} --seeds {}", command_name(facts.engine_program), facts.file_arguments, failure.seed);
   if (result.of_file) return text;
   if (result.coordination != scenario::Coordination::kKraft) text += " --coordination " + line(result.coordination);
   if (!is_native(result)) text += fmt::format(" --engine {} --kafka {}", line(result.engine), result.release);
+  if (!facts.upgrade_from.empty()) text += fmt::format(" --upgrade-from {}", fmt::join(facts.upgrade_from, ","));
   return text + facts.kafka_home_argument;
 }
 
@@ -76,8 +81,9 @@ std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, con
     if (files->result) {
       text += fmt::format("  shrunk     {}\n", shrunk_text(*files->result));
       if (result.of_file) text += shrunk_faults_text(files->result->run);
-      text += fmt::format("  replay     kraftsim replay {}\n", shrunk_operand(facts, *files));
-      text += fmt::format("  explain    kraftsim explain {}\n", shrunk_operand(facts, *files));
+      const std::string program = command_name(facts.engine_program);
+      text += fmt::format("  replay     {} replay {}\n", program, shrunk_operand(facts, *files));
+      text += fmt::format("  explain    {} explain {}\n", program, shrunk_operand(facts, *files));
       if (!files->page.empty()) text += fmt::format("  report     {}\n", files->page);
     }
   }
@@ -107,8 +113,8 @@ std::string ways_to_see_it(const SwarmFacts& facts, const SwarmResult& result, c
   std::string text = "reproduce: " + reproduce_line(facts, result, failure);
   const Kept* const files = kept(facts, failure.seed);
   if (files == nullptr || !files->result) return text;
-  text += fmt::format("\nshrunk: {}\nreplay: kraftsim replay {}", shrunk_text(*files->result),
-                      shrunk_operand(facts, *files));
+  text += fmt::format("\nshrunk: {}\nreplay: {} replay {}", shrunk_text(*files->result),
+                      command_name(facts.engine_program), shrunk_operand(facts, *files));
   if (!files->page.empty()) text += "\nHTML report: " + files->page;
   return text;
 }
@@ -181,7 +187,12 @@ void add_file_keys(const SwarmFacts& facts, const SwarmResult& result, Json& jso
 std::string engine_summary(const SwarmFacts& facts, const SwarmResult& result) {
   if (is_native(result) && result.known_bugs.empty()) return {};
   std::string text = "engine: " + line(result.engine);
-  if (!is_native(result)) text += fmt::format(" (Apache Kafka {})", facts.engine_release);
+  if (!is_native(result)) {
+    const external::EngineBuild build{.release = facts.engine_release, .program = facts.engine_program};
+    const char* const origin = facts.kafka_home_argument.empty() ? "" : " from --kafka-home";
+    const std::string from = fmt::format("{}, upgraded from {}", origin, fmt::join(facts.upgrade_from, ", "));
+    text += fmt::format(" ({}{})", builds_text({&build, 1}), facts.upgrade_from.empty() ? "" : from);
+  }
   if (result.violated == 0) return text + "\n";
   return text + fmt::format("; violations: {} from known Kafka bugs{}, {} unexplained\n",
                             count_text(result.violated - result.unexplained()),
@@ -192,6 +203,8 @@ void add_engine_keys(const SwarmFacts& facts, const SwarmResult& result, Json& j
   if (is_native(result)) return;
   json["engine"] = line(result.engine);
   json["engine_release"] = facts.engine_release;
+  if (!facts.engine_program.empty()) json["engine_program"] = facts.engine_program;
+  if (!facts.upgrade_from.empty()) json["upgrade_from"] = facts.upgrade_from;
   json["engine_error"] = result.engine_error ? Json(result.engine_error->what()) : Json();
   json["unexplained"] = result.unexplained();
   json["allow_known_bugs"] = result.allow_known_bugs;
@@ -303,7 +316,8 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
                          {"after", size_json(files->result->after)},
                          {"minimal", files->result->minimal},
                          {"runs", files->result->runs},
-                         {"replay", fmt::format("kraftsim replay {}{}", files->shrunk, facts.kafka_home_argument)},
+                         {"replay", fmt::format("{} replay {}{}", command_name(facts.engine_program), files->shrunk,
+                                                facts.kafka_home_argument)},
                          {"page", files->page}};
       }
     }

@@ -32,6 +32,8 @@ struct SwarmFacts {
   std::vector<Kept> kept;
   std::string engine_release{};       // of the Kafka jars that ran; empty for the native engine
   std::string kafka_home_argument{};  // " --kafka-home DIR", which every command for a failure then needs
+  std::string engine_program{};       // that replaced the JVM
+  std::vector<std::string> upgrade_from{};
   // ---- of `swarm FILE` ----
   std::string file_arguments{};  // " cluster.json --overlap 2": all that decides a seed's scenario
   std::vector<std::string> notes{};

@@ -139,8 +139,8 @@ std::string tuning_text(const scenario::Scenario& scenario, const Tuned& tuned, 
                         const TextOptions& options) {
   const Paint paint(options.colour);
   std::string text = heading(scenario.name, paint) + paragraph(scenario.description);
-  if (!tuned.engine_release.empty()) {
-    text += paragraph("Engine: " + engine_text(scenario.clusters.front(), tuned.engine_release) + ".");
+  if (!tuned.engine_builds.empty()) {
+    text += paragraph("Engine: " + engine_text(scenario.clusters.front(), tuned.engine_builds) + ".");
   }
   text += '\n' + (tuned.curve.empty() ? "" : curve_text(tuned) + '\n');
   const std::string wanted = rate_text(how.wanted_per_hour);
@@ -204,9 +204,9 @@ std::string tuning_json(const scenario::Scenario& scenario, const Tuned& tuned, 
     result["missing_metric"] = {{"reason", reason_name(*tuned.metric_missing)},
                                 {"text", missing_metric_text(tuned, *how.metric)}};
   }
-  if (!tuned.engine_release.empty()) {
+  if (!tuned.engine_builds.empty()) {
     result["engine"] = engine_name(scenario.clusters.front());
-    result["engine_release"] = tuned.engine_release;
+    result["engine_release"] = tuned.engine_builds.front().release;
   }
   return result.dump(2, ' ', false, Document::error_handler_t::replace) + '\n';
 }

@@ -503,7 +503,8 @@ RunResult Run::result() const {
   if (!broken_assumption_.empty()) judge_.report(result);  // a failed assertion overrides the expectations
   if (cluster::uses_external_engine(*spec_)) {
     const auto& kraft = static_cast<const kraft_host::KraftCluster&>(*plane_);
-    result.engine_release = kraft.engine_release();
+    result.engine_builds = kraft.engine_builds();
+    result.engine_release = result.engine_builds.front().release;
     result.engine_log = kraft.engine_log();
     result.engine_steps = kraft.engine_steps();
   }

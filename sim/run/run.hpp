@@ -11,6 +11,7 @@
 #include "sim/check/known_bug_hit.hpp"
 #include "sim/check/marker.hpp"
 #include "sim/engine/trace.hpp"
+#include "sim/external/engine_build.hpp"
 #include "sim/external/log_line.hpp"
 #include "sim/measure/measures.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -79,11 +80,12 @@ struct RunResult {
   check::MarkerCounts markers{};
   engine::Trace trace;
   std::vector<LogDir> log_dirs;
-  std::string engine_release;                  // of the Kafka jars that ran; empty if every node was native
+  std::string engine_release;                  // of the first of `engine_builds`; empty if every node was native
   std::vector<check::KnownBugHit> known_bugs;  // in order of first occurrence
   std::vector<external::LogLine> engine_log;
   std::uint64_t engine_steps = 0;  // requests to the engine
   std::optional<std::string> epoch_lockout;  // if that made the recovery expectation fail (epoch_lockout.hpp)
+  std::vector<external::EngineBuild> engine_builds;  // that ran, in the order of their first use
 };
 
 /// A broken invariant or a failed ENSURE within the run is a verdict. Throws only external::EngineError.

@@ -14,6 +14,7 @@
 #include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/cluster_builder.hpp"
 #include "sim/scenario/engine_checks.hpp"
+#include "sim/scenario/engine_releases.hpp"
 #include "sim/scenario/fault_builder.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/deployment/real_names.hpp"
@@ -69,7 +70,6 @@ class Builder {
     check_machines();
     check_upgrades(view_, scenario_.clusters, problems_);
     check_fuzzing();
-    check_engines(view_, scenario_, names(Coordination::kKraft), problems_);
     scenario_.faults = build_faults(view_.objects("faults"),
                                     {.duration = scenario_.duration,
                                      .kraft = names(Coordination::kKraft),
@@ -78,6 +78,8 @@ class Builder {
                                      .mistake_in_link_end =
                                          [this](const Target& target) { return mistake_in_link_end(target); }},
                                     problems_);
+    for (cluster::ClusterSpec& spec : scenario_.clusters) complete_engine_releases(spec, scenario_.faults);
+    check_engines(view_, scenario_, names(Coordination::kKraft), problems_);
     // A cluster without ids of its own has only one way to write a node.
     const cluster::NodeIds ids = read_node_ids(cluster_view());
     const auto usual_form = [&](const Target& one) { return one.is_id ? by_id(by_position(one, ids), ids) : one; };
@@ -123,8 +125,13 @@ class Builder {
 
   [[nodiscard]] Replay replay() {
     const ObjectView view = view_.object("replay");
-    return {seed_of(view), view.boolean("shuffle_ties"), view.text("invariant"), view.text("digest"),
-            view.text("property")};
+    Replay saved{seed_of(view), view.boolean("shuffle_ties"), view.text("invariant"), view.text("digest"),
+                 view.text("property")};
+    for (const ObjectView& build : view.objects("builds")) {
+      saved.builds.push_back(
+          {build.text("release"), build.text("jars"), build.text("program"), build.boolean("local")});
+    }
+    return saved;
   }
 
   [[nodiscard]] std::uint64_t seed_of(const ObjectView& view) {
@@ -426,12 +433,15 @@ class Builder {
         std::ranges::any_of(loads, [](const ObjectView& load) { return load.object("clients").has("producers"); });
     for (const ObjectView& load : loads) {
       const ObjectView administration = load.object("administration");
-      if (!load.has("administration") || administration.text("requests") != "fuzz") continue;
+      const std::string requests = administration.text("requests");
+      if (!load.has("administration") || (requests != "fuzz" && requests != "limits")) continue;
       if (scenario_.coordination != std::vector{Coordination::kKraft}) {
-        administration.wrong(problems_, "requests", "\"fuzz\" requires coordination \"kraft\" alone");
+        administration.wrong(problems_, "requests",
+                             fmt::format(R"("{}" requires coordination "kraft" alone)", requests));
       } else if (produces || view_.has("recovery")) {
         administration.wrong(problems_, "requests",
-                             "\"fuzz\" cannot be combined with producers or \"recovery\"; use \"all\"");
+                             fmt::format(R"("{}" cannot be combined with producers or "recovery"; use "all")",
+                                         requests));
       }
     }
   }

@@ -458,6 +458,7 @@ std::vector<cluster::AdministrationLoad> ClusterBuilder::administration() const 
                      .requests = requests == "configs" ? Requests::kConfigs
                                  : requests == "acls"  ? Requests::kAcls
                                  : requests == "fuzz"  ? Requests::kFuzz
+                                 : requests == "limits" ? Requests::kLimits
                                                        : Requests::kAll});
   }
   return loads;

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "core/metadata/feature_control.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -98,7 +99,7 @@ void check_keys(const ObjectView& root, const ClusterSpec& spec, Problems& probl
   }
   for (const cluster::NodeSpec& node : nodes) {
     for (const auto& [key, value] : node.config) {
-      const auto refusal = engine_refuses_key(node.engine, spec.release, key, value);
+      const auto refusal = engine_refuses_key(node.engine, node.release, key, value);
       const auto stated = refusal ? stated_at(root, spec, node.id, key) : std::nullopt;
       if (stated && reported.insert(stated->pointer).second)
         problems.add(stated->value->place, stated->pointer, *refusal);
@@ -141,32 +142,58 @@ void check_peers(const ObjectView& root, const ClusterSpec& spec, Problems& prob
   }
 }
 
+/// Kafka 4 cannot read an older level, and Kafka 3.9 cannot format a log with one.
+void check_metadata_version(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
+  namespace metadata = kraft::metadata;
+  if (spec.metadata_version.empty()) return;
+  if (metadata::metadata_version_level(spec.metadata_version) >= metadata::kOldestMetadataVersion) return;
+  root.object("cluster").wrong(
+      problems, "metadata_version",
+      fmt::format("expected metadata.version {} or later on a Kafka engine, got {}",
+                  metadata::metadata_version_name(metadata::kOldestMetadataVersion), spec.metadata_version));
+}
+
+/// The restart that changes a node to this release, or else the scenario itself.
+ObjectView where_named(const ObjectView& root, const std::string& release) {
+  for (const ObjectView& fault : root.objects("faults")) {
+    for (const char* const type : {"restart", "rolling_restart"}) {
+      if (!fault.has(type) || !fault.object(type).has("kafka")) continue;
+      if (external::full_name(fault.object(type).text("kafka")) == release) return fault.object(type);
+    }
+  }
+  return root;
+}
+
 void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
   if (spec.raft_paper) {
     root.wrong(problems, "raft_paper",
                "expected engine \"native\" on every controller: a Kafka engine runs Kafka's own election algorithm");
   }
-  if (const auto refusal = engine_refuses_release(spec.release)) {
-    root.wrong(problems, "kafka", *refusal);
-    return;
+  for (const std::string& release : spec.engine_releases) {
+    if (const auto refusal = engine_refuses_release(release)) {
+      return where_named(root, release).wrong(problems, "kafka", *refusal);
+    }
   }
   if (const auto refusal = engine_refuses_quorum(spec)) root.wrong(problems, "kafka", *refusal);
+  check_metadata_version(root, spec, problems);
+  const std::string newest =
+      external::full_release(std::ranges::max(spec.engine_releases, {}, external::release_numbers));
   for (const auto& [target, view] : node_entries(root)) {
     const bool runs_lifecycle =
         target.kind == cluster::Target::Kind::kBroker && parse_engine(view.text("engine")) == cluster::Engine::kKafka;
-    if (!runs_lifecycle || external::runs_server_classes(external::full_release(spec.release))) continue;
+    if (!runs_lifecycle || external::runs_server_classes(newest)) continue;
     view.wrong(problems, "engine",
                fmt::format("expected Kafka {} or later for a broker on engine \"kafka\", got {}; use \"kafka-raft\"",
-                           external::kFirstWithServerClasses, external::full_release(spec.release)));
+                           external::kFirstWithServerClasses, newest));
   }
   check_keys(root, spec, problems);
   check_throttles(root, spec, problems);
   check_peers(root, spec, problems);
   for (const ObjectView& load : root.objects("workload")) {
-    if (!load.object("finalize").has("kraft_version") || engine_can_finalize(spec.release)) continue;
+    if (!load.object("finalize").has("kraft_version") || engine_can_finalize(newest)) continue;
     load.wrong(problems, "finalize",
                fmt::format("expected Kafka {} or later to upgrade kraft.version on a Kafka engine, got {}",
-                           kFirstReleaseToUpgradeQuorum, external::full_release(spec.release)));
+                           kFirstReleaseToUpgradeQuorum, newest));
   }
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/cluster/engine_kind.hpp"
 #include "sim/scenario/reader.hpp"
@@ -21,21 +22,19 @@ inline constexpr std::string_view kEnginePointer = "/engine";
 /// Makes every controller run this engine, whatever the file says about single controllers.
 [[nodiscard]] Override engine_override(cluster::Engine engine);
 
-/// The release of `external::kReleases` that stands for the jars of a Kafka directory: the newest that is not newer
-/// than they are, so "4.4.0" for "4.5.0-SNAPSHOT". Throws external::EngineError if they are older than all of them.
-[[nodiscard]] std::string known_release(std::string_view jars_release);
-
-/// Why those jars cannot run a scenario that names this release. A series, such as "4.1", matches its patch releases.
+/// Why the jars of a Kafka directory cannot run a scenario that names this release. A series, such as "4.1",
+/// matches its patch releases.
 [[nodiscard]] std::optional<std::string> kafka_home_conflict(std::string_view jars_release, std::string_view named);
 
-/// Makes `known_release(jars_release)` the scenario's "kafka". Reading fails if the scenario names another release.
+/// Makes `external::known_release(jars_release)` the scenario's "kafka". Reading fails if the scenario names another
+/// release. A scenario with several releases is not changed, and one of them must be that release.
 /// `directory` only appears in reproduction lines.
 [[nodiscard]] Override kafka_home_override(std::string_view jars_release, std::string directory);
 
 /// Whether the scenario names a Kafka engine, even if the modes that were read do not use it.
 [[nodiscard]] bool selects_kafka_engine(const Scenario& scenario);
 
-/// The release that the scenario's runs need, such as "4.4.0"; none if they are all native.
-[[nodiscard]] std::optional<std::string> engine_release(const Scenario& scenario);
+/// The releases that the scenario's runs need, such as "4.4.0" or "4.4.0-local"; none if they are all native.
+[[nodiscard]] std::vector<std::string> engine_releases(const Scenario& scenario);
 
 }  // namespace kraftsim::scenario

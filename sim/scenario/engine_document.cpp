@@ -24,7 +24,7 @@ void write_engine(const Scenario& scenario, Document& document) {
       copy_engine(node.value(), pointer_to(nodes.to_string(), node.key()));
   }
   if (uses_external_engine(spec)) {
-    document["kafka"] = external::full_release(spec.release);
+    document["kafka"] = external::full_name(spec.release);
   } else if (spec.release.empty()) {
     document.erase("kafka");
   } else {

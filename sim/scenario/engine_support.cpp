@@ -62,7 +62,8 @@ std::optional<std::string> refuse_change(const cluster::Whom& whom, const cluste
           line(whom), cluster::name(node->id, spec.naming()), line(node->engine));
     }
     for (const auto& [key, value] : change.config) {
-      if (auto refusal = engine_refuses_key(node->engine, spec.release, key, value)) return refusal;
+      const std::string& release = change.kafka.empty() ? node->release : change.kafka;
+      if (auto refusal = engine_refuses_key(node->engine, release, key, value)) return refusal;
     }
   }
   return std::nullopt;
@@ -104,6 +105,10 @@ std::optional<std::string> engine_refuses_quorum(const cluster::ClusterSpec& spe
   const std::string release = external::full_release(spec.release);
   const auto on_kafka = std::ranges::count(spec.coordinators, cluster::Engine::kKafka, &cluster::NodeSpec::engine);
   const bool mixed = on_kafka > 0 && on_kafka < std::ssize(spec.coordinators);
+  if (mixed && !spec.metadata_version.empty()) {
+    return "expected engine \"kafka\" on all controllers or on none in an upgrade or at a given metadata.version, "
+           "because kraftsim's controller models only two features; use \"kafka-raft\" instead";
+  }
   if (!mixed || version_number(release) >= version_number(kNativeMetadataVersion)) return std::nullopt;
   return fmt::format(
       "expected Kafka {0} or later to mix engine \"kafka\" with another, got {1}, which cannot read the "

@@ -122,7 +122,8 @@ ObjectType scenario() {
           {.name = "kafka", .kind = Kind::kChoice, .choices = kafka_versions(), .accepts_patch_releases = true,
            .what = "The Kafka release to simulate. Defaults to the newest supported. An older release, such as "
                    "\"3.6\", reverts later changes in behaviour (`kraftsim list versions`). \"3.9\" means 3.9.0; a "
-                   "patch release, such as \"3.9.2\", includes its backports. Explicit settings take precedence."},
+                   "patch release, such as \"3.9.2\", includes its backports. Explicit settings take precedence. "
+                   "On the Kafka engine, \"4.4.0-local\" means the build of that release in --kafka-home."},
           {.name = "engine", .kind = Kind::kChoice, .choices = engines(), .fallback = "native",
            .what = "The KRaft implementation that the controllers run (kraft only). native: kraftsim's own; kafka: "
                    "Apache Kafka's Raft client and QuorumController, of the release in `kafka`; kafka-raft: Kafka's "
@@ -185,7 +186,21 @@ ObjectType replay() {
           {.name = "invariant", .what = "The invariant that the run violated."},
           {.name = "property", .what = "The name of the Python predicate that the run failed."},
           {.name = "digest", .what = "The digest of the run."},
+          {.name = "builds", .kind = Kind::kObject, .shape = Shape::kList, .of = "build",
+           .what = "The code that ran on the Kafka engine. `kraftsim replay` reports if it runs other code."},
       }};
+}
+
+ObjectType engine_build() {
+  return {.name = "build",
+          .what = "One release of Kafka in a saved run.",
+          .fields = {
+              {.name = "release", .required = true, .what = "The release that the engine reported."},
+              {.name = "jars", .what = "The digest of the jars."},
+              {.name = "local", .kind = Kind::kBoolean, .fallback = "false",
+               .what = "Whether the jars were those of --kafka-home."},
+              {.name = "program", .what = "The program in KRAFTSIM_ENGINE_COMMAND, if one replaced the JVM."},
+          }};
 }
 
 ObjectType profile() {
@@ -587,7 +602,7 @@ std::vector<ObjectType> workload_objects() {
                "active.",
        .fields = {{.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
                    .what = "Interval between operations. The seed determines each operation."},
-                  {.name = "requests", .kind = Kind::kChoice, .choices = {"all", "configs", "acls", "fuzz"},
+                  {.name = "requests", .kind = Kind::kChoice, .choices = {"all", "configs", "acls", "fuzz", "limits"},
                    .fallback = "all",
                    .what = "`configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' "
                            "defaults if there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in "
@@ -595,7 +610,8 @@ std::vector<ObjectType> workload_objects() {
                            "replica assignments of created topics. A few of those requests are invalid, and fail. "
                            "`fuzz` (KRaft only, without producers): every controller API, often with stale or invalid "
                            "fields, for testing the controller. It reuses the topic names a to f, and registers three "
-                           "brokers that have no process."},
+                           "brokers that have no process. `limits`: the same, but some requests have a number at "
+                           "the limit of its type, and some registrations lack a finalized feature."},
                   {.name = "throttle_bytes", .kind = Kind::kInteger, .fallback = "0", .max = 1 << 20,
                    .what = "KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one "
                            "request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's "
@@ -787,7 +803,7 @@ const std::vector<ObjectType>& object_types() {
     std::vector<ObjectType> types{scenario(), profile(),    cluster_object(), controllers(), zookeeper(),
                                   brokers(),  node(),       machine(),        node_clock(),  topics(),
                                   network(),  link(),       connection(),     disk_object(), raft_paper(),
-                                  liveness(), replay(),   migration(),   pauses_object(), dns(),
+                                  liveness(), replay(), engine_build(), migration(),   pauses_object(), dns(),
                                   reseed()};
     for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects(),
                       recovery_objects(), deployment_objects(), partition_change_objects()}) {

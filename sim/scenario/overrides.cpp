@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/external/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 
 namespace kraftsim::scenario {
@@ -92,14 +93,41 @@ void discard_node_engines(Value& root) {
   }
 }
 
+/// The values of all keys named "kafka", at any depth.
+void collect_releases(const Value& value, std::vector<const Value*>& releases) {
+  for (const Value& item : value.items) collect_releases(item, releases);
+  for (const Member& each : value.members) {
+    if (each.name == "kafka") releases.push_back(&each.value);
+    collect_releases(each.value, releases);
+  }
+}
+
+/// The Kafka directory must be one side of the upgrade.
+void check_kafka_home_among(const Override& home, const std::vector<const Value*>& releases, Problems& problems) {
+  const std::string release = external::known_release(home.value);
+  const auto is_local = [](const Value* named) { return external::is_local(named->text); };
+  const auto matches = [&](const Value* named) { return external::full_release(named->text) == release; };
+  const bool locals_match = std::ranges::all_of(releases, [&](auto* each) { return !is_local(each) || matches(each); });
+  if (locals_match && std::ranges::any_of(releases, matches)) return;
+  problems.add(releases.front()->place, home.pointer,
+               fmt::format(R"(the Kafka home directory contains {0}, so expected "{1}" or "{1}{2}" among the )"
+                           "scenario's releases, and no other local release",
+                           home.value, release, cluster::kLocalSuffix));
+}
+
 void apply_kafka_home(const Override& home, Value& root, Problems& problems) {
   if (root.kind != Value::Kind::kObject) return;
+  std::vector<const Value*> releases;
+  collect_releases(root, releases);
+  const auto is_another = [&](const Value* named) { return named != root.find("kafka"); };
+  if (std::ranges::any_of(releases, is_another)) return check_kafka_home_among(home, releases, problems);
   if (const Value* stated = root.find("kafka"); stated != nullptr) {
     if (auto conflict = kafka_home_conflict(home.value, stated->text)) {
       return problems.add(stated->place, home.pointer, *std::move(conflict));
     }
+    if (external::is_local(stated->text)) return;
   }
-  const std::string release = known_release(home.value);
+  const std::string release = external::known_release(home.value);
   const std::uint32_t source = problems.add_source({.path = "--kafka-home", .text = release, .is_file = false});
   member(root, "kafka", {source, 0, 0}) = parse_value({home.pointer, release}, source);
 }

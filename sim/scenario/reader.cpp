@@ -9,6 +9,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
+#include "sim/external/releases.hpp"
 #include "sim/scenario/builder.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/checker.hpp"
@@ -129,7 +130,7 @@ std::string arguments_of(const std::vector<Override>& overrides, const Scenario&
   for (const Override& set : overrides) {
     if (set.kafka_home) {
       text += selects_kafka_engine(scenario) ? " --kafka-home " + shell_word(*set.kafka_home)
-                                             : " --set /kafka=" + known_release(set.value);
+                                             : " --set /kafka=" + external::known_release(set.value);
     } else if (one_engine && set.pointer == kEnginePointer && parse_engine(set.value)) {
       text += " --engine " + set.value;
     } else {

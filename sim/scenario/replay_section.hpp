@@ -3,8 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
+#include <utility>
 
+#include "core/base/digest.hpp"
+#include "sim/external/engine_build.hpp"
 #include "sim/scenario/timer_phase.hpp"
 #include "sim/support/document.hpp"
 
@@ -22,6 +26,21 @@ inline void set_replay_seed(Document& document, std::uint64_t seed) {
 inline void start_replay_section(Document& document, std::uint64_t seed) {
   if (document.contains("replay")) document["replay"] = Document::object();
   set_replay_seed(document, seed);
+}
+
+/// Records the outcome by which a replay recognises the same run.
+inline void set_replay_outcome(Document& document, std::uint64_t digest,
+                               std::span<const external::EngineBuild> builds) {
+  Document& section = document["replay"];
+  section["digest"] = kraft::hex(digest);
+  section.erase("builds");
+  for (const external::EngineBuild& build : builds) {
+    Document saved{{"release", build.release}};
+    if (!build.jars.empty()) saved["jars"] = build.jars;
+    if (build.is_local) saved["local"] = true;
+    if (!build.program.empty()) saved["program"] = build.program;
+    section["builds"].push_back(std::move(saved));
+  }
 }
 
 }  // namespace kraftsim::scenario

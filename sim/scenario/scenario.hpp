@@ -14,6 +14,7 @@
 #include "sim/cluster/faults/fault_plan.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/external/engine_build.hpp"
 #include "sim/measure/alerts.hpp"
 #include "sim/scenario/diagnostic.hpp"
 #include "sim/scenario/timer_phase.hpp"
@@ -45,6 +46,7 @@ struct Replay {
   std::string invariant;  // that was broken when the file was written; empty: none
   std::string digest;     // in which that run ended, 16 hex digits; empty: not stated
   std::string property{};  // the Python predicate that the run failed; empty: none
+  std::vector<external::EngineBuild> builds{};  // on which it ran; empty: native, or not stated
 };
 
 /// From this time on, every random stream continues with another sequence. At time 0 that includes the warm-up.

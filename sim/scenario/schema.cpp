@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "sim/cluster/engine_kind.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
@@ -178,6 +179,7 @@ Json choice_schema(const Field& field) {
   if (!field.accepts_patch_releases) return {{"enum", values}};
   std::string pattern = fmt::format("^({}).[0-9]{{1,2}}$", fmt::join(field.choices, "|"));
   for (std::size_t dot = 0; (dot = pattern.find('.', dot)) != std::string::npos; dot += 2) pattern.insert(dot, "\\");
+  pattern.insert(pattern.size() - 1, fmt::format("({})?", cluster::kLocalSuffix));
   return {{"oneOf", Json::array({Json{{"enum", values}}, Json{{"type", "string"}, {"pattern", pattern}}})}};
 }
 

@@ -25,9 +25,6 @@ std::string outside_kraft(const ClusterSpec& spec) {
 }
 
 std::string without_releases(const ClusterSpec& spec) {
-  if (uses_external_engine(spec)) {
-    return "this key requires the native engine on every controller: an external engine runs one release";
-  }
   if (spec.release.empty()) return R"(this key requires the cluster's first release; add "kafka" at the top level)";
   return {};
 }

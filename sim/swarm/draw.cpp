@@ -66,6 +66,7 @@ class Drawing : private Dice {
     draw_operations(seed_, {document, Coordination::kKraft, controllers_, brokers_, tempo_, end});
     if (Dice dice(seed_, "swarm fuzzing"); brokers_ > 0 && !has_topic_data(document) && dice.chance(1, 8)) {
       draw_fuzzing(dice, {document, Coordination::kKraft, controllers_, brokers_, tempo_, end});
+      if (dice.chance(1, 4)) document["workload"].back()["administration"]["requests"] = "limits";
     }
     sort_faults(document);
     return document;
@@ -225,8 +226,11 @@ class Drawing : private Dice {
 
 }  // namespace
 
-Document draw_scenario(std::uint64_t seed, Coordination coordination, SwarmEngine engine, std::string_view release) {
-  if (engine != SwarmEngine::kNative) return draw_engine_scenario(seed, engine, external::full_release(release));
+Document draw_scenario(std::uint64_t seed, Coordination coordination, SwarmEngine engine, std::string_view release,
+                       std::span<const std::string> upgrade_from) {
+  if (engine != SwarmEngine::kNative) {
+    return draw_engine_scenario(seed, engine, external::full_name(release), upgrade_from);
+  }
   switch (coordination) {
     case Coordination::kKraft: return Drawing(seed).draw();
     case Coordination::kZookeeper: return Drawing(seed).draw_with_zookeeper();

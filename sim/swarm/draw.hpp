@@ -8,6 +8,8 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "sim/scenario/scenario.hpp"
@@ -18,6 +20,7 @@ namespace kraftsim::scenario {
 
 /// The arguments must pass `swarm_usage_error`.
 [[nodiscard]] Document draw_scenario(std::uint64_t seed, Coordination coordination = Coordination::kKraft,
-                                     SwarmEngine engine = SwarmEngine::kNative, std::string_view release = {});
+                                     SwarmEngine engine = SwarmEngine::kNative, std::string_view release = {},
+                                     std::span<const std::string> upgrade_from = {});
 
 }  // namespace kraftsim::scenario

@@ -70,6 +70,18 @@ void draw_fuzzing(Dice& dice, const GeneratedScenario& scenario) {
       {{"administration", {{"every", duration_value(every)}, {"requests", "fuzz"}}}});
 }
 
+void vary_controller_load(Dice dice, Document& document) {
+  if (!document.contains("workload")) return;
+  for (Document& load : document["workload"]) {
+    if (!load.contains("administration") || load["administration"].value("requests", "") != "fuzz") continue;
+    if (dice.chance(1, 3)) load["administration"]["requests"] = "limits";
+    Document& config = document["cluster"]["controllers"]["config"];
+    if (dice.chance(1, 6)) config[keys::kUncleanLeaderElectionEnable.name] = 1;
+    if (dice.chance(1, 6)) config[keys::kMinInsyncReplicas.name] = 2;
+    if (dice.chance(1, 8)) config[keys::kAutoLeaderRebalanceEnable.name] = 0;
+  }
+}
+
 void draw_controller_load(Dice& dice, const GeneratedScenario& scenario) {
   controller_load::add_settings(dice, scenario);
   if (dice.chance(2, 3)) {

@@ -11,4 +11,7 @@ void draw_fuzzing(Dice& dice, const GeneratedScenario& scenario);
 /// Either those requests, or producers with ordinary administration, and in both cases failures of brokers.
 void draw_controller_load(Dice& dice, const GeneratedScenario& scenario);
 
+/// Makes some of the fuzzing use values at the limits of their types, and changes the controllers' election defaults.
+void vary_controller_load(Dice dice, Document& document);
+
 }  // namespace kraftsim::scenario

@@ -594,7 +594,7 @@ class Shrinker {
     } else {
       best_["replay"]["invariant"] = *best_run_.invariant;
     }
-    best_["replay"]["digest"] = kraft::hex(best_run_.digest);
+    set_replay_outcome(best_, best_run_.digest, best_run_.engine_builds);
   }
 
   std::string path_;

@@ -12,7 +12,9 @@
 #include "sim/external/releases.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/timeline_check.hpp"
+#include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/scenario/replay_section.hpp"
 #include "sim/swarm/draw.hpp"
 #include "sim/swarm/fault_search.hpp"
 #include "sim/swarm/swarm_parts.hpp"
@@ -150,7 +152,7 @@ SwarmFailure failure_of(Document document, const RunResult& run) {
   const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
   if (failure.invariant == "Expectation" && failed != run.expect.end()) failure.expectation = failed->text;
   if (failure.invariant != kPropertyFailure) document["replay"]["invariant"] = failure.invariant;
-  document["replay"]["digest"] = kraft::hex(failure.digest);
+  set_replay_outcome(document, run.digest, run.engine_builds);
   failure.scenario = document.dump(-1, ' ', false, Document::error_handler_t::replace);
   return failure;
 }
@@ -171,8 +173,17 @@ RunResult run_document(const Document& document, const std::string& path, const 
 }
 
 Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options) {
-  return options.search != nullptr ? options.search->generate(seed)
-                                   : draw_scenario(seed, options.coordination, options.engine, options.release);
+  if (options.search != nullptr) return options.search->generate(seed);
+  return draw_scenario(seed, options.coordination, options.engine, options.release, options.upgrade_from);
+}
+
+std::vector<std::string> swarm_releases(const SwarmOptions& options) {
+  if (options.search != nullptr) return engine_releases(options.search->scenario());
+  std::vector<std::string> releases;
+  if (options.engine == SwarmEngine::kNative) return releases;
+  for (const std::string& from : options.upgrade_from) releases.push_back(external::full_name(from));
+  releases.push_back(external::full_name(options.release));
+  return releases;
 }
 
 SwarmResult empty_swarm_result(const SwarmOptions& options) {

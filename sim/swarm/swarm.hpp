@@ -111,10 +111,14 @@ struct SwarmOptions {
   const FaultSearch* search = nullptr;  // if set, it decides the scenarios, metadata modes and engine
   bool allow_known_bugs = false;        // a violation that a known Kafka bug explains neither fails nor stops it
   const UserProperty* property = nullptr;
+  std::vector<std::string> upgrade_from{};  // releases that the generated clusters start with; empty: no upgrades
 };
 
 /// The scenario that a swarm runs for this seed.
 [[nodiscard]] Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options);
+
+/// The releases that its runs need, such as "4.4.0"; none if they are all native.
+[[nodiscard]] std::vector<std::string> swarm_releases(const SwarmOptions& options);
 
 /// The result of a swarm with these options before its first run.
 [[nodiscard]] SwarmResult empty_swarm_result(const SwarmOptions& options);

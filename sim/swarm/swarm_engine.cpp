@@ -10,7 +10,10 @@
 namespace kraftsim::scenario {
 
 std::optional<std::string> swarm_usage_error(cluster::Coordination coordination, SwarmEngine engine,
-                                             std::string_view release) {
+                                             std::string_view release, std::span<const std::string> upgrade_from) {
+  if (!upgrade_from.empty() && engine != SwarmEngine::kKafka && engine != SwarmEngine::kKafkaRaft) {
+    return fmt::format("upgrades from given releases require the engine kafka or kafka-raft, got '{}'", line(engine));
+  }
   if (engine == SwarmEngine::kNative) {
     if (release.empty()) return std::nullopt;
     return "a native swarm always simulates the newest release; a Kafka release requires the engine kafka, kafka-raft "
@@ -22,6 +25,14 @@ std::optional<std::string> swarm_usage_error(cluster::Coordination coordination,
   if (std::ranges::count(external::kReleases, external::full_release(release)) == 0) {
     return fmt::format("expected a Kafka release from {} to {} for the engine '{}', got '{}'",
                        external::kReleases.front(), external::kReleases.back(), line(engine), release);
+  }
+  for (const std::string& from : upgrade_from) {
+    const std::string full = external::full_name(from);
+    if (from.empty() || std::ranges::count(external::kReleases, full) == 0 || full == external::full_name(release) ||
+        external::release_numbers(full) > external::release_numbers(external::full_release(release))) {
+      return fmt::format("expected a supported release before {} to upgrade from, got '{}'",
+                         external::full_name(release), from);
+    }
   }
   return std::nullopt;
 }

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -29,6 +30,7 @@ inline constexpr std::array<std::string_view, 4> kSwarmEngineNames{cluster::kEng
 
 /// Why a swarm cannot run with these options, if it cannot. An empty release stands for the newest.
 [[nodiscard]] std::optional<std::string> swarm_usage_error(cluster::Coordination coordination, SwarmEngine engine,
-                                                           std::string_view release);
+                                                           std::string_view release,
+                                                           std::span<const std::string> upgrade_from = {});
 
 }  // namespace kraftsim::scenario

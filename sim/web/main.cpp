@@ -37,8 +37,8 @@ void on_threads(int count, const std::function<void()>& work) {
 
 }  // namespace kraftsim::scenario
 
-std::unique_ptr<kraftsim::external::Transport> kraftsim::external::connect(std::string_view release) {
-  static_cast<void>(release);
+std::unique_ptr<kraftsim::external::Transport> kraftsim::external::connect(std::string_view /*release*/,
+                                                                           bool /*installed_only*/) {
   throw EngineError(EngineError::Kind::kUnsupported,
                     "the playground cannot run the Kafka engine, which needs a JVM; use the kraftsim command, or set "
                     "\"engine\" to \"native\"");

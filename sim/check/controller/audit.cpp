@@ -30,7 +30,7 @@ constexpr Card kDecisionsMatchModel{
     .name = "DecisionsMatchModel",
     .promise =
         "Kafka's controller writes the same records and responses as kraftsim's, apart from their known "
-        "differences. Applies from Kafka 4.1 on, if every controller is Kafka's.",
+        "differences. Applies from Kafka 4.1 and metadata.version 3.7-IV2 on, if every controller is Kafka's.",
     .source = "docs/differences.md",
     .kind = kDelta,
     .assumptions = assumes::kIntactFiles};
@@ -88,9 +88,26 @@ ControllerAudit::ControllerAudit(const kraft_host::KraftCluster& cluster) {
   const auto& controllers = cluster.spec().coordinators;
   const bool all_run_kafka =
       std::ranges::count(controllers, cluster::Engine::kKafka, &cluster::NodeSpec::engine) == std::ssize(controllers);
-  if (!all_run_kafka || cluster.engine_changes().changes_decisions) return;
-  const std::int32_t series = cluster::version_number(external::full_release(cluster.spec().release));
-  if (series >= cluster::version_number("4.1")) model_series_ = series;
+  constexpr std::int16_t kOldestModelled = 17;  // 3.7-IV2; the native controller writes no older records
+  has_model_ = all_run_kafka && cluster.upgrades().initial_metadata_version >= kOldestModelled;
+}
+
+ControllerAudit::Term ControllerAudit::begin_term(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
+                                                  const kraft_host::ControllerStep& step, Epoch epoch) const {
+  const kraft::node::ControllerConfig& config = host.controller()->config();
+  Term term{.epoch = epoch,
+            .clock = step.now,
+            .sessions = BrokerSessions(config, step),
+            .elections = PeriodicElections(config),
+            .no_ops = std::nullopt,
+            .model = std::nullopt};
+  if (host.spec->engine != cluster::Engine::kKafka) return term;
+  term.no_ops.emplace(config.max_idle_interval, step.now);
+  const std::int32_t series = cluster::version_number(external::full_release(host.spec->release));
+  if (has_model_ && series >= cluster::version_number("4.1") && !cluster.engine_changes(host).changes_decisions) {
+    term.model.emplace(config, host.id, series, *step.after, step.now);
+  }
+  return term;
 }
 
 bool ControllerAudit::replaced_unfenced(NodeId broker) const {
@@ -117,7 +134,11 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
   }
   if (host.controller() == nullptr) return findings;  // the process has ended in this event
   for (const ControllerStep& step : cluster.controller_steps()) {
-    follow(step, host, request, process, findings);
+    if (step.activated) {
+      process.term = begin_term(cluster, host, step, *step.activated);
+    } else {
+      follow(step, host, request, process, findings);
+    }
     for (const world::PayloadRef& payload : step.responses) {
       const Rpc& response = rpc_in(payload);
       const auto open = std::ranges::find_if(
@@ -134,21 +155,12 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
 void ControllerAudit::follow(const kraft_host::ControllerStep& step, const kraft_host::Host& host,
                              const world::PayloadRef& request, Process& process, std::vector<Finding>& findings) {
   using namespace controller_audit;
-  const kraft::node::ControllerConfig& config = host.controller()->config();
-  if (step.activated) {
-    process.term = {.epoch = *step.activated,
-                    .clock = step.now,
-                    .sessions = BrokerSessions(config, step),
-                    .elections = PeriodicElections(config),
-                    .model = std::nullopt};
-    if (model_series_ > 0) process.term->model.emplace(config, host.id, model_series_, *step.after, step.now);
-    return;
-  }
   if (!process.term || !step.was_active || !step.is_active) return;
   Term& term = *process.term;
   if (step.now < std::exchange(term.clock, step.now)) {
     term.sessions.reset();
     term.elections.reset();
+    term.no_ops.reset();
   }
   const Body* body = step.arrival && is_request(rpc_in(request)) ? &rpc_in(request).body : nullptr;
   const Body* response = body == nullptr ? nullptr : immediate_response(step, rpc_in(request));
@@ -158,6 +170,7 @@ void ControllerAudit::follow(const kraft_host::ControllerStep& step, const kraft
   }
   if (term.sessions) add(term.sessions->check(step, body, response), findings);
   if (term.elections) add(term.elections->check(step), findings);
+  if (term.no_ops) add(term.no_ops->check(step), findings);
   const bool had_queued_requests = std::exchange(term.has_queued_requests, step.has_only_queued_request());
   if (term.model && (had_queued_requests || term.has_queued_requests)) {
     // The records of such a step cannot be attributed to one request or task.

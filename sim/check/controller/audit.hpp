@@ -11,6 +11,7 @@
 #include "sim/check/controller/periodic_elections.hpp"
 #include "sim/check/controller/sessions.hpp"
 #include "sim/check/finding.hpp"
+#include "sim/check/settings_take_effect.hpp"
 #include "sim/differential/reference_model.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
@@ -44,8 +45,9 @@ class ControllerAudit {
   struct Term {
     Epoch epoch;
     Time clock;
-    std::optional<BrokerSessions> sessions;  // both are dropped when the clock is set back
+    std::optional<BrokerSessions> sessions;  // these three are dropped when the clock is set back
     std::optional<PeriodicElections> elections;
+    std::optional<NoOpSchedule> no_ops;
     std::optional<kraft::differential::ReferenceModel> model;
     bool has_queued_requests = false;  // that the controller's thread has not handled yet
   };
@@ -55,6 +57,8 @@ class ControllerAudit {
     std::vector<Open> open{};
   };
 
+  [[nodiscard]] Term begin_term(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
+                                const kraft_host::ControllerStep& step, Epoch epoch) const;
   void follow(const kraft_host::ControllerStep& step, const kraft_host::Host& host, const world::PayloadRef& request,
               Process& process, std::vector<Finding>& findings);
   void predict(const kraft_host::ControllerStep& step, const kraft::node::Body* request,
@@ -63,7 +67,7 @@ class ControllerAudit {
                                                       const Open& open, const kraft::node::Body& response,
                                                       const CommittedHistory& committed) const;
 
-  std::int32_t model_series_ = 0;  // of the release whose decisions are compared with the model; 0 for none
+  bool has_model_ = false;  // the cluster is one whose decisions the model can predict
   std::map<NodeId, Process> processes_;
   kraft::differential::StaleIndexes stale_;
   std::vector<NodeId> replaced_unfenced_;

@@ -54,7 +54,7 @@ bool PeriodicElections::is_overdue(Task& task, const kraft_host::ControllerStep&
       break;
     }
   }
-  return task.pending && step.wake_at > step.now && task.overdue.observe(step.now, task.interval);
+  return task.pending && step.wake_at > step.now && task.overdue.observe(step.now, task.interval, step.wake_at);
 }
 
 }  // namespace kraftsim::check

@@ -17,7 +17,7 @@ class PeriodicElections {
   static constexpr Card kCard{
       .name = "PeriodicElectionsRun",
       .promise =
-          "Within a few check intervals, the active controller elects an available preferred leader, or an "
+          "Within one check interval, the active controller elects an available preferred leader, or an "
           "unclean leader where that is enabled.",
       .source = "KIP-631; KAFKA-12670",
       .kind = kDelta,

@@ -45,6 +45,29 @@ Broken accepted(const api::BrokerHeartbeatRequest& request, const api::BrokerHea
   return failure("it unfenced a broker that has not applied its own registration");
 }
 
+Broken accepted(const api::BrokerRegistrationRequest& request, const api::BrokerRegistrationResponse& /*response*/,
+                const Image& before) {
+  const std::int16_t level = api::finalized_metadata_version(before);
+  const auto supports_it = [&](const auto& feature) {
+    return feature.name == api::kMetadataVersionFeature && feature.min_supported_version <= level &&
+           level <= feature.max_supported_version;
+  };
+  if (request.features.empty() || std::ranges::any_of(request.features, supports_it)) return {};
+  return failure("the broker does not support metadata.version ", level);
+}
+
+Broken accepted(const api::UpdateFeaturesRequest& request, const api::UpdateFeaturesResponse& /*response*/,
+                const Image& before) {
+  for (const auto& update : request.feature_updates) {
+    if (update.feature != api::kMetadataVersionFeature) continue;
+    for (const auto& [id, broker] : before.brokers) {
+      if (!broker.supported || broker.supported->metadata_version.contains(update.max_version_level)) continue;
+      return failure("broker ", id, " does not support that metadata.version");
+    }
+  }
+  return {};
+}
+
 Broken accepted(const api::AlterPartitionRequest& request, const api::AlterPartitionResponse& response,
                 const Image& before) {
   return for_altered(request, response, [&](const auto& id, const IsrChange& change, const auto& /*result*/) -> Broken {

@@ -11,9 +11,10 @@ namespace kraftsim::check {
 inline constexpr Card kStaleRequestsRejected{
     .name = "StaleRequestsRejected",
     .promise =
-        "The controller rejects a stale broker, leader or partition epoch and an ineligible ISR member, and does "
-        "not unfence a broker that has not caught up.",
-    .source = "KIP-631; KIP-497; KIP-841; KIP-903",
+        "The controller rejects a stale broker, leader or partition epoch, an ineligible ISR member, a broker "
+        "that lacks the finalized metadata.version, and a metadata.version that a broker lacks. It does not unfence a "
+        "broker that has not caught up.",
+    .source = "KIP-631; KIP-497; KIP-778; KIP-841; KIP-903",
     .kind = kDelta,
     .assumptions = assumes::kIntactFiles};
 inline constexpr Card kResponsesMatchLog{

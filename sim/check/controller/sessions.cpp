@@ -82,7 +82,7 @@ std::optional<Finding> BrokerSessions::check_silent(const kraft_host::Controller
     if (broker.fenced) continue;
     const kraft::Time contact = contacts_[id].latest;
     if (contact >= step.now - timeout_) continue;
-    if (!fencing_.observe(step.now, period)) return std::nullopt;
+    if (!fencing_.observe(step.now, period, step.wake_at)) return std::nullopt;
     fencing_.reset();
     // Kafka 3.9 schedules its fencing task only when it handles a heartbeat.
     return Finding{.card = &kExpire,

@@ -19,8 +19,8 @@ class BrokerSessions {
   static constexpr Card kExpire{
       .name = "SessionsExpire",
       .promise =
-          "After broker.session.timeout.ms without a heartbeat, the active controller fences the broker within "
-          "a few checks and accepts a new incarnation.",
+          "After broker.session.timeout.ms without a heartbeat, the active controller fences the broker at "
+          "its next check and accepts a new incarnation.",
       .source = "KIP-631; KAFKA-18106",
       .kind = kDelta,
       .assumptions = assumes::kIntactFiles};

@@ -2,6 +2,7 @@
 #include "sim/check/known_bugs/detector.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/variant.hpp"
 #include "sim/check/controller/faults.hpp"
@@ -20,6 +21,16 @@ namespace kraftsim::check {
 
 using kraft::raft::Role;
 
+bool KnownBugDetector::Build::has(KnownBugId bug) const {
+  const KnownBug& entry = known_bug(bug);
+  return affects(entry, release) && !changes.fixed_bugs.contains(entry.name);
+}
+
+void KnownBugDetector::set_build(std::size_t node, std::string release, external::BuildChanges changes) {
+  build_of_node_[node] = builds_.size();
+  builds_.push_back({.release = std::move(release), .changes = std::move(changes)});
+}
+
 void KnownBugDetector::observe(const Step& step) {
   const NodeView& node = *step.after;
   if (!node.up) return;
@@ -28,6 +39,9 @@ void KnownBugDetector::observe(const Step& step) {
   own.scan.observe(step);
   own.search.observe(step);
   own.history.observe(step);
+  if (node.role == Role::kLeader && node.engine == cluster::Engine::kKafka) {
+    build_of_writer_.emplace(node.epoch, build_of_node_.at(step.index));
+  }
   own.role = node.role;
   own.cannot_start = false;
   own.leader = {.leader_id = node.leader_id, .epoch = node.epoch};
@@ -45,7 +59,11 @@ const KnownBugDetector::Process* KnownBugDetector::process(std::size_t node) con
 
 bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const CommittedHistory& committed) {
   const std::optional<Match> found = match(violation, step, committed);
-  if (!found || !applies(found->bug)) return false;
+  if (!found) return false;
+  // These two signatures have identified the node with the bug, which need not be that of the step.
+  const bool is_elsewhere =
+      found->bug == KnownBugId::kCommitBeforeFsync || found->bug == KnownBugId::kFencedLeaderElected;
+  if (!is_elsewhere && !applies(found->bug, step.index)) return false;
   if (!found->violates_safety) {
     if (found->bug == KnownBugId::kRemovedVoterCannotStart) processes_[step.index]->cannot_start = true;
     if (found->is_new) record(found->bug, violation, step.now);
@@ -57,8 +75,14 @@ bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const C
 }
 
 bool KnownBugDetector::applies(KnownBugId bug) const {
-  const KnownBug& entry = known_bug(bug);
-  return entry.is_native || (affects(entry, release_) && !changes_.fixed_bugs.contains(entry.name));
+  if (known_bug(bug).is_native) return true;
+  if (builds_.empty()) return Build().has(bug);
+  return std::ranges::any_of(builds_, [&](const Build& build) { return build.has(bug); });
+}
+
+bool KnownBugDetector::applies(KnownBugId bug, std::size_t node) const {
+  const auto build = build_of_node_.find(node);
+  return build != build_of_node_.end() && builds_[build->second].has(bug);
 }
 
 void KnownBugDetector::attribute(KnownBugId bug, Violation& violation, Time now) {
@@ -114,7 +138,9 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& 
     bug = KnownBugId::kRemovedLeaderKeepsLeading;
   }
   if (!bug) return std::nullopt;
-  return Match{.bug = *bug, .violates_safety = known_bug(*bug).affects_safety};
+  // A broker would repeat the request, or the node replay the records, so the cluster cannot recover from these two.
+  const bool recurs = bug == KnownBugId::kUnboundedPartitionCount || bug == KnownBugId::kClearElrAfterDeletionHalts;
+  return Match{.bug = *bug, .violates_safety = known_bug(*bug).affects_safety || recurs};
 }
 
 /// flushLeaderLog advances the high watermark and then flushes. The records are lost if the process ends in between.
@@ -122,7 +148,7 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match_unsynced_commit(
     const Step& step, const CommittedHistory& committed) const {
   for (std::size_t i = 0; i < step.nodes.size(); ++i) {
     const Process* own = process(i);
-    if (own == nullptr || !own->is_only_voter) continue;
+    if (own == nullptr || !own->is_only_voter || !applies(KnownBugId::kCommitBeforeFsync, i)) continue;
     const bool ended = i == step.index && !step.after->up;
     const NodeState& node = ended ? *step.before : step.nodes[i];
     if (node.up && own->history.has_led(committed.batches().back()->epoch) && node.writing &&
@@ -160,19 +186,16 @@ std::optional<KnownBugId> KnownBugDetector::match_busy_loop(const Step& step, co
   return std::nullopt;
 }
 
-bool KnownBugDetector::is_written_by_kafka(const Step& step) const {
-  for (std::size_t i = 0; i < step.nodes.size(); ++i) {
-    const bool runs_controller = step.nodes[i].engine == cluster::Engine::kKafka && process(i) != nullptr;
-    if (runs_controller && process(i)->history.has_led(step.after->image->epoch)) return true;
-  }
-  return false;
+bool KnownBugDetector::is_written_with(KnownBugId bug, const Step& step) const {
+  const auto writer = build_of_writer_.find(step.after->image->epoch);
+  return writer != build_of_writer_.end() && builds_[writer->second].has(bug);
 }
 
 /// PartitionChangeBuilder.electAnyLeader elects the last known leader uncleanly, without checking that it is active.
 bool KnownBugDetector::matches_fenced_leader(const Step& step) const {
   const kraft::metadata::Image& image = *step.after->image;
   const std::int16_t* level = image.features.find(keys::kEligibleLeaderReplicasVersion.name);
-  if (!is_written_by_kafka(step) || level == nullptr || *level == 0) return false;
+  if (!is_written_with(KnownBugId::kFencedLeaderElected, step) || level == nullptr || *level == 0) return false;
   for (const auto& [id, broker] : image.brokers) {
     if (!broker.fenced) continue;
     for (const kraft::metadata::TopicPartition& replica : image.replicas_on(id)) {
@@ -246,7 +269,7 @@ std::optional<KnownBugId> KnownBugDetector::explain_lag(std::size_t node, kraft:
       own->search.retries_voter_change()) {
     bug = KnownBugId::kAutoJoinStalls;
   }
-  return bug && applies(*bug) ? bug : std::nullopt;
+  return bug && applies(*bug, node) ? bug : std::nullopt;
 }
 
 KnownBugHit& KnownBugDetector::hit_of(KnownBugId bug, const Violation& violation, Time now) {

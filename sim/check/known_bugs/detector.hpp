@@ -9,7 +9,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "core/node/message.hpp"
@@ -26,12 +25,13 @@ namespace kraftsim::check {
 
 class KnownBugDetector {
  public:
-  /// `release` is as the engine reports it, and empty if every node is native.
-  explicit KnownBugDetector(std::string release = {}, external::BuildChanges changes = {})
-      : release_(std::move(release)), changes_(std::move(changes)) {}
+  /// To be called when an external node starts. `release` is as its engine reports it.
+  void set_build(std::size_t node, std::string release, external::BuildChanges changes = {});
 
-  /// Whether the build under test has the bug.
+  /// Whether any build of the run has had the bug. A native run has the bugs that no release has fixed.
   [[nodiscard]] bool applies(KnownBugId bug) const;
+  /// Whether the node's running or last process has it.
+  [[nodiscard]] bool applies(KnownBugId bug, std::size_t node) const;
   /// Makes the bug the cause of a violation that ends the run, if it applies.
   void attribute(KnownBugId bug, Violation& violation, Time now);
   /// For a violation that has the bug's signature: true if the run can continue.
@@ -43,8 +43,8 @@ class KnownBugDetector {
   /// affected, adds the name of the bug to the violation.
   [[nodiscard]] bool tolerates(Violation& violation, const Step& step, const CommittedHistory& committed);
 
-  /// Whether Kafka's controller wrote the last record of the node's image. The node need not be that controller.
-  [[nodiscard]] bool is_written_by_kafka(const Step& step) const;
+  /// Whether a Kafka controller with this bug wrote the last record of the node's image. It may be another node's.
+  [[nodiscard]] bool is_written_with(KnownBugId bug, const Step& step) const;
 
   /// To be called when the node's controller has handled this request.
   void observe_deletion(const kraft::node::DeleteTopicsRequest& request, const Step& step,
@@ -67,6 +67,12 @@ class KnownBugDetector {
   [[nodiscard]] const std::vector<KnownBugHit>& hits() const { return hits_; }
 
  private:
+  struct Build {
+    std::string release{};
+    external::BuildChanges changes{};
+
+    [[nodiscard]] bool has(KnownBugId bug) const;
+  };
   /// Of a node's running process, or of its last one.
   struct Process {
     VoterScan scan{};
@@ -93,10 +99,11 @@ class KnownBugDetector {
   [[nodiscard]] bool matches_fenced_leader(const Step& step) const;
   KnownBugHit& hit_of(KnownBugId bug, const Violation& violation, Time now);
 
-  std::string release_;
-  external::BuildChanges changes_;
-  std::vector<std::optional<Process>> processes_;  // by the index of the node; empty for a native node
-  std::map<std::string, Time> stale_lookups_;      // the topics that a lagging controller did not find, and when
+  std::vector<Build> builds_;                         // one for each start of an external node
+  std::map<std::size_t, std::size_t> build_of_node_;  // indexes in `builds_`
+  std::map<Epoch, std::size_t> build_of_writer_;      // of each epoch that Kafka's controller has led
+  std::vector<std::optional<Process>> processes_;     // by the index of the node; empty for a native node
+  std::map<std::string, Time> stale_lookups_;         // the topics that a lagging controller did not find, and when
   std::vector<KnownBugHit> hits_;
 };
 

@@ -38,6 +38,16 @@ std::optional<KnownBugId> match_fatal_fault(const Step& step, const LeaderHistor
     const bool lost_election = state.voted_key && state.voted_key->id == node.id && state.leader_id;
     if (lost_election && !node.voter_set->contains(node.id)) return KnownBugId::kRemovedVoterCannotStart;
   }
+  // ReplicationControlManager.createPartitions places any number of partitions, unlike createTopics.
+  if (step.fatal_fault->find("would exhaust the heap") != std::string::npos &&
+      step.fatal_fault->find("(at ReplicationControlManager.createPartitions,") != std::string::npos) {
+    return KnownBugId::kUnboundedPartitionCount;
+  }
+  // TopicsDelta keeps a topic that it has created and deleted among the created ones.
+  if (step.fatal_fault->find("java.lang.NullPointerException") != std::string::npos &&
+      step.fatal_fault->find("(at TopicDelta.replay, TopicsDelta.maybeReplayClearElrRecord,") != std::string::npos) {
+    return KnownBugId::kClearElrAfterDeletionHalts;
+  }
   if (step.received == nullptr) return std::nullopt;
   const Message& message = *step.received;
   const kraft::raft::LeaderAndEpoch named = fatal_faults::leader_in(message);

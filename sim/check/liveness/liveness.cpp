@@ -2,11 +2,13 @@
 #include "sim/check/liveness/liveness.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 #include <utility>
 
 #include "core/raft/voter_history.hpp"
 #include "sim/cluster/connections.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/kraft/config_keys.hpp"
 
 namespace kraftsim::check {
@@ -33,7 +35,15 @@ constexpr Card kBrokersServed{
     "process whose registration an administrator has removed, because Kafka registers only at start-up.",
     "KIP-631", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
 
+constexpr Card kControllersRegister{
+    "ControllersRegister",
+    "Every controller on the Kafka engine in the healed part of the cluster is registered with its running "
+    "incarnation. Applies in upgrades and at a given metadata.version, from 3.7-IV0 on.",
+    "KIP-919; KAFKA-20247", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
+
 constexpr int kRounds = 20;
+/// The longest backoff of ControllerRegistrationManager, and the timeout of its channel.
+constexpr Duration kRegistrationRetry = std::chrono::seconds(125);
 
 /// Log and snapshots that a controller has once it is healed: those of its process, or, if it has none or that will be
 /// killed, what the next one will read. The voters are read from them and not asked of the process, which is judged.
@@ -124,6 +134,16 @@ bool was_unregistered(const KraftCluster& cluster, const Host& broker, const Hos
          leader.controller()->committed_image()->brokers.find(broker.id) == nullptr;
 }
 
+/// `committed` is the image of the active controller.
+bool lacks_registration(const Host& host, const kraft::metadata::Image& committed) {
+  const external::ControllerState* const state =
+      host.controller() == nullptr ? nullptr : host.controller()->external_state();
+  if (state == nullptr || !state->incarnation_id) return false;
+  const kraft::metadata::Controller* const known = committed.controllers.find(host.id);
+  return kraft::metadata::has_controller_registration(kraft::metadata::finalized_metadata_version(committed)) &&
+         (known == nullptr || known->incarnation_id != state->incarnation_id);
+}
+
 /// A broker in a controller's process halts with that controller.
 bool is_kept_from_starting(const KraftCluster& cluster, NodeId node, const KnownBugDetector& known_bugs) {
   const NodeId controller = cluster::is_broker(node) ? cluster::partner_of(cluster.spec(), node).value_or(node) : node;
@@ -137,7 +157,8 @@ bool is_kept_from_starting(const KraftCluster& cluster, NodeId node, const Known
 
 const std::vector<Card>& liveness_demands() {
   // tidy: allow(static) because it is a constant table.
-  static const std::vector<Card> kCards = {kLeaderElected, kCommitsResume, kConverges, kBrokersServed};
+  static const std::vector<Card> kCards = {kLeaderElected, kCommitsResume, kConverges, kBrokersServed,
+                                           kControllersRegister};
   return kCards;
 }
 
@@ -165,7 +186,8 @@ Duration liveness_bound(const cluster::ClusterSpec& spec) {
       setup = std::max(setup, cluster::connection_limits(spec, node.config).setup_timeout.max);
     }
   }
-  return setup + notice + kRounds * round + spread + brokers;
+  const bool controllers_register = uses_external_engine(spec) && cluster::tracks_releases(spec);
+  return setup + notice + kRounds * round + spread + brokers + (controllers_register ? kRegistrationRetry : Duration{});
 }
 
 std::vector<Candidate> candidates(const KraftCluster& cluster, const CommittedHistory& committed) {
@@ -246,6 +268,15 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
       if (!bug) return lacks(kConverges, std::move(*lag));
       exempt.emplace_back(*bug, violation_of(kConverges, std::move(*lag)));
       continue;  // a broker cannot run without the metadata
+    }
+    if (lacks_registration(host, *leader->controller()->committed_image())) {
+      // RegistrationResponseHandler.onTimeout leaves the request pending, so no other one is ever sent.
+      constexpr KnownBugId kBug = KnownBugId::kRegistrationNotRetried;
+      std::string detail = "n" + line(host.id) + " has not registered its incarnation";
+      if (!host.controller()->external_state()->registration_expired || !known_bugs.applies(kBug, index)) {
+        return lacks(kControllersRegister, std::move(detail));
+      }
+      exempt.emplace_back(kBug, violation_of(kControllersRegister, std::move(detail)));
     }
     if (const auto* broker = host.broker();
         broker != nullptr && (broker->state() != kraft::node::BrokerState::kRunning || broker->is_fenced())) {

@@ -13,7 +13,8 @@ namespace kraftsim::check {
 class BrokerEpochsRise {
  public:
   static constexpr Card kCard{"BrokerEpochsRise",
-                              "Every new incarnation of a broker has a higher broker epoch than the previous one.",
+                              "Every new incarnation of a broker has a higher broker epoch than the previous one, "
+                              "and a repeated registration of one incarnation keeps its epoch.",
                               "KIP-631; KIP-380", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kImage;
 
@@ -22,12 +23,16 @@ class BrokerEpochsRise {
       const auto* records = get_if<kraft::records::MetadataRecords>(&batch->records);
       if (records == nullptr) continue;
       for (const auto& record : *records) {
+        if (const auto* removed = get_if<kraft::records::UnregisterBrokerRecord>(&record)) {
+          const auto last = registered_.find(removed->broker_id);
+          if (last != registered_.end()) last->second.incarnation_id = {};  // the same process gets a new epoch
+        }
         const auto* registered = get_if<kraft::records::RegisterBrokerRecord>(&record);
         if (registered == nullptr) continue;
         const auto [last, first] = registered_.emplace(registered->broker_id, *registered);
         // A process that registers again, because it got no answer, keeps the epoch that it has.
         const bool again = last->second.incarnation_id == registered->incarnation_id;
-        if (!first && (again ? registered->broker_epoch < last->second.broker_epoch
+        if (!first && (again ? registered->broker_epoch != last->second.broker_epoch
                              : registered->broker_epoch <= last->second.broker_epoch)) {
           return failure("broker ", registered->broker_id, " registered with epoch ", registered->broker_epoch,
                          " after ", last->second.broker_epoch);

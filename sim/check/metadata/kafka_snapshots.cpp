@@ -37,6 +37,8 @@ class DeltaBugs {
       }
     }
     end_delta();
+    if (forget_unreadable_groups()) bug_ = KnownBugId::kUnknownTypeInSnapshot;
+    if (restore_unreadable_acls()) bug_ = KnownBugId::kUnknownTypeInSnapshot;
     if (found_ != expected_) return std::nullopt;
     return bug_;
   }
@@ -93,6 +95,35 @@ class DeltaBugs {
     deleted_.clear();
     written_.clear();
     removed_.clear();
+  }
+
+  /// Kafka 3.9 reads the resource type GROUP as UNKNOWN, and writes that to its snapshots.
+  bool forget_unreadable_groups() {
+    using kraft::metadata::ConfigResource;
+    std::vector<ConfigResource> unknown;
+    for (const auto& entry : found_.settings.configs) {
+      if (entry.key.type == kraft::metadata::ResourceType{}) unknown.push_back(entry.key);
+    }
+    for (const ConfigResource& resource : unknown) {
+      found_.settings.configs.erase(resource);
+      expected_.settings.configs.erase({.type = kraft::metadata::ResourceType::kGroup, .name = resource.name});
+    }
+    return !unknown.empty();
+  }
+
+  /// Before 4.1, the same happens to the ACL operation TWO_PHASE_COMMIT.
+  bool restore_unreadable_acls() {
+    constexpr std::int8_t kTwoPhaseCommit = 15;
+    std::vector<kraft::records::AccessControlEntryRecord> unknown;
+    for (const auto& entry : found_.settings.acls) {
+      if (entry.value.operation == 0) unknown.push_back(entry.value);
+    }
+    for (kraft::records::AccessControlEntryRecord& acl : unknown) {
+      acl.operation = kTwoPhaseCommit;
+      found_.settings.acls.erase(acl.id);
+      kraft::metadata::apply(found_.settings, acl);
+    }
+    return !unknown.empty();
   }
 
   Image found_;

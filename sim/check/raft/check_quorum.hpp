@@ -1,15 +1,15 @@
-// CheckQuorum: a leader that a majority of its voters no longer talks to steps down (KAFKA-15489). Its
-// clock runs in windows of one time-out, each ended early by a majority heard within it. A Fetch of any kind counts
-// here, for Kafka only one that fits the log, and a pause may let one in that came too late; so a window that is too
-// long is given one more time-out from when the node, awake, could have seen it. Looked at when its timer fires,
-// which it sets for this too.
+// CheckQuorum: a leader that a majority of its voters no longer talks to steps down (KAFKA-15489).
+//
+// Its timer restarts when a majority has been heard since the last restart. A Fetch of any kind counts here, for Kafka
+// only one that fits the log, so this invariant keeps the latest time at which the timer can have restarted. The bound
+// is one timeout from then, and applies as soon as the thread has served its timers.
 #pragma once
 
 #include <algorithm>
-#include <optional>
 #include <vector>
 
 #include "core/base/variant.hpp"
+#include "sim/check/latest_reading.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -17,7 +17,7 @@ namespace kraftsim::check {
 class CheckQuorum {
  public:
   static constexpr Card kCard{"CheckQuorum",
-                              "A leader resigns within a few check-quorum timeouts of losing contact with a majority.",
+                              "A leader resigns one check-quorum timeout after its last contact with a majority.",
                               "KIP-595; KAFKA-15489; Raft thesis §6.2", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
@@ -25,41 +25,55 @@ class CheckQuorum {
     const NodeView& now = *step.after;
     if (!now.up || now.role != kraft::raft::Role::kLeader) return {};
     Reign& reign = reigns_[step.index];
-    if (!same_process(step) || reign.epoch != now.epoch) {
-      reign = {.epoch = now.epoch, .window = step.local, .late = {}, .heard = {}};
-    }
-    if (now.voter_set == nullptr || now.voter_set->size() < 2 || !now.config->election.check_quorum) return {};
-    if (step.received != nullptr && is_word(*step.received) && now.voter_set->contains(step.received->from)) {
-      if (std::ranges::find(reign.heard, step.received->from) == reign.heard.end()) {
-        reign.heard.push_back(step.received->from);
+    if (now.voter_set == nullptr || !now.config->election.check_quorum) return {};
+    const bool is_new = !same_process(step) || reign.epoch != now.epoch;
+    if (is_new) reign = {.epoch = now.epoch, .clock = LatestReading(step)};
+    const Time clock = reign.clock.observe(step);
+    if (const Offset since = now.voter_history->latest().offset;
+        is_new || reign.voters_since != since || reign.contacts.size() != now.voter_set->size()) {
+      // Contacts with former voters may still count.
+      reign.voters_since = since;
+      reign.restarted = clock;
+      reign.contacts.clear();
+      for (const kraft::raft::Voter& voter : now.voter_set->voters()) {
+        reign.contacts.push_back({.voter = voter.id, .at = is_new ? Time::min() : clock});
       }
-      if (majority_of(now, reign.heard)) {
-        reign.window = step.local;
-        reign.late.reset();
-        reign.heard.clear();
-      }
     }
-    const kraft::Duration timeout = now.config->election.check_quorum_timeout;
-    if (!step.timer || step.local - reign.window <= 2 * timeout) return {};
-    if (!reign.late) reign.late = step.local;
-    if (step.local - *reign.late <= timeout) return {};
+    if (step.received != nullptr && is_word(*step.received)) note_contact(reign, step.received->from, clock, now);
+    // A Fetch that has waited at the leader counts again when it completes.
+    for (const Message* sent : step.sent) {
+      if (holds_alternative<kraft::raft::FetchResponse>(sent->body)) note_contact(reign, sent->to, clock, now);
+    }
+    if (!has_served_timers(step) || now.voter_set->size() < 2) return {};
+    const kraft::Duration timeout = now.config->election.check_quorum_timeout + clock_resolution(now);
+    reign.counts_since = std::max(reign.counts_since, step.local - timeout);
+    if (step.local - reign.restarted <= timeout) return {};
     return failure("n", now.id, " leads epoch ", now.epoch, " although it has had no contact with a majority since ",
-                   reign.window);
+                   reign.restarted);
   }
 
  private:
+  struct Contact {
+    NodeId voter;
+    Time at;  // the last
+  };
   struct Reign {
     Epoch epoch{-1};
-    Time window{};              // its beginning
-    std::optional<Time> late;   // when it was first seen to be too long
-    std::vector<NodeId> heard;  // within it
+    LatestReading clock{};
+    Offset voters_since{-1};
+    Time restarted{};                                      // at the latest
+    Time counts_since = Time::min() + kraft::Duration(1);  // an earlier contact has restarted the timer already
+    std::vector<Contact> contacts{};                       // one for each voter
   };
-  /// The set may have changed since the first of them was heard. One that removed itself leads without counting itself
-  /// (KIP-853).
-  static bool majority_of(const NodeView& leader, const std::vector<NodeId>& heard) {
-    const auto voters = std::ranges::count_if(heard, [&](NodeId node) { return leader.voter_set->contains(node); });
-    const std::size_t own = leader.voter_set->contains(leader.id) ? 1 : 0;
-    return static_cast<std::size_t>(voters) + own >= majority_size(*leader.voter_set);
+  /// One that removed itself leads without counting itself (KIP-853).
+  static void note_contact(Reign& reign, NodeId from, Time clock, const NodeView& leader) {
+    const auto contact = std::ranges::find(reign.contacts, from, &Contact::voter);
+    if (contact == reign.contacts.end()) return;
+    contact->at = clock;
+    const auto counts = [&](const Contact& each) { return each.voter == leader.id || each.at >= reign.counts_since; };
+    if (static_cast<std::size_t>(std::ranges::count_if(reign.contacts, counts)) >= majority_size(*leader.voter_set)) {
+      reign.restarted = clock;
+    }
   }
   /// What may count as a word; the papers' heartbeats are answered.
   static bool is_word(const Message& message) {

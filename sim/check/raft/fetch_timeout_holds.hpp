@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "core/base/variant.hpp"
-#include "sim/check/overdue.hpp"
+#include "sim/check/latest_reading.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -30,11 +30,10 @@ class FetchTimeoutHolds {
 
  private:
   struct Timer {
-    Time clock{};  // the latest reading, because Kafka's timers do not run backwards
+    LatestReading clock{};
     Time last_message{};
     std::optional<Time> last_records{};
     bool leader_resigned = false;
-    Overdue overdue{};
   };
 
   [[nodiscard]] Broken check_controller(const Step& step) {
@@ -50,26 +49,24 @@ class FetchTimeoutHolds {
       const bool has_timed_out = same_process(step) && step.before->role == Role::kFollower &&
                                  (node.role == Role::kProspective || node.role == Role::kCandidate);
       const std::optional<Time> since = has_timed_out && !timer.leader_resigned ? timer.last_records : std::nullopt;
-      const Time clock = std::max(timer.clock, step.local);
-      timer = {.clock = step.local, .last_message = step.local};
+      const Time clock = timer.clock.observe(step);
+      timer = {.clock = LatestReading(step), .last_message = step.local};
       if (!since || clock - *since >= timeout.low - clock_resolution(node)) return {};
       return failure("n", node.id, " stopped following only ", kraft::line(clock - *since),
                      " after a successful Fetch");
     }
     if (node.role != Role::kFollower) return {};
-    timer.clock = std::max(timer.clock, step.local);
+    const Time clock = timer.clock.observe(step);
     const auto* fetched = from_leader ? get_if<kraft::raft::FetchResponse>(&step.received->body) : nullptr;
     // Retention can move the log's start in the same step as a response that is stale or has an error.
     if (fetched != nullptr && node.log_mark.end != step.before->log_mark.end) timer.last_records = step.local;
     if (from_leader || !node.voter_set->contains(kraft::raft::ReplicaKey{node.id, node.directory})) {
-      timer.last_message = timer.clock;
-      timer.overdue.reset();
+      timer.last_message = clock;
     }
     const kraft::Duration silence = step.local - timer.last_message;
-    if (!step.timer || node.writing || silence <= std::max(timeout.high, node.config->election_backoff_max) ||
-        !timer.overdue.observe(step.local, clock_resolution(node))) {
-      return {};
-    }
+    const kraft::Duration bound =
+        timer.leader_resigned ? std::max(timeout.high, node.config->election_backoff_max) : timeout.high;
+    if (!has_served_timers(step) || silence <= bound + clock_resolution(node)) return {};
     return failure("n", node.id, " still follows its leader after ", kraft::line(silence), " without a response");
   }
 

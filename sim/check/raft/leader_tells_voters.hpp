@@ -1,13 +1,18 @@
 // LeaderTellsVoters: a leader goes on telling voters that do not fetch from it that it leads (BeginQuorumEpoch;
-// KIP-595, KAFKA-16926), at least as often as its period and a request that nobody answers allow. As CheckQuorum's, a
-// gap that is too long is given once more the same from when the node, awake, could have seen it.
+// KIP-595, KAFKA-16926).
+//
+// After one period and one request timeout, the voter counts as silent and no request to it is in flight. From the
+// moment at which the thread has seen that, the next request is due after the retry backoff and one more period.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <unordered_map>  // tidy: allow(unordered) because no table here is iterated.
 
 #include "core/base/variant.hpp"
+#include "sim/check/latest_reading.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -23,22 +28,27 @@ class LeaderTellsVoters {
     const NodeView& now = *step.after;
     if (!now.up || now.role != kraft::raft::Role::kLeader) return {};
     Reign& reign = reigns_[step.index];
-    if (!same_process(step) || reign.epoch != now.epoch) reign = {.epoch = now.epoch, .voters = {}};
-    if (step.received != nullptr && is_fetch(*step.received)) note(reign, step.received->from, step.local);
+    if (!same_process(step) || reign.epoch != now.epoch) reign = {.epoch = now.epoch, .clock = LatestReading(step)};
+    const Time clock = reign.clock.observe(step);
+    if (step.received != nullptr && is_fetch(*step.received)) note(reign, step.received->from, clock);
     for (const Message* message : step.sent) {
       if (holds_alternative<kraft::raft::BeginQuorumEpochRequest>(message->body)) {
-        note(reign, message->to, step.local);
+        note(reign, message->to, clock);
       }
     }
-    if (!step.timer || now.voter_set == nullptr) return {};
-    const kraft::Duration most = 3 * now.config->election.begin_epoch_interval + 2 * now.config->request_timeout;
+    if (!has_served_timers(step) || now.voter_set == nullptr) return {};
+    if (const Offset since = now.voter_history->latest().offset; std::exchange(reign.voters_since, since) != since) {
+      reign.voters.clear();
+    }
+    const kraft::Duration period = now.config->election.begin_epoch_interval + clock_resolution(now);
+    const kraft::Duration until_ready = std::max(period, now.config->request_timeout + clock_resolution(now));
     for (const kraft::raft::Voter& member : now.voter_set->voters()) {
       const NodeId voter = member.id;
       if (voter == now.id) continue;
-      Heard& heard = of(reign, voter, step.local);
-      if (step.local - heard.at <= most) continue;
-      if (!heard.late) heard.late = step.local;
-      if (step.local - *heard.late <= most) continue;
+      Heard& heard = of(reign, voter, clock);
+      if (step.local - heard.at <= until_ready) continue;
+      if (!heard.late) heard.late = clock;
+      if (step.local - *heard.late <= now.config->retry_backoff + period) continue;
       return failure("n", now.id, " leads epoch ", now.epoch, " but has not notified n", voter,
                      ", which is not fetching, since ", heard.at);
     }
@@ -48,12 +58,14 @@ class LeaderTellsVoters {
  private:
   struct Heard {
     Time at{};                 // when it last fetched or was told, or was first seen to be a voter
-    std::optional<Time> late;  // when that was first seen to be too long ago
+    std::optional<Time> late;  // when it was first seen to be silent and without a request in flight
   };
   struct Reign {
     Epoch epoch{-1};
+    LatestReading clock{};
+    Offset voters_since{-1};
     // tidy: allow(unordered) because it is never iterated.
-    std::unordered_map<std::int32_t, Heard> voters;  // by node ID; includes observers, which may become voters
+    std::unordered_map<std::int32_t, Heard> voters{};  // by node ID; includes observers, which may become voters
   };
   static bool is_fetch(const Message& message) {
     return holds_alternative<kraft::raft::FetchRequest>(message.body) ||

@@ -34,8 +34,10 @@ class VoteNotForgotten {
     const bool vote_kept = !before.voted_key || after.voted_key == before.voted_key || own_vote_told_by_leading ||
                            replaced_by_leader || same_candidate;
     // After a restart, Kafka resumes a candidacy that it lost (QuorumState.initialize). Its vote rules out another.
-    const bool candidate_again = same_candidate && after.voted_key->id == self && !after.leader_id;
-    const bool leader_kept = !before.leader_id || after.leader_id == before.leader_id || candidate_again;
+    // After a rollback, Kafka 3.9 likewise keeps only the vote of a file that also names the leader.
+    const bool keeps_only_vote =
+        same_candidate && !after.leader_id && (after.voted_key->id == self || predates_pre_vote_[step.index]);
+    const bool leader_kept = !before.leader_id || after.leader_id == before.leader_id || keeps_only_vote;
     if (vote_kept && leader_kept) return {};
     return failure("n", self, "'s state on disk regressed from ", before, " to ", after);
   }

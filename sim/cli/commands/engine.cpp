@@ -1,5 +1,6 @@
-// `engine`: installs, lists and removes the Kafka releases that the Kafka engine runs.
+// `engine`: manages the Kafka releases that the Kafka engine runs, and has the tools for those who change Kafka.
 #include <algorithm>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,8 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/external/error.hpp"
 #include "sim/external/machine/cache.hpp"
+#include "sim/external/machine/coverage.hpp"
+#include "sim/external/machine/host_sources.hpp"
 #include "sim/external/machine/installation.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/support/suggest.hpp"
@@ -44,7 +47,7 @@ Json json_of(const external::Installation& installation) {
 void print_json(const Json& document) { print(document.dump(2, ' ', false, Json::error_handler_t::replace) + "\n"); }
 
 void install(const Arguments& arguments, std::vector<std::string> releases, bool as_json) {
-  if (releases.empty()) releases.emplace_back(external::kReleases.back());
+  if (releases.empty() && !flag(arguments, "coverage")) releases.emplace_back(external::kReleases.back());
   const auto progress = [&](const std::string& line) {
     if (!flag(arguments, "quiet")) fmt::print(stderr, "{}\n", line);
   };
@@ -53,6 +56,10 @@ void install(const Arguments& arguments, std::vector<std::string> releases, bool
     const external::Installation installation = external::install(release, progress);
     installed.push_back(json_of(installation));
     if (!as_json) print(fmt::format("Kafka {} is installed in {}\n", release, installation.directory.string()));
+  }
+  if (flag(arguments, "coverage")) {
+    const std::string directory = external::install_coverage(progress).string();
+    if (!as_json) print(fmt::format("JaCoCo is installed in {}\n", directory));
   }
   if (as_json) print_json({{"installed", installed}});
 }
@@ -85,6 +92,33 @@ void remove(const std::vector<std::string>& releases, bool as_json) {
   if (as_json) print_json({{"removed", removed}});
 }
 
+int coverage(const Arguments& arguments, const std::vector<std::string>& files) {
+  if (files.size() != 1 || !arguments.contains("kafka-home") ||
+      arguments.contains("diff") == arguments.contains("baseline")) {
+    throw UsageError("'engine coverage' requires one FILE, --kafka-home, and either --diff or --baseline");
+  }
+  const auto value = [&](const char* option) {
+    return arguments.contains(option) ? arguments[option].as<std::string>() : std::string();
+  };
+  try {
+    const bool has_executed =
+        external::report_coverage({.data = files.front(),
+                                   .kafka_home = value("kafka-home"),
+                                   .diff = value("diff"),
+                                   .baseline = value("baseline")},
+                                  [](std::string_view line) { print(fmt::format("{}\n", line)); });
+    return has_executed ? kHeld : kInconclusive;
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(error.what());
+  }
+}
+
+const std::vector<std::string>& subcommands() {
+  // tidy: allow(static) because it is a constant table.
+  static const std::vector<std::string> kNames{"install", "list", "remove", "coverage", "junit"};
+  return kNames;
+}
+
 int run(const Arguments& arguments) {
   std::vector<std::string> names = operands(arguments);
   const std::string subcommand = names.front();
@@ -95,12 +129,17 @@ int run(const Arguments& arguments) {
     install(arguments, releases_named(names), as_json);
   } else if (subcommand == "remove") {
     remove(releases_named(names), as_json);
+  } else if (subcommand == "coverage") {
+    return coverage(arguments, names);
+  } else if (subcommand != "list" && subcommand != "junit") {
+    throw UsageError(fmt::format("expected the subcommand '{}', got '{}'{}", fmt::join(subcommands(), "', '"),
+                                 subcommand, did_you_mean(scenario::nearest(subcommand, subcommands()))));
+  } else if (!names.empty()) {
+    throw UsageError(fmt::format("too many arguments for 'engine {}': '{}'", subcommand, names.front()));
   } else if (subcommand == "list") {
-    if (!names.empty()) throw UsageError(fmt::format("too many arguments for 'engine list': '{}'", names.front()));
     list(as_json);
   } else {
-    throw UsageError(fmt::format("expected the subcommand 'install', 'list' or 'remove', got '{}'{}", subcommand,
-                                 did_you_mean(scenario::nearest(subcommand, {"install", "list", "remove"}))));
+    print(std::string(external::host_source("tools/KraftsimReplayTest.java")));
   }
   return kHeld;
 }
@@ -109,6 +148,12 @@ void add_options(Options& options) {
   add_format_option(options);
   options.add_options()("json", boost::program_options::bool_switch(), "the same as --format json");
   options.add_options()("quiet,q", boost::program_options::bool_switch(), "do not show progress");
+  namespace po = boost::program_options;
+  auto add = options.add_options();
+  add("coverage", po::bool_switch(), "install: fetch JaCoCo, which 'swarm --coverage' needs");
+  add("kafka-home", po::value<std::string>()->value_name("DIR"), "coverage: the changed build of Kafka");
+  add("diff", po::value<std::string>()->value_name("PATCH"), "coverage: the change, as a unified diff");
+  add("baseline", po::value<std::string>()->value_name("DIR|RELEASE"), "coverage: the build before the change");
 }
 
 }  // namespace
@@ -117,8 +162,8 @@ void add_options(Options& options) {
 Command engine_command() {
   return {
       .name = "engine",
-      .summary = "install, list or remove the Kafka releases for --engine kafka",
-      .operands = "install|list|remove [RELEASE...]",
+      .summary = "manage the Kafka releases for --engine kafka, and test changes to Kafka",
+      .operands = "install|list|remove [RELEASE...] | coverage FILE | junit",
       .least = 1,
       .most = kManyFiles,
       .help =
@@ -126,7 +171,9 @@ Command engine_command() {
           "JDK 17 or later, from JAVA_HOME or PATH. Only 'engine install' downloads anything.\n\n"
           "  install   fetch the jars of a release with Maven and build the host; the default is the newest\n"
           "  list      show the supported releases, and which of them are installed\n"
-          "  remove    delete a release from the cache\n\n"
+          "  remove    delete a release from the cache\n"
+          "  coverage  show which changed lines a 'swarm --coverage FILE' executed; exit code 4 if none\n"
+          "  junit     print a JUnit 5 test that replays saved failures against a build of Kafka\n\n"
           "A series such as 4.1 means its first release. To run an unpacked distribution or a local build\n"
           "instead, pass --kafka-home DIR to the command that simulates. Environment variables:\n\n"
           "  KRAFTSIM_ENGINE_DIR            the cache; default $XDG_CACHE_HOME/kraftsim/engines\n"
@@ -135,10 +182,11 @@ Command engine_command() {
           "  KRAFTSIM_ENGINE_COMMAND        a program that implements the engine protocol, instead of the JVM\n\n"
           "  kraftsim engine list\n"
           "  kraftsim engine install 4.4.0 3.9.2\n"
-          "  kraftsim engine remove 3.9.2",
+          "  kraftsim engine remove 3.9.2\n"
+          "  kraftsim engine coverage swarm.exec --kafka-home ~/kafka --diff my.patch",
       .options = engine_subcommands::add_options,
       .run = engine_subcommands::run,
-      .first_operands = [] { return std::vector<std::string>{"install", "list", "remove"}; },
+      .first_operands = [] { return engine_subcommands::subcommands(); },
   };
 }
 

@@ -19,7 +19,6 @@
 #include "sim/cli/swarm_file.hpp"
 #include "sim/explore/catalog.hpp"
 #include "sim/explore/exploration.hpp"
-#include "sim/external/machine/installation.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/support/duration_text.hpp"
 
@@ -113,8 +112,6 @@ std::optional<explore::Plan> make_plan(const explore::Exploration& exploration, 
       [&] { return exploration.plan(seed_list(arguments), {.jobs = jobs(arguments), .keep_going = keep_going}); });
   if (!plan) return plan;
   plan->identity += build_change_arguments(arguments);
-  if (!plan->engine_release.empty())
-    plan->engine_release = external::kafka_home_release().value_or(plan->engine_release);
   return plan;
 }
 

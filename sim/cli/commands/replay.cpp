@@ -1,4 +1,5 @@
 // `replay`: the run that a file was written for. The file says with which seed, and how it ended.
+#include <algorithm>
 #include <cstdio>
 #include <optional>
 
@@ -10,9 +11,11 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/kafka_log.hpp"
+#include "sim/external/machine/installation.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/saved_digest.hpp"
 #include "sim/report/text/run_diff.hpp"
+#include "sim/scenario/engine_choice.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
@@ -24,8 +27,43 @@ using scenario::Scenario;
 void replay_options(Options& options) {
   add_engine_options(options);
   add_kafka_log_options(options);
+  options.add_options()("kafka-debugger", boost::program_options::value<int>()->value_name("PORT"),
+                        "make the JVM of a Kafka engine wait for a Java debugger on this local port");
   add_html_option(options);
   options.add_options()("quiet,q", boost::program_options::bool_switch(), "do not list files that pass");
+}
+
+void await_debugger(const Arguments& arguments, const Scenario& scenario) {
+  if (!arguments.contains("kafka-debugger")) return;
+  const int port = arguments["kafka-debugger"].as<int>();
+  const auto releases = std::ssize(scenario::engine_releases(scenario));
+  if (releases == 0 || external::custom_program()) {
+    throw UsageError("--kafka-debugger: expected Kafka's own code to run; add --engine kafka");
+  }
+  constexpr int kPorts = 65'536;
+  if (port < 1 || port > kPorts - releases) {
+    throw UsageError(fmt::format("--kafka-debugger: expected a port from 1 to {}, got {}", kPorts - releases, port));
+  }
+  external::set_instrumentation({.debugger_port = port});
+}
+
+std::string build_identities(const std::vector<external::EngineBuild>& builds) {
+  std::string text;
+  for (const external::EngineBuild& build : builds) {
+    const std::string origin = build.program.empty() ? "jars " + build.jars : "program " + build.program;
+    text += fmt::format("{}Kafka {} ({}{})", text.empty() ? "" : ", ", build.release, origin,
+                        build.is_local ? " from --kafka-home" : "");
+  }
+  return text.empty() ? "the native engine" : text;
+}
+
+/// A run on released jars says nothing about a failure of the user's own build, unless the user has asked for them.
+bool lacks_saved_build(const Arguments& arguments, const Scenario& scenario, const RunResult& run) {
+  const auto has_custom = [](const auto& builds) {
+    return std::ranges::any_of(builds, &external::EngineBuild::is_custom);
+  };
+  return report::has_other_builds(scenario, run) && has_custom(scenario.replay.builds) &&
+         !has_custom(run.engine_builds) && !arguments.contains("engine") && !arguments.contains("kafka");
 }
 
 int replay_main(const Arguments& arguments) {
@@ -54,6 +92,7 @@ int replay_main(const Arguments& arguments) {
     Scenario& scenario = *read;
     const std::optional<OutputFile> page = html(arguments);
     const KafkaLog log(arguments, scenario);
+    await_debugger(arguments, scenario);
     prepare_engines(arguments, {&scenario});
     scenario.arguments += build_change_arguments(arguments);
     if (scenario.replay.shuffle_ties) scenario.arguments += " --shuffle-ties";
@@ -67,20 +106,28 @@ int replay_main(const Arguments& arguments) {
     if (page) page->write(replay_page(scenario, engine_arguments(arguments)));
     const RunResult& last = runs.back();
     const bool needs_python = !scenario.replay.property.empty() && last.verdict == scenario::Verdict::kHeld;
-    all_evaluated = all_evaluated && !needs_python;
-    if (last.verdict == scenario::Verdict::kHeld && !needs_python && flag(arguments, "quiet")) continue;
+    const bool needs_build = last.verdict == scenario::Verdict::kHeld && lacks_saved_build(arguments, scenario, last);
+    all_evaluated = all_evaluated && !needs_python && !needs_build;
+    if (last.verdict == scenario::Verdict::kHeld && !needs_python && !needs_build && flag(arguments, "quiet")) continue;
     print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
-                      report::replay_outcome_text(scenario, last)));
+                      needs_build ? "inconclusive: it passed on other code than it was saved with"
+                                  : report::replay_outcome_text(scenario, last)));
+    const bool has_other_builds = report::has_other_builds(scenario, last);
+    if (has_other_builds) {
+      print(fmt::format("  saved with {}\n  ran with   {}\n", build_identities(scenario.replay.builds),
+                        build_identities(last.engine_builds)));
+    }
+    if (needs_build) print("  select that code again, or pass --engine kafka to test the installed release\n");
     if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
       const std::string given = engine_arguments(arguments);
-      print(fmt::format("  {}{}\n", change, given.empty() ? "" : " or changed by" + given));
+      print(fmt::format("  {}{}\n", change, given.empty() || has_other_builds ? "" : " or changed by" + given));
     }
     if (needs_python) {
       print(fmt::format("  to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY={}\n",
                         scenario::shell_word(path)));
     }
     const std::string& saved = scenario.replay.invariant;
-    if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved) {
+    if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved && scenario.replay.builds.empty()) {
       print("  the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again\n");
     }
     print(report::engine_lines(scenario, last));
@@ -109,7 +156,8 @@ Command replay_command() {
           "the run still violates the same invariant and whether its digest is unchanged. A file records its\n"
           "engine; --engine replays it on another.\n\n"
           "The exit code is 0 if all runs pass, 1 if one has a violation, 3 if a file cannot be read, and 4 if\n"
-          "a run is inconclusive or was saved for a Python property.\n\n"
+          "a run is inconclusive, was saved for a Python property, or passes without the --kafka-home or engine\n"
+          "program that it was saved with.\n\n"
           "  kraftsim replay failing.shrunk.json\n"
           "  kraftsim replay playground.json --html run.html   # HTML report with every event and its cause\n"
           "  kraftsim replay failing.shrunk.json --kafka-log kafka.log   # on the Kafka engine\n"

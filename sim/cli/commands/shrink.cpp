@@ -89,7 +89,7 @@ int shrink_main(const Arguments& arguments) {
   print(fmt::format("invariant  {}\ndetail     {}\n", report::invariant_text(result.run), result.run.detail));
   if (!result.run.engine_release.empty()) {
     const scenario::Scenario shrunk = scenario::read_text(scenario::text_of(result.document), path);
-    print(fmt::format("engine     {}\n", report::engine_text(shrunk.clusters.front(), result.run.engine_release)));
+    print(fmt::format("engine     {}\n", report::engine_text(shrunk.clusters.front(), result.run.engine_builds)));
   }
   print(fmt::format("shrunk     {}\nreplay     kraftsim replay {}{}\n", report::shrunk_text(result),
                     scenario::shell_word(out), kafka_home_argument(arguments)));

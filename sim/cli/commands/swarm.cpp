@@ -7,6 +7,8 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <boost/algorithm/string/split.hpp>
 
 #include "core/base/digest.hpp"
 #include "sim/cli/engine_options.hpp"
@@ -18,8 +20,8 @@
 #include "sim/cli/seed.hpp"
 #include "sim/cli/swarm_file.hpp"
 #include "sim/cli/swarm_results.hpp"
+#include "sim/external/machine/coverage.hpp"
 #include "sim/external/machine/installation.hpp"
-#include "sim/external/releases.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/swarm/saved_part.hpp"
 
@@ -50,6 +52,10 @@ void swarm_options(Options& options) {
   add_coordination_option(options, "metadata mode (default: kraft, or the modes of FILE in turn)");
   add_swarm_file_options(options);
   add_engine_options(options, scenario::kSwarmEngineNames);
+  options.add_options()("upgrade-from", po::value<std::string>()->value_name("RELEASE,..."),
+                        "start each cluster on one of these releases, and upgrade it to --kafka or --kafka-home");
+  options.add_options()("coverage", po::value<std::string>()->value_name("FILE"),
+                        "add the executed lines of Kafka to this JaCoCo file, for 'kraftsim engine coverage'");
   add_duration_option(options, "for", "", "run for this long, such as 10m, starting at seed A and ignoring B");
   add_duration_option(options, "shrink-for", "60s", "time limit for shrinking one scenario");
   add_result_options(options);
@@ -63,7 +69,12 @@ scenario::SwarmOptions selected_options(const Arguments& arguments) {
     options.engine = scenario::swarm_engine_named(arguments["engine"].as<std::string>());
   }
   options.release = selected_release(arguments);
-  if (const auto error = scenario::swarm_usage_error(options.coordination, options.engine, options.release)) {
+  if (arguments.contains("upgrade-from")) {
+    boost::split(options.upgrade_from, arguments["upgrade-from"].as<std::string>(), [](char c) { return c == ','; });
+    if (arguments.contains("kafka-home")) options.release += cluster::kLocalSuffix;
+  }
+  if (const auto error =
+          scenario::swarm_usage_error(options.coordination, options.engine, options.release, options.upgrade_from)) {
     throw UsageError(*error);
   }
   return options;
@@ -127,6 +138,8 @@ report::SwarmFacts swarm_facts(const scenario::SeedList& seeds, const scenario::
   facts.seeds = seeds;
   facts.engine_release = external::kafka_home_release().value_or(empty_swarm_result(options).release);
   facts.kafka_home_argument = kafka_home_argument(arguments);
+  facts.upgrade_from = options.upgrade_from;
+  if (!facts.engine_release.empty()) facts.engine_program = external::custom_program().value_or("");
   if (options.search == nullptr) return facts;
   facts.file_arguments = given_scenario_arguments(arguments, options.search->path()) + options.search->options_text();
   facts.notes = options.search->notes();
@@ -174,11 +187,25 @@ scenario::SwarmResult run_shard(scenario::SwarmParts& parts, scenario::SwarmOpti
   return result;
 }
 
+void measure_coverage(const Arguments& arguments, const scenario::SwarmOptions& options) {
+  if (!arguments.contains("coverage")) return;
+  if (scenario::swarm_releases(options).empty() || external::custom_program()) {
+    throw UsageError("--coverage: expected Kafka's own code to run; add --engine kafka");
+  }
+  const std::string path = arguments["coverage"].as<std::string>();
+  const std::string agent = external::coverage_agent(path);
+  const OutputFile writable(path, "--coverage", OutputFile::Mode::kAppend);
+  external::set_instrumentation({.java_agent = agent});
+}
+
 int swarm_main(const Arguments& arguments) {
   const scenario::SeedList seeds = swarm_seeds(arguments);
   const std::optional<scenario::FaultSearch> search = swarm_file(arguments);
   scenario::SwarmOptions options;
   if (search) {
+    if (arguments.contains("upgrade-from")) {
+      throw UsageError("--upgrade-from: expected no FILE; give its restarts a \"kafka\" and add --keep-faults instead");
+    }
     options.search = &*search;
   } else {
     options = selected_options(arguments);
@@ -189,17 +216,20 @@ int swarm_main(const Arguments& arguments) {
     print(scenario::text_of(scenario::swarm_scenario(seeds.first, options)));
     return kHeld;
   }
+  measure_coverage(arguments, options);
   if (search) {
     prepare_engines(arguments, {&search->scenario()});
-  } else if (options.engine != scenario::SwarmEngine::kNative) {
-    prepare_release(arguments, external::full_release(options.release));
+  } else {
+    prepare_releases(arguments, scenario::swarm_releases(options));
   }
   const std::optional<OutputFile> junit = output(arguments, "junit");
   const std::optional<OutputFile> save = output(arguments, "save", OutputFile::Mode::kAppend);
   const OutputFile folder(arguments["out"].as<std::string>(), "--out", OutputFile::Mode::kDirectory);
   report::SwarmFacts facts = swarm_facts(seeds, options, arguments);
-  announce(arguments, fmt::format("kraftsim swarm{} --seeds {}{}", facts.file_arguments, line(seeds),
-                                  search ? "" : said_coordination(arguments) + engine_arguments(arguments)));
+  std::string selection = search ? "" : said_coordination(arguments) + engine_arguments(arguments);
+  if (!options.upgrade_from.empty())
+    selection += fmt::format(" --upgrade-from {}", fmt::join(options.upgrade_from, ","));
+  announce(arguments, fmt::format("kraftsim swarm{} --seeds {}{}", facts.file_arguments, line(seeds), selection));
   if (search) warn(arguments, search->scenario());
   watch_for_interrupt();
   scenario::SwarmParts parts(seeds, empty_swarm_result(options), options.stop_at_first);
@@ -252,7 +282,9 @@ Command swarm_command() {
           "completed runs. If they were saved with --save, the same command resumes the swarm. 'kraftsim merge'\n"
           "combines the files of several shards into the result of the whole swarm.\n\n"
           "With --engine, the controllers run Apache Kafka's own code; \"mixed\" chooses an engine for each\n"
-          "controller. Runs are counted per known Kafka bug, and violations that match none are listed first.\n\n"
+          "controller. Runs are counted per known Kafka bug, and violations that match none are listed first.\n"
+          "With --upgrade-from, the nodes change their release during the faults, metadata.version is finalized,\n"
+          "and some nodes are rolled back.\n\n"
           "The exit code is 1 if a run failed, and 4 if a coverage marker (see 'kraftsim list markers') was\n"
           "never hit in 10,000 or more runs. Inconclusive runs are counted but do not affect the exit code,\n"
           "except that it is 4 if no run passed with FILE or --allow-known-bugs.\n\n"
@@ -261,6 +293,7 @@ Command swarm_command() {
           "  kraftsim swarm --coordination zookeeper\n"
           "  kraftsim swarm --seeds 1-16000 --shard 3/16 --save swarm-3.runs\n"
           "  kraftsim swarm --seeds 17 --print\n"
+          "  kraftsim swarm --engine kafka --kafka 4.4.0 --upgrade-from 3.9.2,4.1.1 --seeds 1-100\n"
           "  kraftsim swarm cluster.json --overlap 2 --faults crash,partition",
       .options = swarm_options,
       .run = swarm_main,

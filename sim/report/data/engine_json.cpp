@@ -23,6 +23,11 @@ void add_engine_keys(const scenario::Scenario& scenario, const scenario::RunResu
   const cluster::ClusterSpec& spec = scenario.spec(run.coordination);
   if (!uses_external_engine(spec)) return;
   add_engine_identity(spec, run.engine_release, json);
+  json["engine_builds"] = scenario::Document::array();
+  for (const external::EngineBuild& build : run.engine_builds) {
+    json["engine_builds"].push_back(
+        {{"release", build.release}, {"jars", build.jars}, {"local", build.is_local}, {"program", build.program}});
+  }
   json["engine_steps"] = run.engine_steps;
   for (const check::KnownBugHit& hit : run.known_bugs) {
     json["known_bugs"].push_back({{"name", hit.name},

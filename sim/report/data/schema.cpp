@@ -86,6 +86,8 @@ Json with_engine(Json schema, Json known_bug) {
   properties["engine_release"] = text();
   properties["controller_engines"] = {{"type", "object"}, {"additionalProperties", {{"enum", cluster::kEngineNames}}}};
   properties["known_bugs"] = list_of(std::move(known_bug));
+  const Json build{{"release", text()}, {"jars", text()}, {"local", {{"type", "boolean"}}}, {"program", text()}};
+  properties["engine_builds"] = list_of({{"type", "object"}, {"properties", build}});
   properties["engine_steps"] = count();
   return schema;
 }

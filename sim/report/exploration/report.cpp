@@ -10,6 +10,7 @@
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/measure/metrics.hpp"
+#include "sim/report/engine_notes.hpp"
 
 namespace kraftsim::report::exploration {
 namespace {
@@ -109,7 +110,7 @@ std::vector<std::string> coverage(const Report& report) {
       has_all ? "all" : count_text(result.first_placements) + " of the", placements_text(plan.placements()),
       fmt::join(plan.types, ", "), kraft::line(kraft::Duration(plan.from_ns)), kraft::line(kraft::Duration(plan.to_ns)),
       has_one_seed ? "seed" : "seeds", plan.seeds, fmt::join(plan.modes, " and "),
-      plan.engine_release.empty() ? "" : " on Apache Kafka " + plan.engine_release)};
+      plan.engine_builds.empty() ? "" : " on " + builds_text(plan.engine_builds))};
   if (plan.equivalent() > 0) {
     all.back() += fmt::format(" Another {} would have found a node or link in the same state, and were skipped.",
                               count_text(plan.equivalent()));

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/digest.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/report/exploration/report.hpp"
 #include "sim/report/junit.hpp"
 #include "sim/report/markup.hpp"
@@ -22,7 +23,9 @@ std::string labelled(std::string_view label, const std::string& text) {
 std::string command_line(const Report& report, std::string_view verb, const std::string& scenario) {
   const std::string file = report.file_of(scenario);
   if (file.empty()) return {};
-  return fmt::format("  {0:<9}kraftsim {0} {1}{2}\n", verb, scenario::shell_word(file), report.kafka_home_argument);
+  const auto& builds = report.plan.engine_builds;
+  return fmt::format("  {0:<9}{3} {0} {1}{2}\n", verb, scenario::shell_word(file), report.kafka_home_argument,
+                     command_name(builds.empty() ? "" : builds.front().program));
 }
 
 std::string failure_body(const Report& report, const explore::FailureGroup& group) {

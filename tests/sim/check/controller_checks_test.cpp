@@ -103,7 +103,7 @@ TEST_CASE("SessionsExpire needs a silent broker and a controller that has been i
     }
     return std::optional<kraft::Duration>();
   };
-  CHECK(first_violation(false, 2s) == std::optional<kraft::Duration>(14s));
+  CHECK(first_violation(false, 2s) == std::optional<kraft::Duration>(12s));
   CHECK_FALSE(first_violation(true, 2s));
   CHECK_FALSE(first_violation(false, 30s));  // the controller was paused
 }

@@ -51,9 +51,9 @@ TEST_CASE("FetchTimeoutHolds does not take retention for the effect of an ignore
 
 TEST_CASE("FetchTimeoutHolds reports a voter that keeps following a silent leader") {
   Follower history;
-  for (int tenths = 1; tenths <= 23; ++tenths) {
+  for (int tenths = 1; tenths <= 21; ++tenths) {
     history.pass(100ms);
-    CHECK(history.broken(1, {.timer = true}) == (tenths == 23));
+    CHECK(history.broken(1, {.timer = true}) == (tenths == 21));
   }
 }
 

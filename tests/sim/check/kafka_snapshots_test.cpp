@@ -67,6 +67,23 @@ TEST_CASE("lost_scram_credentials needs a delta that removes all other credentia
   CHECK_FALSE(finding_of(with_survivor, {credential("bob")}, {Offset(0), Offset(1)}).signature);
 }
 
+TEST_CASE("unknown_type_in_snapshot needs a group's configuration that has an unknown type in the snapshot") {
+  const auto of_type = [](std::int8_t type) {
+    return records::ConfigRecord{.resource_type = type, .resource_name = "g", .name = "a", .value = "1"};
+  };
+  CHECK(finding_of({of_type(32)}, {of_type(0)}, {Offset(0)}).signature == KnownBugId::kUnknownTypeInSnapshot);
+  CHECK_FALSE(finding_of({of_type(32)}, {}, {Offset(0)}).signature);
+  CHECK_FALSE(finding_of({of_type(16)}, {of_type(0)}, {Offset(0)}).signature);
+}
+
+TEST_CASE("unknown_type_in_snapshot covers only the ACL operation that Kafka 4.1 added") {
+  const auto acl = [](std::int8_t operation) {
+    return records::AccessControlEntryRecord{.id = {7, 7}, .operation = operation};
+  };
+  CHECK(finding_of({acl(15)}, {acl(0)}, {Offset(0)}).signature == KnownBugId::kUnknownTypeInSnapshot);
+  CHECK_FALSE(finding_of({acl(3)}, {acl(0)}, {Offset(0)}).signature);
+}
+
 TEST_CASE("KAFKA-19383 needs a ClearElrRecord after the deletion, in the same delta") {
   const MetadataRecords log{topic(), removal(), records::ClearElrRecord{}};
   CHECK(finding_of(log, {topic()}, {Offset(0), Offset(1)}).signature == KnownBugId::kDeletedTopicReturns);

@@ -81,7 +81,7 @@ records::BatchRef voters_batch(int offset, int epoch, const std::vector<int>& id
 /// Node 1 runs the engine.
 struct Cluster : History<Detecting> {
   explicit Cluster(const std::string& release, Engine engine = Engine::kKafka) {
-    invariant().detector = KnownBugDetector(release);
+    for (std::size_t node = 0; node < 3; ++node) invariant().detector.set_build(node, release);
     node().view.engine = engine;
   }
   Node& node() { return (*this)[1]; }
@@ -173,7 +173,9 @@ TEST_CASE("the table of known bugs is in the order of its IDs and names supporte
     CHECK(names.insert(bug.name).second);
     CHECK(std::ranges::any_of(cards, [&](const Card& card) { return card.name == bug.invariant; }));
     for (const ReleaseRange& range : bug.releases) {
-      CHECK(std::ranges::count(external::kReleases, range.first) == 1);
+      const bool precedes_engine =
+          external::release_numbers(range.first) < external::release_numbers(external::kReleases.front());
+      CHECK((precedes_engine || std::ranges::count(external::kReleases, range.first) == 1));
       CHECK((range.last.empty() || std::ranges::count(external::kReleases, range.last) == 1));
     }
   }
@@ -539,7 +541,9 @@ TEST_CASE("auto_join_stalls needs an observer that asks a former leader to add i
 
 TEST_CASE("a bug that the build is declared to fix explains nothing") {
   Cluster cluster("4.4.0");
-  cluster.detector() = KnownBugDetector("4.4.0", {.fixed_bugs = {"observer_busy_loop"}});
+  for (std::size_t node = 0; node < 3; ++node) {
+    cluster.detector().set_build(node, "4.4.0", {.fixed_bugs = {"observer_busy_loop"}});
+  }
   REQUIRE_FALSE(cluster.start(Role::kUnattached, {2, 3}));
   cluster.pass(1s);
   CHECK(cluster.spins_unexplained(kElectionTimer));

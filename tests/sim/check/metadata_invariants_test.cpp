@@ -155,6 +155,10 @@ TEST_CASE("BrokerEpochsRise fires on a registration with an epoch that was") {
   CHECK_FALSE(breaks_when_committed(h, registered(4, 1)));  // the same process, asking again
   CHECK_FALSE(breaks_when_committed(h, registered(6, 2)));
   CHECK(breaks_when_committed(h, registered(6, 3)));
+
+  History<BrokerEpochsRise> repeated;
+  CHECK_FALSE(breaks_when_committed(repeated, registered(4, 1)));
+  CHECK(breaks_when_committed(repeated, registered(5, 1)));
 }
 
 }  // namespace kraftsim::check

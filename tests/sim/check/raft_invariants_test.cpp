@@ -758,8 +758,6 @@ TEST_CASE("CheckQuorum fires on a leader that goes on with nobody listening, onc
   CHECK_FALSE(h.broken(1, {.timer = true}));
   h.pass(3 * timeout);  // it was paused
   CHECK_FALSE(h.broken(1, {.received = fetch(2, 1, 1, 0)}));
-  h.pass(2 * timeout + Duration(1));
-  CHECK_FALSE(h.broken(1, {.timer = true}));
   h.pass(timeout);
   CHECK_FALSE(h.broken(1, {.timer = true}));
   h.pass(Duration(1));
@@ -849,7 +847,8 @@ TEST_CASE("MajorityKeepsLeader: who removed itself needs a whole majority, until
 
 TEST_CASE("LeaderTellsVoters fires on a leader that leaves a silent voter in the dark, once it could have noticed") {
   History<LeaderTellsVoters> h;
-  const Duration most = 3 * h.config().election.begin_epoch_interval + 2 * h.config().request_timeout;
+  const Duration period = h.config().election.begin_epoch_interval;
+  const Duration most = std::max(period, h.config().request_timeout);
   const Message told = message(1, 3, 1, raft::BeginQuorumEpochRequest{Epoch(1), NodeId(1), {NodeId(3), {}}});
   h.lead(1, 1);
   CHECK_FALSE(h.broken(1, {.timer = true}));
@@ -861,7 +860,10 @@ TEST_CASE("LeaderTellsVoters fires on a leader that leaves a silent voter in the
   h.pass(most + Duration(1));
   CHECK_FALSE(h.broken(1, {.received = fetch(2, 1, 1, 0)}));
   CHECK_FALSE(h.broken(1, {.timer = true}));  // it may have been paused
-  h.pass(most + Duration(1));
+  h.pass(h.config().retry_backoff + period);
+  CHECK_FALSE(h.broken(1, {.received = fetch(2, 1, 1, 0)}));
+  CHECK_FALSE(h.broken(1, {.timer = true}));
+  h.pass(Duration(1));
   CHECK_FALSE(h.broken(1, {.received = fetch(2, 1, 1, 0)}));
   CHECK(h.broken(1, {.timer = true}));
   h.lead(1, 2);

@@ -37,7 +37,7 @@ def kafka_home(box: Sandbox, release: str) -> Path:
 
 def test_a_run_reports_its_engines(box):
     text = " ".join(box.run("run", box.scenario, "--kafka", "4.1").stdout.split())
-    assert "engine: mixed (Apache Kafka 4.1.0; native on controllers 1 and 2; kafka-raft on controller 3)" in text
+    assert "which reports Kafka 4.1.0; native on controllers 1 and 2; kafka-raft on controller 3)" in text
     (run,) = json.loads(box.run("run", box.scenario, "--format", "json").stdout)["runs"]
     assert (run["engine"], run["engine_release"], run["known_bugs"]) == ("mixed", "4.4.0", [])
     assert list(run["controller_engines"].values()) == ["native", "native", "kafka-raft"]
@@ -141,3 +141,26 @@ def test_saved_runs_and_reproduction_lines_carry_the_kafka_home(box):
     assert (run["digest"], run["engine_release"]) == (failure["digest"], "4.5.0-SNAPSHOT")
     other_jars = box.run(*sweep, "--kafka-home", kafka_home(box, "4.4.0"))
     assert other_jars.returncode == 74 and "another sweep" in other_jars.stderr
+
+
+def test_a_report_names_the_program_that_ran(box):
+    box.scenario.write_text(json.dumps(FAILING))
+    program = box.environment["KRAFTSIM_ENGINE_COMMAND"]
+    text = " ".join(box.run("run", box.scenario).stdout.split())
+    assert program in text and "Apache Kafka" not in text
+    swept = json.loads(box.run("sweep", box.scenario, "--seeds", "1", "--format", "json").stdout)
+    assert swept["sides"][0]["failures"][0]["reproduce"].startswith(f"KRAFTSIM_ENGINE_COMMAND={shlex.quote(program)} ")
+
+
+def test_an_unused_program_causes_a_warning(box):
+    assert "KRAFTSIM_ENGINE_COMMAND is not used" in box.run("run", box.scenario, "--engine", "native").stderr
+
+
+def test_a_replay_names_the_jars_that_a_failure_was_saved_with(box):
+    box.scenario.write_text(json.dumps(FAILING))
+    home = kafka_home(box, "4.4.0")
+    assert box.run("shrink", box.scenario, "--kafka-home", home, "--out", "small.json").returncode == 1
+    assert "saved with" not in box.run("replay", "small.json", "--kafka-home", home).stdout
+    (home / "libs/kafka-metadata-4.4.0.jar").write_text("patched")
+    replayed = box.run("replay", "small.json", "--kafka-home", home).stdout
+    assert "saved with Kafka 4.4.0 (jars " in replayed and "simulator" not in replayed

@@ -19,6 +19,7 @@ class Case:
     setup: tuple[str, ...]  # patterns for entries of the timeline, in order, which show that the trigger occurred
     unaffected: tuple[str, ...] = ()
     ends_run: bool = False
+    also_needs: tuple[str, ...] = ()  # the other releases of an upgrade
 
 
 ALL = ("4.4.0", "4.1.1", "3.9.0")
@@ -64,6 +65,7 @@ CASES = {
     "failed_directory_leads": Case(("4.4.0",), (), ends_run=True),
     "voter_set_pruned": Case(("4.4.0",), (), ends_run=True),
     "KAFKA-19383": Case(("4.0.0",), (), unaffected=("4.0.1",), ends_run=True),
+    "KAFKA-19497": Case(("4.1.1",), (), ends_run=True),
     "unclean_cancellation": Case(("4.4.0",), ()),
     "second_fetch_in_flight": Case(("4.0.0",), (), unaffected=("4.1.1",)),
     "snapshot_fetch_stalls": Case(("4.4.0",), ()),
@@ -72,6 +74,9 @@ CASES = {
     "new_voter_rejects_pre_votes": Case(("4.4.0", "4.1.1"), (), unaffected=("3.9.0",), ends_run=True),
     "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True),
     "deleted_topic_keeps_config": Case(("4.4.0",), (), ends_run=True),
+    "unbounded_partition_count": Case(("4.1.1",), (), unaffected=("4.3.2",), ends_run=True),
+    "unknown_type_in_snapshot": Case(("3.9.2",), (), ends_run=True, also_needs=("4.1.1",)),
+    "KAFKA-20247": Case(("4.1.1",), ("controller 3 is isolated",), unaffected=("4.2.1",)),
 }
 # The Kafka engine does not run the code of these bugs. tests/sim/migration has their cases.
 NATIVE_SCENARIOS = {"migration_znode_overwritten": "migration_znode_overwritten"}
@@ -112,6 +117,13 @@ def test_every_known_bug_has_a_case_and_documentation() -> None:
     assert [bug for bug, scenario in scenarios.items() if f"kraftsim run {scenario} " not in page] == []
 
 
+def test_the_table_for_operators_lists_the_tested_releases() -> None:
+    page = (ROOT / "docs/kafka_bugs.md").read_text()
+    tested = dict(re.findall(r"^\| \[`?([\w-]+)`?\][^|]*\|[^|]*\|[^|]*\| ([^|]*) \|", page, re.MULTILINE))
+    expected = {bug: ", ".join(sorted(case.affected)) for bug, case in CASES.items()}
+    assert tested == expected | dict.fromkeys(NATIVE_SCENARIOS, "None")
+
+
 @pytest.mark.parametrize("bug", CASES)
 def test_the_native_engine_has_only_the_bug_of_the_protocol(bug: str) -> None:
     status, result = run(bug)
@@ -133,7 +145,8 @@ def test_the_stale_voter_set_occurs_for_every_seed(kafka_engine: Any) -> None:
 @pytest.mark.nightly
 @pytest.mark.parametrize(("bug", "release"), [(bug, r) for bug, case in CASES.items() for r in case.affected])
 def test_an_affected_release_shows_the_bug(kafka_engine: Any, bug: str, release: str) -> None:
-    kafka_engine(release)
+    for needed in (release, *CASES[bug].also_needs):
+        kafka_engine(needed)
     status, result = run(bug, "--engine", "kafka", "--kafka", release, *documented_options(bug))
     assert bug in hits(result), result["detail"]
     assert (status, hits(result)[bug]["affects_safety"]) == (int(CASES[bug].ends_run), CASES[bug].ends_run)

@@ -11,7 +11,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 final class ReleaseFeatures {
   private ReleaseFeatures() {}
 
-  static Map<String, VersionRange> supported() {
+  /** The unstable levels of this release differ from those that later releases have under the same numbers. */
+  static Map<String, VersionRange> supported(boolean withUnstableLevels) {
     return QuorumFeatures.defaultFeatureMap(false);
   }
 

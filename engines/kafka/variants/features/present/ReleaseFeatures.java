@@ -11,9 +11,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 final class ReleaseFeatures {
   private ReleaseFeatures() {}
 
-  /** Includes unstable levels, because a native controller in the same quorum can finalize those of Kafka 4.1. */
-  static Map<String, VersionRange> supported() {
-    return QuorumFeatures.defaultSupportedFeatureMap(true);
+  static Map<String, VersionRange> supported(boolean withUnstableLevels) {
+    return QuorumFeatures.defaultSupportedFeatureMap(withUnstableLevels);
   }
 
   /** The levels of a new cluster, without metadata.version. */

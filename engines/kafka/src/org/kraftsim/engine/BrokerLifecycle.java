@@ -1,57 +1,68 @@
-// Kafka's BrokerLifecycleManager on one broker, stepped by the broker operations of the engine protocol.
+// Kafka's BrokerLifecycleManager and its channel on one broker, stepped by the broker operations of the engine protocol.
 package org.kraftsim.engine;
 
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
-import org.apache.kafka.clients.ClientResponse;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.ListenerCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.BrokerRegistrationRequest;
 import org.apache.kafka.metadata.BrokerState;
+import org.apache.kafka.raft.KafkaRaftClient;
 
-/** The simulator does the work of NodeToControllerChannelManager, and adds the listeners and supported features. */
+/** The simulator adds the listeners and the supported features to a registration. */
 final class BrokerLifecycle {
-  /** In the order of their codes. */
+  /** In the order of their codes. Only an engine without a channel receives RESPONSE and TIMEOUT. */
   private enum Event { POLL, RESPONSE, TIMEOUT, LOGS_LOADED, CONTROLLED_SHUTDOWN, SHUTDOWN, DIRECTORY_FAILED }
 
+  private static final String HEARTBEAT_INTERVAL = "broker.heartbeat.interval.ms";
+  private static final String RACK = "broker.rack";
+
+  private final NodeClock clock;
   private final Effects effects;
-  private final long directoryTimeoutMs;
-  private final Map<ApiKeys, Short> versions;
+  private final Map<String, String> settings;
   private final LifecycleManager manager;
   private final SteppedEventQueue queue;
+  private final ControllerChannel channel;
   private long appliedOffset = -1;
+  private boolean hasFailedDirectory;
   private boolean directoryTimedOut;
-  private RequestHeader inFlight;
-  private Object completionHandler;
 
   /** Handles the operation BrokerStart. Returns null, without any effect, if the jars lack the manager. */
-  static BrokerLifecycle start(NodeConfig node, NodeClock clock, Effects effects, FieldReader in) {
+  static BrokerLifecycle start(
+      NodeConfig node, NodeClock clock, Effects effects, KafkaRaftClient<?> raft, FieldReader in) {
     Map<String, String> settings = in.settings();
     long previousEpoch = in.i64();
     List<Uuid> directories = in.list(in::uuid);
     Map<ApiKeys, Short> versions = Map.of(ApiKeys.BROKER_REGISTRATION, in.i16(), ApiKeys.BROKER_HEARTBEAT, in.i16());
-    if (!LifecycleManager.isAvailable()) return null;
-    BrokerLifecycle lifecycle = new BrokerLifecycle(node, clock, effects, settings, directories, versions);
-    lifecycle.manager.start(()
-                                -> lifecycle.appliedOffset,
-        lifecycle::send, node.clusterId(), new ListenerCollection(),
-        previousEpoch < 0 ? OptionalLong.empty() : OptionalLong.of(previousEpoch));
-    lifecycle.runQueue();
+    if (!ServerClasses.areAvailable()) return null;
+    Map<String, String> given = NodeConfig.withOverrides(settings);
+    given.keySet().retainAll(settings.keySet()); // a broker's KafkaConfig rejects some keys of a controller
+    AbstractConfig config = ServerClasses.config(node.id(), given);
+    long retryTimeoutMs = Long.parseLong(settings.get("kraftsim.channel.timeout.ms"));
+    ControllerChannel channel = new ControllerChannel(clock, effects, raft, config, retryTimeoutMs, versions);
+    BrokerLifecycle lifecycle = new BrokerLifecycle(clock, effects, settings, config, directories, channel);
+    OptionalLong previous = previousEpoch < 0 ? OptionalLong.empty() : OptionalLong.of(previousEpoch);
+    lifecycle.manager.start(lifecycle::appliedOffset, channel, node.clusterId(), new ListenerCollection(), previous);
+    lifecycle.reportState(channel.runWith(lifecycle.queue));
     return lifecycle;
   }
 
-  private BrokerLifecycle(NodeConfig node, NodeClock clock, Effects effects, Map<String, String> settings,
-      List<Uuid> directories, Map<ApiKeys, Short> versions) {
+  private BrokerLifecycle(NodeClock clock, Effects effects, Map<String, String> settings, AbstractConfig config,
+      List<Uuid> directories, ControllerChannel channel) {
+    this.clock = clock;
     this.effects = effects;
-    this.versions = versions;
-    directoryTimeoutMs = Long.parseLong(settings.get("log.dir.failure.timeout.ms"));
-    manager = new LifecycleManager(node.id(), settings, clock, directories, () -> directoryTimedOut = true);
+    this.settings = settings;
+    this.channel = channel;
+    manager = new LifecycleManager(config, clock, directories, () -> directoryTimedOut = true);
     queue = manager.takeOverQueue(clock);
+    channel.observeRequests(this::checkRack);
   }
 
   /** Handles the operation BrokerEvent. */
@@ -62,33 +73,58 @@ final class BrokerLifecycle {
     switch (event) {
       case POLL -> {
       }
-      case RESPONSE -> {
-        AbstractResponse response = AbstractResponse.parseResponse(payload, inFlight);
-        Reflection.call(completionHandler, "onComplete",
-            new ClientResponse(inFlight, null, "controller", 0, 0, false, null, null, response));
-      }
-      case TIMEOUT -> Reflection.call(completionHandler, "onTimeout");
+      case RESPONSE, TIMEOUT -> throw new HostException("expected ChannelEvent, got the broker event " + event);
       case LOGS_LOADED -> manager.call("setReadyToUnfence");
       case CONTROLLED_SHUTDOWN -> manager.call("beginControlledShutdown");
       case SHUTDOWN -> manager.call("beginShutdown");
-      case DIRECTORY_FAILED ->
-        manager.call("propagateDirectoryFailure", new FieldReader(payload).uuid(), directoryTimeoutMs);
+      case DIRECTORY_FAILED -> {
+        hasFailedDirectory = true;
+        long timeoutMs = Long.parseLong(settings.get("log.dir.failure.timeout.ms"));
+        manager.call("propagateDirectoryFailure", new FieldReader(payload).uuid(), timeoutMs);
+      }
     }
-    runQueue();
+    reportState(channel.runWith(queue));
   }
 
-  private void send(AbstractRequest.Builder<?> request, Object handler) {
-    short version = versions.get(request.apiKey());
-    inFlight = new RequestHeader(request.apiKey(), version, "broker", 0);
-    completionHandler = handler;
-    ByteBuffer bytes = request.build(version).serializeWithHeader(inFlight);
-    effects.begin(Effect.BROKER_REQUEST).bytes(bytes).end();
+  void onChannelEvent(long applied, int peer, ByteBuffer response) {
+    appliedOffset = applied;
+    boolean wasRunning = state() == BrokerState.RUNNING;
+    channel.onArrival(peer, response);
+    long nextEvent = channel.runWith(queue);
+    // The next heartbeat is then the only event in the queue.
+    if (wasRunning && state() == BrokerState.RUNNING && channel.hasSucceeded() && !hasFailedDirectory) {
+      checkHeartbeatInterval(TimeUnit.NANOSECONDS.toMillis(nextEvent - clock.nanoseconds()));
+    }
+    reportState(nextEvent);
   }
 
-  private void runQueue() {
-    long wakeAt = queue.run();
-    BrokerState state = (BrokerState) manager.call("state");
+  private void checkHeartbeatInterval(long plannedMs) {
+    String intervalMs = settings.get(HEARTBEAT_INTERVAL);
+    if (plannedMs != Long.parseLong(intervalMs)) {
+      effects.ignoredSetting(HEARTBEAT_INTERVAL, intervalMs, "its next heartbeat is due in " + plannedMs + " ms");
+    }
+  }
+
+  private void checkRack(AbstractRequest.Builder<?> request) {
+    if (!(request instanceof BrokerRegistrationRequest.Builder registration)) return;
+    String rack = registration.build().data().rack();
+    if (!Objects.equals(rack, settings.get(RACK))) {
+      effects.ignoredSetting(RACK, settings.get(RACK), "it registers in the rack " + rack);
+    }
+  }
+
+  private long appliedOffset() {
+    return appliedOffset;
+  }
+
+  private BrokerState state() {
+    return (BrokerState) manager.call("state");
+  }
+
+  private void reportState(long nextEvent) {
+    BrokerState state = state();
     long epoch = (Long) manager.call("brokerEpoch");
+    long wakeAt = Math.min(nextEvent, channel.wakeAt());
     effects.begin(Effect.BROKER_STATE).i8(state.value()).i64(epoch).bool(directoryTimedOut).i64(wakeAt).end();
     directoryTimedOut = false;
   }

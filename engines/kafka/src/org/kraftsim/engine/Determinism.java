@@ -21,6 +21,7 @@ final class Determinism {
     overwrite("java.util.ImmutableCollections", "SALT32L", "putLong", 0L);
     overwrite("java.util.ImmutableCollections", "REVERSE", "putBoolean", true);
     overwrite("java.util.UUID$Holder", "numberGenerator", "putReference", new SeededRandom());
+    overwrite("java.util.Collections", "r", "putReference", new KeepsOrder());
     selfTest();
   }
 
@@ -57,6 +58,16 @@ final class Determinism {
     UUID first = UUID.randomUUID();
     useEntropy(new Random(0));
     if (!first.equals(UUID.randomUUID())) throw new HostException("random UUIDs do not follow the seed" + ADVICE);
+  }
+
+  /** The generator with which {@code Collections.shuffle} swaps each element with itself. */
+  private static final class KeepsOrder extends Random {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public int nextInt(int bound) {
+      return bound - 1;
+    }
   }
 
   private static final class SeededRandom extends SecureRandom {

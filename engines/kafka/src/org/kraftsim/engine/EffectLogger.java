@@ -1,6 +1,7 @@
 // An SLF4J logger that turns Kafka's log lines into Log effects.
 package org.kraftsim.engine;
 
+import java.util.function.Supplier;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MarkerIgnoringBase;
 import org.slf4j.helpers.MessageFormatter;
@@ -31,6 +32,17 @@ public final class EffectLogger extends MarkerIgnoringBase {
     maxLevel = level;
   }
 
+  /** For work that only the first run of a process does, so that the log of a run does not depend on earlier ones. */
+  public static <T> T silently(Supplier<T> action) {
+    int level = maxLevel;
+    maxLevel = 0;
+    try {
+      return action.get();
+    } finally {
+      maxLevel = level;
+    }
+  }
+
   private static boolean enabled(int level) {
     return level <= maxLevel && Thread.currentThread() == engineThread;
   }
@@ -43,7 +55,8 @@ public final class EffectLogger extends MarkerIgnoringBase {
 
   private void write(int level, String message, Throwable error) {
     if (!enabled(level)) return;
-    String text = Faults.withoutAddresses(error == null ? String.valueOf(message) : message + ": " + error);
+    String text =
+        Faults.withoutAddresses(error == null ? String.valueOf(message) : message + "\n" + Faults.stackTrace(error));
     effects.begin(Effect.LOG).i8(level).string(name).string(text).end();
   }
 

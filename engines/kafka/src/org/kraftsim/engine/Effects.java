@@ -74,6 +74,11 @@ public final class Effects {
     return bytes(ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)));
   }
 
+  /** Reports that Kafka does not behave as a setting requires. */
+  public void ignoredSetting(String key, Object value, String observation) {
+    begin(Effect.IGNORED_SETTING).string(key + "=" + value + ": " + observation).end();
+  }
+
   /** Drops an effect that an exception has interrupted. */
   void abandonOpenEffect() {
     if (openEffect != NONE) out.position(openEffect);

@@ -1,6 +1,7 @@
 // Holds the nodes of a run and dispatches each request of the simulator to one of them.
 package org.kraftsim.engine;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,6 +25,11 @@ final class Engine {
     long now = in.i64();
     if (operation == Operation.HELLO) {
       hello(in);
+      return;
+    }
+    if (operation == Operation.CONVERT) {
+      ByteBuffer converted = OutboundRequests.convert(in.i16(), in.bytes());
+      effects.begin(Effect.CONVERTED).bytes(converted).end();
       return;
     }
     if (operation == Operation.START) discard(id);
@@ -59,7 +65,8 @@ final class Engine {
     List<ApiVersion> apis = SupportedVersions.apis();
     effects.begin(Effect.HELLO).i16(PROTOCOL_VERSION).string(release).i32(apis.size());
     for (ApiVersion api : apis) effects.i16(api.apiKey()).i16(api.minVersion()).i16(api.maxVersion());
-    effects.end();
+    boolean negotiatesVersions = true;
+    effects.bool(negotiatesVersions).bool(ServerClasses.areAvailable()).end();
   }
 
   /** A discarded node has crashed, so nothing that it does while it closes may reach the simulator. */

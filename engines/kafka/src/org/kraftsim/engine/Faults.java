@@ -3,15 +3,20 @@ package org.kraftsim.engine;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
 public final class Faults {
-  private static final String KAFKA_PACKAGE = "org.apache.kafka.";
   private static final String ENGINE_PACKAGE = "org.kraftsim.";
   private static final int MAX_FRAMES = 4;
   private static final int MAX_CAUSES = 4;
   private static final Pattern LAMBDA_ADDRESS = Pattern.compile("\\$\\$Lambda(\\$\\d+)?/(0x)?\\p{XDigit}+");
+  private static final Pattern REFLECTION_FRAME =
+      Pattern.compile("jdk\\.internal\\.reflect\\.|java\\.lang\\.reflect\\.|jdk\\.proxy");
 
   private static String pending;
 
@@ -20,7 +25,41 @@ public final class Faults {
   /** Halts the node after the current operation. Only the first report counts. Both arguments are optional. */
   public static void report(String context, Throwable error) {
     String description = describe(context, error);
-    if (pending == null) pending = description;
+    if (pending != null) return;
+    pending = description + location(error);
+    String message = context == null || context.isEmpty() ? "an exception ended a thread" : context;
+    LoggerFactory.getLogger("ProcessTerminatingFaultHandler").error("Encountered fatal fault: " + message, error);
+  }
+
+  /** Like {@code printStackTrace}, without the frames of reflection, whose names differ between processes. */
+  static String stackTrace(Throwable error) {
+    StringBuilder text = new StringBuilder();
+    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Throwable cause = error; cause != null && seen.add(cause); cause = cause.getCause()) {
+      text.append(cause == error ? "" : "\nCaused by: ").append(cause);
+      for (StackTraceElement frame : cause.getStackTrace()) {
+        if (!REFLECTION_FRAME.matcher(frame.getClassName()).lookingAt()) text.append("\n\tat ").append(frame);
+      }
+    }
+    return text.toString();
+  }
+
+  /** The line of Kafka's code that threw the innermost cause. */
+  private static String location(Throwable error) {
+    String location = "";
+    Throwable cause = error;
+    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+      location = Arrays.stream(cause.getStackTrace())
+                     .filter(Faults::isInKafka)
+                     .findFirst()
+                     .map(frame -> "; thrown at " + frame.getFileName() + ":" + frame.getLineNumber())
+                     .orElse(location);
+    }
+    return location;
+  }
+
+  private static boolean isInKafka(StackTraceElement frame) {
+    return frame.getClassName().startsWith("org.apache.kafka.") || frame.getClassName().startsWith("kafka.");
   }
 
   /** Describes a failure of Kafka's code. Throws {@link HostException} for a failure of the engine. */
@@ -58,7 +97,7 @@ public final class Faults {
       return false;
     }
     for (StackTraceElement frame : error.getStackTrace()) {
-      if (frame.getClassName().startsWith(KAFKA_PACKAGE)) return false;
+      if (isInKafka(frame)) return false;
       if (frame.getClassName().startsWith(ENGINE_PACKAGE)) return true;
     }
     return false;
@@ -66,7 +105,7 @@ public final class Faults {
 
   private static String kafkaFrames(Throwable error) {
     String frames = Arrays.stream(error.getStackTrace())
-                        .filter(frame -> frame.getClassName().startsWith(KAFKA_PACKAGE))
+                        .filter(Faults::isInKafka)
                         .limit(MAX_FRAMES)
                         .map(Faults::classAndMethod)
                         .collect(Collectors.joining(", "));

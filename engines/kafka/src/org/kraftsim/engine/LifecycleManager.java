@@ -5,34 +5,25 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.ListenerCollection;
-import org.apache.kafka.common.requests.AbstractRequest;
 
 /** Uses reflection throughout, because the engine is also built with jars that lack the server. */
 final class LifecycleManager {
-  private static final Class<?> CONFIG = Reflection.findClass("kafka.server.KafkaConfig");
-  private static final Class<?> MANAGER =
-      Reflection.findClass("org.apache.kafka.server.BrokerLifecycleManager", "kafka.server.BrokerLifecycleManager");
+  private static final Class<?> MANAGER = ServerClasses.named("org.apache.kafka.server", "BrokerLifecycleManager");
 
   private final Object manager;
 
-  static boolean isAvailable() {
-    return CONFIG != null && MANAGER != null;
-  }
-
   /** {@code shutdownHook} runs if a failed directory cannot be reported in time. */
-  LifecycleManager(
-      int id, Map<String, String> settings, NodeClock clock, List<Uuid> directories, Runnable shutdownHook) {
+  LifecycleManager(AbstractConfig config, NodeClock clock, List<Uuid> directories, Runnable shutdownHook) {
     Constructor<?> constructor = Arrays.stream(MANAGER.getConstructors())
                                      .max(Comparator.comparing(Constructor::getParameterCount))
                                      .orElseThrow();
@@ -43,8 +34,7 @@ final class LifecycleManager {
         return null;
       });
       Supplier<Boolean> cordonsDirectories = () -> false;
-      Object[] arguments = {
-          config(id, settings), clock, "", directoriesAs(types[3], directories), hook, cordonsDirectories};
+      Object[] arguments = {config, clock, "", directoriesAs(types[3], directories), hook, cordonsDirectories};
       manager = constructor.newInstance(Arrays.copyOf(arguments, types.length));
     } catch (ReflectiveOperationException | IllegalArgumentException e) {
       throw new HostException("cannot create Kafka's BrokerLifecycleManager", e);
@@ -55,30 +45,17 @@ final class LifecycleManager {
     return new SteppedEventQueue(manager, "eventQueue", clock);
   }
 
-  /** {@code channel} receives each request with its ControllerRequestCompletionHandler. */
-  void start(LongSupplier appliedOffset, BiConsumer<AbstractRequest.Builder<?>, Object> channel, String clusterId,
-      ListenerCollection listeners, OptionalLong previousEpoch) {
+  void start(LongSupplier appliedOffset, ControllerChannel channel, String clusterId, ListenerCollection listeners,
+      OptionalLong previousEpoch) {
     Method start = Reflection.findMethod(MANAGER, "start");
     Class<?>[] types = start.getParameterTypes();
-    Object channelManager = Interceptor.wrap(types[1], null, call -> {
-      if (call.name().equals("sendRequest")) channel.accept(call.argument(0), call.argument(1));
-      return null;
-    });
+    Object channelManager = channel.asManager(types[1]);
     Object offsets = Interceptor.wrap(types[0], null, call -> appliedOffset.getAsLong());
     Reflection.invoke(start, manager, offsets, channelManager, clusterId, listeners, Map.of(), previousEpoch);
   }
 
   Object call(String method, Object... arguments) {
     return Reflection.call(manager, method, arguments);
-  }
-
-  private static Object config(int id, Map<String, String> settings) throws ReflectiveOperationException {
-    Map<String, String> all = new HashMap<>(settings);
-    all.put("process.roles", "broker");
-    all.put("node.id", Integer.toString(id));
-    all.put("controller.listener.names", Addresses.LISTENER.value());
-    all.put("controller.quorum.bootstrap.servers", "controller:9093");
-    return CONFIG.getConstructor(Map.class, boolean.class).newInstance(all, false);
   }
 
   /** A map from paths in Java, and an immutable set in Scala. */

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.utils.Timer;
 import org.apache.kafka.metadata.MetadataRecordSerde;
@@ -59,7 +60,7 @@ class Node<T> {
     reporter = new StateReporter(effects);
     disk = new Disk(effects, reporter);
     loop = new PollLoop(clock, expirations, reporter, disk);
-    outbound = new OutboundRequests(config.id(), effects, reporter);
+    outbound = new OutboundRequests(config.id(), effects, reporter, new RaftSettingChecks(config, effects));
   }
 
   static Node<?> create(NodeConfig config, long now, Effects effects) {
@@ -95,8 +96,9 @@ class Node<T> {
     switch (operation) {
       case CONTROLLER_REQUEST -> controller().request(in.i64(), in.i64(), in.bytes());
       case CONTROLLER_POLL -> controller().poll(in.i64(), in.i32(), in.i64());
-      case BROKER_START -> lifecycle = BrokerLifecycle.start(config, clock, effects, in);
+      case BROKER_START -> lifecycle = BrokerLifecycle.start(config, clock, effects, client, in);
       case BROKER_EVENT -> lifecycle.handle(in);
+      case CHANNEL_EVENT -> onChannelEvent(in.i64(), in.i32(), in.bytes());
       case RESEED -> streams.reseed(in.i64());
       default -> handleRaftOperation(operation, in);
     }
@@ -119,6 +121,14 @@ class Node<T> {
 
   void afterPoll() {}
 
+  void onChannelEvent(long appliedOffset, int peer, ByteBuffer response) {
+    lifecycle.onChannelEvent(appliedOffset, peer, response);
+  }
+
+  void onRequest(InboundRequest request) {
+    apis.handle(request);
+  }
+
   /** Kafka's interval of one minute is a constant. */
   private void setCleanInterval() {
     long intervalMs = config.longSetting("metadata.log.clean.interval.ms", 0);
@@ -133,8 +143,9 @@ class Node<T> {
     switch (operation) {
       case POLL -> {
       }
-      case REQUEST -> apis.handle(InboundRequest.parse(in.i64(), in.bytes()));
+      case REQUEST -> onRequest(InboundRequest.parse(in.i64(), in.bytes()));
       case RESPONSE -> outbound.onResponse(in.i32(), in.bytes());
+      case VERSIONED_RESPONSE -> outbound.onResponse(in.i32(), in.i16(), in.bytes());
       case REQUEST_FAILED -> outbound.onFailure(in.i32());
       case APPEND -> {
         int epoch = in.i32();
@@ -203,7 +214,7 @@ class Node<T> {
   /** Keys that this release does not define are ignored. */
   private QuorumConfig quorumConfig() {
     try {
-      return new QuorumConfig(new AbstractConfig(QuorumConfig.CONFIG_DEF, config.settings(), false));
+      return new QuorumConfig(new AbstractConfig(QuorumConfig.CONFIG_DEF, config.withOverrides().settings(), false));
     } catch (ConfigException e) {
       throw new HostException("Kafka rejects the settings of node " + config.id() + ": " + e.getMessage());
     }
@@ -230,6 +241,18 @@ class Node<T> {
     @Override
     void afterPoll() {
       controller.afterRaftPoll();
+    }
+
+    @Override
+    void onChannelEvent(long appliedOffset, int peer, ByteBuffer response) {
+      controller.onChannelEvent(peer, response);
+    }
+
+    @Override
+    void onRequest(InboundRequest request) {
+      if (request.header().apiKey() != ApiKeys.API_VERSIONS || !controller.answerApiVersions(request)) {
+        super.onRequest(request);
+      }
     }
   }
 }

@@ -11,6 +11,12 @@ public interface NodeController {
   /** Handles the operation ControllerPoll. The response must end with ControllerState. */
   void poll(long arrivalNanos, int epoch, long committedEnd);
 
+  /** Handles the operation ChannelEvent. The response must end with ControllerState. */
+  void onChannelEvent(int peer, ByteBuffer response);
+
+  /** Returns false, without a response, if the jars lack Kafka's ControllerApis. */
+  boolean answerApiVersions(InboundRequest request);
+
   /** Lets the listeners take what the Raft client has committed. The MetadataLoader may write a snapshot. */
   void afterRaftPoll();
 }

@@ -17,7 +17,10 @@ enum Operation {
   CONTROLLER_POLL,
   BROKER_START,
   BROKER_EVENT,
-  RESEED;
+  RESEED,
+  CONVERT,
+  VERSIONED_RESPONSE,
+  CHANNEL_EVENT;
 
   private static final Operation[] ALL = values();
 

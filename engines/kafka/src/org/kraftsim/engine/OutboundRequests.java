@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,10 +32,12 @@ final class OutboundRequests {
   private final String clientId;
   private final Effects effects;
   private final StateReporter reporter;
+  private final RaftSettingChecks checks;
   private final Map<Integer, InFlight> inFlight = new HashMap<>();
   private int nextCorrelationId;
 
-  OutboundRequests(int node, Effects effects, StateReporter reporter) {
+  OutboundRequests(int node, Effects effects, StateReporter reporter, RaftSettingChecks checks) {
+    this.checks = checks;
     this.clientId = "raft-client-" + node;
     this.effects = effects;
     this.reporter = reporter;
@@ -44,8 +47,9 @@ final class OutboundRequests {
     return nextCorrelationId++;
   }
 
-  /** Sends the newest stable version, which two nodes of one release negotiate. */
+  /** Sends the newest stable version. The simulator has it converted if the receiver runs an older release. */
   void send(RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> response) {
+    checks.onRequest(request.data());
     AbstractRequest.Builder<?> builder = RaftAccess.requestBuilder(request.data());
     ApiKeys api = builder.apiKey();
     short version = (short) Math.min(builder.latestAllowedVersion(), api.latestVersion(false));
@@ -64,15 +68,39 @@ final class OutboundRequests {
     effects.begin(Effect.SEND_REQUEST).i32(destination).bool(bootstrap).i32(request.correlationId()).bytes(bytes).end();
   }
 
+  /** Writes a request again in an older version. The result is empty if that version cannot express the request. */
+  static ByteBuffer convert(short version, ByteBuffer bytes) {
+    InboundRequest original = InboundRequest.parse(0, bytes);
+    try {
+      RequestHeader header = inVersion(original.header(), version);
+      return RaftAccess.requestBuilder(original.body().data()).build(version).serializeWithHeader(header);
+    } catch (UnsupportedVersionException e) {
+      return ByteBuffer.allocate(0);
+    }
+  }
+
   void onResponse(int correlationId, ByteBuffer bytes) {
     InFlight sent = take(correlationId);
-    ApiMessage data;
+    sent.complete(parse(bytes, sent.header()));
+  }
+
+  /** {@code version} is the negotiated one, or negative if the two nodes have none for this request. */
+  void onResponse(int correlationId, short version, ByteBuffer bytes) {
+    InFlight sent = take(correlationId);
+    sent.complete(version < 0 ? RaftUtil.errorResponse(sent.header().apiKey(), Errors.UNSUPPORTED_VERSION)
+                              : parse(bytes, inVersion(sent.header(), version)));
+  }
+
+  private static RequestHeader inVersion(RequestHeader header, short version) {
+    return new RequestHeader(header.apiKey(), version, header.clientId(), header.correlationId());
+  }
+
+  private static ApiMessage parse(ByteBuffer response, RequestHeader request) {
     try {
-      data = AbstractResponse.parseResponse(bytes, sent.header()).data();
+      return AbstractResponse.parseResponse(response, request).data();
     } catch (RuntimeException e) {
-      throw new HostException("cannot parse the response to " + sent.header(), e);
+      throw new HostException("cannot parse the response to " + request, e);
     }
-    sent.complete(data);
   }
 
   void onFailure(int correlationId) {

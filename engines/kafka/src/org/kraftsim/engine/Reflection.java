@@ -1,9 +1,17 @@
 // Access to private members of Kafka's classes, and to members that only some releases have.
 package org.kraftsim.engine;
 
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 
 /** A missing or inaccessible member is a {@link HostException}: the engine does not support that Kafka build. */
 public final class Reflection {
@@ -20,6 +28,46 @@ public final class Reflection {
     }
     return null;
   }
+
+  /** Like {@link #findClass}, for a class that the engine needs. */
+  public static Class<?> requireClass(String... names) {
+    Class<?> type = findClass(names);
+    if (type == null) throw new HostException("expected the class " + String.join(" or ", names) + " in the jars");
+    return type;
+  }
+
+  /** Calls the public constructor with the most parameters, with arguments as {@link #argumentsFor} chooses them. */
+  public static Object construct(Class<?> type, Object... candidates) {
+    Constructor<?> constructor =
+        Arrays.stream(type.getConstructors()).max(Comparator.comparing(Constructor::getParameterCount)).orElseThrow();
+    try {
+      return constructor.newInstance(argumentsFor(constructor, candidates));
+    } catch (ReflectiveOperationException e) {
+      throw new HostException("cannot call " + constructor, e);
+    }
+  }
+
+  /**
+   * Gives each parameter the first unused candidate of its type, so that one list serves the signatures of all
+   * releases. A candidate that is a {@link ByType} stands for any interface that no other candidate implements.
+   */
+  public static Object[] argumentsFor(Executable executable, Object... candidates) {
+    List<Object> unused = new ArrayList<>(List.of(candidates));
+    Class<?>[] types = executable.getParameterTypes();
+    Object[] arguments = new Object[types.length];
+    for (int i = 0; i < types.length; i++) {
+      Class<?> type = MethodType.methodType(types[i]).wrap().returnType();
+      Optional<Object> match = unused.stream().filter(type::isInstance).findFirst();
+      if (match.isEmpty() && type.isInterface()) match = unused.stream().filter(ByType.class ::isInstance).findFirst();
+      Object chosen = match.orElseThrow(() -> new HostException("no argument of " + type + " for " + executable));
+      unused.remove(chosen);
+      arguments[i] = chosen instanceof ByType proxy ? Interceptor.wrap(type, null, proxy.interceptor()) : chosen;
+    }
+    return arguments;
+  }
+
+  /** The implementation of an interface whose name differs between releases. */
+  public record ByType(Interceptor interceptor) {}
 
   public static Field field(Class<?> type, String name) {
     for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {

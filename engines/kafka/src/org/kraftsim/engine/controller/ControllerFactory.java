@@ -12,11 +12,13 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
+import org.apache.kafka.metadata.placement.ReplicaPlacer;
 import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
 import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.kraftsim.engine.Faults;
 import org.kraftsim.engine.HostException;
 import org.kraftsim.engine.Interceptor;
 import org.kraftsim.engine.NodeConfig;
@@ -26,12 +28,13 @@ import org.kraftsim.engine.Reflection;
 final class ControllerFactory {
   private static final String ELR_FEATURE = "eligible.leader.replicas.version";
   private static final long PLACEMENT_STREAM = 0x9e3779b97f4a7c15L; // separates this generator from the Raft client's
+  private static final int MAX_PLACED_PARTITIONS = 1_000_000;
 
   private final NodeConfig config;
   private final RandomStreams streams;
 
   ControllerFactory(NodeConfig config, RandomStreams streams) {
-    this.config = config;
+    this.config = config.withOverrides();
     this.streams = streams;
   }
 
@@ -43,9 +46,8 @@ final class ControllerFactory {
     builder.setFatalFaultHandler(faults::onFatal);
     builder.setNonFatalFaultHandler(faults::onNonFatal);
     builder.setBootstrapMetadata(bootstrapMetadata());
-    // Simulated controllers do not register, so a feature update must not wait for the other voters to do so.
-    builder.setQuorumFeatures(new QuorumFeatures(config.id(), ReleaseFeatures.supported(), List.of(config.id())));
-    builder.setReplicaPlacer(new StripedReplicaPlacer(streams.create(config.seed() ^ PLACEMENT_STREAM)));
+    builder.setQuorumFeatures(quorumFeatures());
+    builder.setReplicaPlacer(replicaPlacer());
     builder.setDefaultReplicationFactor((short) 1); // a server's default, which differs from the builder's
     builder.setStaticConfig(new HashMap<>(config.settings()));
     builder.setConfigSchema(ConfigSchema.SCHEMA);
@@ -63,9 +65,30 @@ final class ControllerFactory {
     }
   }
 
-  /** The timeout of a queued heartbeat. */
-  int heartbeatTimeoutMs() {
-    return Math.toIntExact(number("broker.heartbeat.interval.ms") / 2);
+  int heartbeatIntervalMs() {
+    return Math.toIntExact(number("broker.heartbeat.interval.ms"));
+  }
+
+  /**
+   * In a run that does not track releases, controllers do not register, so a feature update must not wait for the other
+   * voters to do so. A native controller in such a quorum can finalize levels that are unstable in this release.
+   */
+  private QuorumFeatures quorumFeatures() {
+    boolean registers = config.incarnationId().isPresent();
+    List<Integer> voters = registers ? config.staticVoters() : List.of(config.id());
+    return new QuorumFeatures(config.id(), ReleaseFeatures.supported(!registers), voters);
+  }
+
+  /** Halts the node where a real controller would run out of memory, because all nodes share the engine's heap. */
+  private ReplicaPlacer replicaPlacer() {
+    ReplicaPlacer placer = new StripedReplicaPlacer(streams.create(config.seed() ^ PLACEMENT_STREAM));
+    return (placement, cluster) -> {
+      if (placement.numPartitions() <= MAX_PLACED_PARTITIONS) return placer.place(placement, cluster);
+      IllegalStateException error =
+          new IllegalStateException("placing " + placement.numPartitions() + " partitions would exhaust the heap");
+      Faults.report("", error);
+      throw error;
+    };
   }
 
   /** Token records hold timestamps, which a native controller in the same quorum compares with its own clock. */

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
+import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.metadata.DelegationTokenRecord;
 import org.apache.kafka.common.metadata.RemoveDelegationTokenRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
@@ -48,8 +51,13 @@ final class DelegationTokens {
     }
   }
 
-  /** Simulated clients send a token's ID where Kafka expects this value. */
-  static byte[] hmac(byte[] tokenId) {
+  /** Simulated clients send a token's ID where Kafka expects its HMAC. */
+  static void replaceIdWithHmac(ApiMessage request) {
+    if (request instanceof RenewDelegationTokenRequestData renewal) renewal.setHmac(hmac(renewal.hmac()));
+    if (request instanceof ExpireDelegationTokenRequestData expiry) expiry.setHmac(hmac(expiry.hmac()));
+  }
+
+  private static byte[] hmac(byte[] tokenId) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(new SecretKeySpec(SECRET_KEY.getBytes(StandardCharsets.UTF_8), ALGORITHM));

@@ -4,7 +4,9 @@ package org.kraftsim.engine.controller;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.image.loader.MetadataLoader;
+import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.apache.kafka.image.publisher.SnapshotEmitter;
 import org.apache.kafka.image.publisher.SnapshotGenerator;
 import org.apache.kafka.raft.BatchReader;
@@ -15,6 +17,7 @@ import org.kraftsim.engine.Interceptor;
 import org.kraftsim.engine.NodeClock;
 import org.kraftsim.engine.NodeConfig;
 import org.kraftsim.engine.NodeContext;
+import org.kraftsim.engine.Reflection;
 import org.kraftsim.engine.SteppedEventQueue;
 
 /**
@@ -26,38 +29,45 @@ final class ImageLoader {
   private static final int MAX_LAG_MS = 400;
 
   private final NodeClock clock;
+  private final RaftClient<?> raft;
+  private final MetadataLoader loader;
   private final Random random;
   private final int maxLagMs;
   private final SteppedEventQueue loaderQueue;
   private final SteppedEventQueue generatorQueue;
+  private final SnapshotChecks checks;
   private long lastRun;
   private long lagNanos;
 
-  ImageLoader(NodeContext node, ControllerFaults faults) {
-    NodeConfig config = node.config();
+  ImageLoader(NodeContext node, ControllerFaults faults, List<MetadataPublisher> publishers) {
+    NodeConfig config = node.config().withOverrides();
     clock = node.clock();
     random = node.streams().create(config.seed() ^ LAG_STREAM);
     maxLagMs = random.nextBoolean() ? MAX_LAG_MS : 0;
-    MetadataLoader loader = new MetadataLoader.Builder()
-                                .setNodeId(config.id())
-                                .setTime(clock)
-                                .setFaultHandler(faults::onFatal)
-                                .setHighWaterMarkAccessor(node.raft()::highWatermark)
-                                .build();
+    raft = node.raft();
+    loader = new MetadataLoader.Builder()
+                 .setNodeId(config.id())
+                 .setTime(clock)
+                 .setFaultHandler(faults::onFatal)
+                 .setHighWaterMarkAccessor(node.raft()::highWatermark)
+                 .build();
     loaderQueue = new SteppedEventQueue(loader, "eventQueue", clock);
     SnapshotEmitter emitter =
         new SnapshotEmitter.Builder().setNodeId(config.id()).setTime(clock).setRaftClient(node.raft()).build();
-    long intervalMs = config.longSetting("metadata.log.max.snapshot.interval.ms", 0);
-    SnapshotGenerator generator = new SnapshotGenerator.Builder(emitter)
+    checks = new SnapshotChecks(node);
+    SnapshotGenerator.Emitter checkedEmitter = image -> {
+      checks.onSnapshot();
+      emitter.maybeEmit(image);
+    };
+    SnapshotGenerator generator = new SnapshotGenerator.Builder(checkedEmitter)
                                       .setNodeId(config.id())
                                       .setTime(clock)
                                       .setFaultHandler(faults::onNonFatal)
-                                      .setMaxBytesSinceLastSnapshot(config.longSetting(
-                                          "metadata.log.max.record.bytes.between.snapshots", Long.MAX_VALUE))
-                                      .setMaxTimeSinceLastSnapshotNs(TimeUnit.MILLISECONDS.toNanos(intervalMs))
+                                      .setMaxBytesSinceLastSnapshot(SnapshotChecks.maxBytes(config))
+                                      .setMaxTimeSinceLastSnapshotNs(SnapshotChecks.maxNanos(config))
                                       .build();
     generatorQueue = new SteppedEventQueue(generator, "eventQueue", clock);
-    loader.installPublishers(List.of(generator));
+    loader.installPublishers(Stream.concat(Stream.of(generator, checks), publishers.stream()).toList());
     node.raft().register(
         Interceptor.<RaftClient.Listener<ApiMessageAndVersion>>wrap(RaftClient.Listener.class, loader, call -> {
           if (call.name().equals("handleCommit")) {
@@ -73,6 +83,21 @@ final class ImageLoader {
     lastRun = clock.nanoseconds();
     lagNanos = TimeUnit.MILLISECONDS.toNanos(random.nextInt(maxLagMs + 1));
     loaderQueue.run();
+    replayStoredSegments();
     generatorQueue.run();
+    checks.endRound();
+  }
+
+  /** The Raft client passes one segment in each poll. A step for each one would look like a busy loop. */
+  private void replayStoredSegments() {
+    for (Object before = null; (Boolean) Reflection.get(loader, "catchingUp") && !loadedUpTo().equals(before);) {
+      before = loadedUpTo();
+      Reflection.call(raft, "pollListeners");
+      loaderQueue.run();
+    }
+  }
+
+  private Object loadedUpTo() {
+    return Reflection.get(Reflection.get(loader, "batchLoader"), "lastOffset");
   }
 }

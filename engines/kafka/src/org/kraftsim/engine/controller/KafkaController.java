@@ -2,12 +2,17 @@
 package org.kraftsim.engine.controller;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.controller.QuorumController;
+import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.kraftsim.engine.Effect;
 import org.kraftsim.engine.Effects;
 import org.kraftsim.engine.InboundRequest;
 import org.kraftsim.engine.NodeContext;
 import org.kraftsim.engine.NodeController;
+import org.kraftsim.engine.ServerClasses;
 import org.kraftsim.engine.SteppedEventQueue;
 
 public final class KafkaController implements NodeController {
@@ -21,6 +26,8 @@ public final class KafkaController implements NodeController {
   private final QuorumController controller;
   private final SteppedEventQueue queue;
   private final RequestDispatcher requests;
+  private final ServerApis apis; // null if the jars lack the server
+  private final Registration registration; // null if the jars lack the server, or if controllers do not register
   private final ImageLoader loader;
   private long wakeAt = Long.MAX_VALUE;
 
@@ -32,16 +39,29 @@ public final class KafkaController implements NodeController {
     ControllerFactory factory = new ControllerFactory(node.config(), node.streams());
     controller = factory.build(clock, raft.client(), tokens, faults);
     queue = new SteppedEventQueue(controller, "queue", clock);
-    requests = new RequestDispatcher(controller, clock, effects, factory.heartbeatTimeoutMs());
-    loader = new ImageLoader(node, faults);
+    requests = new RequestDispatcher(controller, clock, effects, factory.heartbeatIntervalMs());
+    boolean hasServer = ServerClasses.areAvailable();
+    apis = hasServer ? new ServerApis(node, controller, clock, factory.heartbeatIntervalMs(), faults) : null;
+    registration = hasServer ? node.config().incarnationId().map(id -> new Registration(node, id)).orElse(null) : null;
+    List<MetadataPublisher> publishers = new ArrayList<>();
+    if (apis != null) publishers.add(apis.publisher());
+    if (registration != null) publishers.add(registration.publisher());
+    loader = new ImageLoader(node, faults, publishers);
   }
 
   @Override
-  public void request(long token, long arrivalNanos, ByteBuffer request) {
+  public void request(long token, long arrivalNanos, ByteBuffer bytes) {
     clock.advanceTo(arrivalNanos);
-    requests.dispatch(InboundRequest.parse(token, request), arrivalNanos);
+    InboundRequest request = InboundRequest.parse(token, bytes);
+    DelegationTokens.replaceIdWithHmac(request.body().data());
+    ApiKeys api = request.header().apiKey();
+    if (apis == null || api == ApiKeys.CREATE_ACLS || api == ApiKeys.DELETE_ACLS) {
+      requests.dispatch(request, arrivalNanos);
+    } else {
+      apis.handle(request, arrivalNanos);
+    }
     // After a pause, a request handler can be faster than the controller thread, which then runs with its timer.
-    if (arrivalNanos - PAUSE_NANOS < wakeAt) wakeAt = queue.run();
+    if (arrivalNanos - PAUSE_NANOS < wakeAt) runQueue();
     reportState();
   }
 
@@ -49,8 +69,20 @@ public final class KafkaController implements NodeController {
   public void poll(long arrivalNanos, int epoch, long committedEnd) {
     clock.advanceTo(arrivalNanos);
     raft.deliver(epoch, committedEnd);
-    wakeAt = queue.run();
+    runQueue();
     reportState();
+  }
+
+  @Override
+  public void onChannelEvent(int peer, ByteBuffer response) {
+    registration.onArrival(peer, response);
+    reportState();
+  }
+
+  @Override
+  public boolean answerApiVersions(InboundRequest request) {
+    if (apis != null) apis.handle(request, clock.nanoseconds());
+    return apis != null;
   }
 
   @Override
@@ -59,10 +91,16 @@ public final class KafkaController implements NodeController {
     loader.run();
   }
 
+  private void runQueue() {
+    if (apis != null) apis.activate();
+    wakeAt = queue.run();
+  }
+
   private void reportState() {
+    long nextWakeUp = registration == null ? wakeAt : Math.min(wakeAt, registration.run());
     effects.begin(Effect.CONTROLLER_STATE)
         .i32(controller.curClaimEpoch())
-        .i64(wakeAt)
+        .i64(nextWakeUp)
         .string(faults.takeNonFatal())
         .end();
   }

@@ -1,5 +1,5 @@
-// Passes requests to the controller and returns its responses.
-// This is the job of Kafka's ControllerApis, which needs a socket server. Every client is authorized and has no quota.
+// A model of Kafka's ControllerApis, for jars without the server. Every client is authorized and has no quota.
+// With the server it handles only ACLs, because Kafka's handlers for them wait in a thread for an authorizer.
 package org.kraftsim.engine.controller;
 
 import java.util.OptionalLong;
@@ -46,11 +46,11 @@ final class RequestDispatcher {
   private final Effects effects;
   private final int heartbeatTimeoutMs;
 
-  RequestDispatcher(Controller controller, ControllerClock clock, Effects effects, int heartbeatTimeoutMs) {
+  RequestDispatcher(Controller controller, ControllerClock clock, Effects effects, int heartbeatIntervalMs) {
     this.controller = controller;
     this.clock = clock;
     this.effects = effects;
-    this.heartbeatTimeoutMs = heartbeatTimeoutMs;
+    this.heartbeatTimeoutMs = heartbeatIntervalMs / 2;
   }
 
   /** The response is emitted by the operation in which the controller completes it. */
@@ -130,11 +130,9 @@ final class RequestDispatcher {
       case CREATE_DELEGATION_TOKEN:
         return controller.createDelegationToken(context, (CreateDelegationTokenRequestData) data);
       case RENEW_DELEGATION_TOKEN:
-        RenewDelegationTokenRequestData renewal = (RenewDelegationTokenRequestData) data;
-        return controller.renewDelegationToken(context, renewal.setHmac(DelegationTokens.hmac(renewal.hmac())));
+        return controller.renewDelegationToken(context, (RenewDelegationTokenRequestData) data);
       case EXPIRE_DELEGATION_TOKEN:
-        ExpireDelegationTokenRequestData expiry = (ExpireDelegationTokenRequestData) data;
-        return controller.expireDelegationToken(context, expiry.setHmac(DelegationTokens.hmac(expiry.hmac())));
+        return controller.expireDelegationToken(context, (ExpireDelegationTokenRequestData) data);
       default: throw new HostException(request.header().apiKey() + " is not a controller request");
     }
   }

@@ -37,7 +37,6 @@ final class TopicRequests {
     CompletableFuture<CreateTopicsResponseData> created =
         ReleaseApi.callForwarded(controller, "createTopics", context, accepted, describable);
     return created.thenApply(response -> {
-      response.topics().forEach(topic -> topic.setConfigs(List.of())); // simulated clients do not read them
       for (String name : rejected)
         response.topics().add(new CreatableTopicResult().setName(name).setErrorCode(INVALID));
       return response;

@@ -1,0 +1,85 @@
+// Changes one value of a generated request. Numbers are found through the field tables, so every API is covered.
+#include <cstdint>
+#include <cstring>
+#include <limits>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/metadata/feature_control.hpp"
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/differential/requests.hpp"
+
+namespace kraft::differential {
+namespace limit_requests {
+namespace {
+
+struct Number {
+  Type::Kind kind{};
+  void* value = nullptr;
+};
+
+/// A node that registers with another ID, or with other levels than it can run, would stay in the metadata and would
+/// contradict the simulated nodes.
+bool identifies_node(std::string_view field) {
+  return field == "brokerId" || field == "controllerId" || field == "features";
+}
+
+void collect_numbers(const Type& type, const void* value, std::vector<Number>& numbers) {
+  using enum Type::Kind;
+  if (type.kind == kInt16 || type.kind == kInt32 || type.kind == kInt64) {
+    numbers.push_back({.kind = type.kind, .value = const_cast<void*>(value)});
+  }
+  for (const Field& field : type.fields) {
+    if (!identifies_node(field.name)) collect_numbers(*field.type, field.in(value), numbers);
+  }
+  for (std::size_t i = 0; type.element != nullptr && i < type.size(value); ++i) {
+    collect_numbers(*type.element, type.at(value, i), numbers);
+  }
+}
+
+template <class Integer> void set_limit(void* value, Choices& choose) {
+  using Limits = std::numeric_limits<Integer>;
+  // Zero would name one partition twice, which Kafka's admin client cannot do.
+  const auto limit = choose.among<Integer>({Limits::min(), -1, Limits::min() + 1, Limits::max() - 1, Limits::max()});
+  std::memcpy(value, &limit, sizeof limit);
+}
+
+void set_one_limit(Body& request, Choices& choose) {
+  std::vector<Number> numbers;
+  const AnyMessage message = any(request);
+  collect_numbers(*message.type, message.value, numbers);
+  if (numbers.empty()) return;
+  const Number number = choose.among(numbers);
+  if (number.kind == Type::Kind::kInt16) set_limit<std::int16_t>(number.value, choose);
+  if (number.kind == Type::Kind::kInt32) set_limit<std::int32_t>(number.value, choose);
+  if (number.kind == Type::Kind::kInt64) set_limit<std::int64_t>(number.value, choose);
+}
+
+/// Only features that no generated request disables are left out, so the registration is invalid whenever it arrives.
+void omit_feature(BrokerRegistrationRequest& request, Choices& choose) {
+  constexpr std::string_view kElr = kraftsim::keys::kEligibleLeaderReplicasVersion.name;
+  const bool omits_elr = choose.image().features.contains(std::string(kElr)) && choose.percent(60);
+  const std::string_view omitted = omits_elr ? kElr : metadata::kMetadataVersionFeature;
+  for (const auto& feature : metadata::all_features(metadata::kAllLevels)) {
+    if (feature.name != omitted) request.features.push_back(feature);
+  }
+}
+
+}  // namespace
+}  // namespace limit_requests
+
+Body request_at_limits(const Image& image, Rng& rng) {
+  Body request = request_for_cluster(image, rng);
+  Choices choose(rng, image);
+  if (!choose.percent(25)) return request;
+  auto* registration = get_if<BrokerRegistrationRequest>(&request);
+  if (registration != nullptr && choose.percent(70)) {
+    limit_requests::omit_feature(*registration, choose);
+  } else {
+    limit_requests::set_one_limit(request, choose);
+  }
+  return request;
+}
+
+}  // namespace kraft::differential
