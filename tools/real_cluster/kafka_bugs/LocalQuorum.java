@@ -45,9 +45,11 @@ final class LocalQuorum {
 
   private final Path directory;
   private final List<Integer> initialVoters;
+  private final List<String> formatOptions;
   private final String clusterId = Uuid.randomUuid().toString();
   private final Set<Integer> usedPorts = new HashSet<>();
   private final Map<Integer, Node> nodes = new TreeMap<>();
+  private final Map<Integer, String> classPaths = new TreeMap<>();
   private final Map<Integer, Process> running = new ConcurrentSkipListMap<>();
 
   /** A quorum of controllers 1 to {@code size}, without brokers. */
@@ -57,6 +59,13 @@ final class LocalQuorum {
 
   /** Formats a log directory for each role, from node 1 on. The processes are killed when this JVM exits. */
   LocalQuorum(Path directory, List<Role> roles, List<Integer> initialVoters) throws IOException {
+    this(directory, roles, initialVoters, List.of());
+  }
+
+  /** {@code formatOptions} are further options of kafka-storage.sh format, such as --release-version=3.9. */
+  LocalQuorum(Path directory, List<Role> roles, List<Integer> initialVoters, List<String> formatOptions)
+      throws IOException {
+    this.formatOptions = formatOptions;
     this.directory = Files.createDirectories(directory);
     this.initialVoters = initialVoters;
     Runtime.getRuntime().addShutdownHook(new Thread(() -> running.values().forEach(Process::destroyForcibly)));
@@ -79,6 +88,15 @@ final class LocalQuorum {
   /** Overrides a setting from the next start of the nodes on. */
   void configure(String key, Object value, int... ids) {
     for (int node : ids) nodes.get(node).overrides().put(key, value);
+  }
+
+  /** Runs the node with other jars than this process, from its next start on. */
+  void useJars(int node, Path jars) {
+    classPaths.put(node, jars + "/*");
+  }
+
+  void useOwnJars(int node) {
+    classPaths.remove(node);
   }
 
   /** Gives a stopped broker a second log directory. The metadata log stays in the first. */
@@ -196,7 +214,7 @@ final class LocalQuorum {
     for (String key : List.of("log4j2.configurationFile", "log4j.configuration")) {
       if (System.getProperty(key) != null) command.add("-D" + key + "=" + System.getProperty(key));
     }
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), "kafka.Kafka"));
+    command.addAll(List.of("-cp", classPaths.getOrDefault(node, System.getProperty("java.class.path")), "kafka.Kafka"));
     command.add(writeConfiguration(node));
     var output = ProcessBuilder.Redirect.appendTo(directory.resolve(node + ".out").toFile());
     running.put(node, new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output).start());
@@ -232,8 +250,10 @@ final class LocalQuorum {
   }
 
   private void format(int node, String membership) throws IOException {
-    String[] arguments = {"format", "--ignore-formatted", "-t", clusterId, "-c", writeConfiguration(node), membership};
-    if (StorageTool.execute(arguments, new PrintStream(OutputStream.nullOutputStream())) != 0) {
+    List<String> arguments = new ArrayList<>(
+        List.of("format", "--ignore-formatted", "-t", clusterId, "-c", writeConfiguration(node), membership));
+    arguments.addAll(formatOptions);
+    if (StorageTool.execute(arguments.toArray(String[] ::new), new PrintStream(OutputStream.nullOutputStream())) != 0) {
       throw new IOException("cannot format the log directory of node " + node);
     }
   }

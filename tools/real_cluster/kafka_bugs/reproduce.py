@@ -31,6 +31,7 @@ class Bug:
     default_release: str = "4.4.0"
     needs_strace: bool = False
     has_workaround: bool = False
+    older_release: str | None = None  # whose jars the experiment receives as an argument
 
 
 BUGS = {
@@ -54,6 +55,8 @@ BUGS = {
     "removed_leader_keeps_leading": Bug("RemovedLeaderKeepsLeading"),
     "unattached_fetch_halts": Bug("UnattachedFetchHalts"),
     "wiped_leader_halts": Bug("WipedLeaderHalts"),
+    "unbounded_partition_count": Bug("UnboundedPartitionCount", default_release="4.1.1"),
+    "unknown_type_in_snapshot": Bug("GroupConfigLost", older_release="3.9.2"),
     "KAFKA-18106": Bug("DeadBrokerNotFenced", default_release="3.9.0"),
 }
 
@@ -68,11 +71,16 @@ def run_in_process_group(command: list[str]) -> int:
                 os.killpg(process.pid, signal.SIGKILL)
 
 
-def run(bug: Bug, release: str, directory: Path, workaround: bool) -> int:
-    jars = subprocess.check_output([HERE.parent / "kafka_jars", release], text=True).strip()
+def jars_of(release: str) -> str:
+    return subprocess.check_output([HERE.parent / "kafka_jars", release], text=True).strip()
+
+
+def experiment_command(main_class: str, release: str, directory: Path) -> list[str]:
+    """Compiles an experiment with the jars of a release, and returns the command that runs it in the directory."""
+    jars = jars_of(release)
     classes = directory / "classes"
     compiler = ["javac", *(f"-J{option}" for option in JVM_OPTIONS), "-proc:none", "-cp", f"{jars}/*"]
-    subprocess.check_call([*compiler, "-sourcepath", HERE, "-d", classes, HERE / f"{bug.main_class}.java"])
+    subprocess.check_call([*compiler, "-sourcepath", HERE, "-d", classes, HERE / f"{main_class}.java"])
     print(f"Kafka {release}; data and logs are in {directory}", flush=True)
     options = [
         *JVM_OPTIONS,
@@ -80,8 +88,12 @@ def run(bug: Bug, release: str, directory: Path, workaround: bool) -> int:
         f"-Dlog4j2.configurationFile={HERE.parent}/log4j2.xml",
         f"-Dlog4j.configuration=file:{HERE.parent}/migration/log4j.properties",  # before Kafka 4.0
     ]
-    arguments = [str(directory), *(["--workaround"] if workaround else [])]
-    status = run_in_process_group(["java", *options, "-cp", f"{classes}:{jars}/*", bug.main_class, *arguments])
+    return ["java", *options, "-cp", f"{classes}:{jars}/*", main_class, str(directory)]
+
+
+def run(bug: Bug, release: str, directory: Path, workaround: bool) -> int:
+    arguments = [jars_of(bug.older_release)] if bug.older_release else ["--workaround"] if workaround else []
+    status = run_in_process_group([*experiment_command(bug.main_class, release, directory), *arguments])
     return EXIT_CODES.get(status, INCOMPLETE)
 
 
