@@ -294,14 +294,15 @@ bool Checker::check_state(const Step& step) {
 
 /// The image that a new part of the history made, where it is applied first.
 [[gnu::noinline]] bool Checker::check_applied(const Step& step) {
-  const auto fresh = committed().between(applied_, step.after->image_end);
-  applied_ = step.after->image_end;
+  const Offset first = std::exchange(applied_, step.after->image_end);
+  const auto fresh = committed().between(first, applied_);
   if (const Broken broken = fenced_broker_leads_nothing_.check(step, fresh)) {
     const kraft::metadata::Image& image = *step.after->image;
+    // A broker's epoch is the offset of its registration.
     const bool were_replaced = std::ranges::all_of(image.brokers, [&](const auto& entry) {
-      return !entry.value.fenced || image.leaders_on(entry.key) == 0 || controllers_.replaced_unfenced(entry.key);
+      return !entry.value.fenced || image.leaders_on(entry.key) == 0 || entry.value.epoch.value() >= first.value();
     });
-    if (!were_replaced || !known_bugs_.applies(KnownBugId::kDeadBrokerNotFenced)) {
+    if (!were_replaced || !known_bugs_.is_written_with(KnownBugId::kDeadBrokerNotFenced, step)) {
       if (is_violation(FencedBrokerLeadsNothing::kCard, *broken, step)) return true;
     } else {
       violation_ = violation_of(FencedBrokerLeadsNothing::kCard, *broken);

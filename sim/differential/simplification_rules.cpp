@@ -20,17 +20,6 @@ bool registration_details(Comparison& c) {
   };
   std::ranges::for_each(records_of<RegisterBrokerRecord>(c.kafka), clear);
   std::ranges::for_each(records_of<RegisterControllerRecord>(c.kafka), clear);
-  // Kafka 3.9 takes a registration without metadata.version for one that supports only the oldest level.
-  constexpr std::int32_t kRequiresMetadataVersionFrom = 400;
-  const auto* request = c.step.as<BrokerRegistrationRequest>();
-  const auto is_metadata_version = [](const auto& feature) {
-    return feature.name == metadata::kMetadataVersionFeature;
-  };
-  if (request != nullptr && c.series < kRequiresMetadataVersionFrom && !request->features.empty() &&
-      std::ranges::none_of(request->features, is_metadata_version)) {
-    Error& error = c.kafka.as<BrokerRegistrationResponse>()->error_code;
-    if (error == Error::kUnsupportedVersion) error = Error::kInvalidRegistration;
-  }
   return found;
 }
 

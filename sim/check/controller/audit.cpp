@@ -110,10 +110,6 @@ ControllerAudit::Term ControllerAudit::begin_term(const kraft_host::KraftCluster
   return term;
 }
 
-bool ControllerAudit::replaced_unfenced(NodeId broker) const {
-  return kraft::metadata::contains(replaced_unfenced_, broker);
-}
-
 std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
                                                   const world::PayloadRef& request, const CommittedHistory& committed) {
   using namespace controller_audit;
@@ -137,7 +133,7 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
     if (step.activated) {
       process.term = begin_term(cluster, host, step, *step.activated);
     } else {
-      follow(step, host, request, process, findings);
+      follow(step, request, process, findings);
     }
     for (const world::PayloadRef& payload : step.responses) {
       const Rpc& response = rpc_in(payload);
@@ -152,8 +148,8 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
   return findings;
 }
 
-void ControllerAudit::follow(const kraft_host::ControllerStep& step, const kraft_host::Host& host,
-                             const world::PayloadRef& request, Process& process, std::vector<Finding>& findings) {
+void ControllerAudit::follow(const kraft_host::ControllerStep& step, const world::PayloadRef& request, Process& process,
+                             std::vector<Finding>& findings) {
   using namespace controller_audit;
   if (!process.term || !step.was_active || !step.is_active) return;
   Term& term = *process.term;
@@ -183,12 +179,6 @@ void ControllerAudit::follow(const kraft_host::ControllerStep& step, const kraft
   for (const kraft::records::MetadataRecords& records : step.writes) {
     stale_.update(*step.before, records);
     if (term.model) term.model->observe(*step.before, records);
-    const auto* registration = get_if<kraft::records::RegisterBrokerRecord>(&records.back());
-    if (registration == nullptr || host.spec->engine != cluster::Engine::kKafka) continue;
-    const kraft::metadata::Broker* previous = step.before->brokers.find(registration->broker_id);
-    if (previous != nullptr && !previous->fenced && registration->fenced) {
-      replaced_unfenced_.push_back(registration->broker_id);
-    }
   }
 }
 

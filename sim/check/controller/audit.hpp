@@ -28,8 +28,6 @@ class ControllerAudit {
   /// event delivered to `host`, if any.
   [[nodiscard]] std::vector<Finding> after_event(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
                                                  const world::PayloadRef& request, const CommittedHistory& committed);
-  /// Whether Kafka's controller has registered a new incarnation of this broker while the previous one was unfenced.
-  [[nodiscard]] bool replaced_unfenced(NodeId broker) const;
 
  private:
   /// A request that an active controller has handled and not yet responded to.
@@ -59,8 +57,8 @@ class ControllerAudit {
 
   [[nodiscard]] Term begin_term(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
                                 const kraft_host::ControllerStep& step, Epoch epoch) const;
-  void follow(const kraft_host::ControllerStep& step, const kraft_host::Host& host, const world::PayloadRef& request,
-              Process& process, std::vector<Finding>& findings);
+  void follow(const kraft_host::ControllerStep& step, const world::PayloadRef& request, Process& process,
+              std::vector<Finding>& findings);
   void predict(const kraft_host::ControllerStep& step, const kraft::node::Body* request,
                const kraft::node::Body* response, Process& process, std::vector<Finding>& findings) const;
   [[nodiscard]] std::optional<Finding> check_response(const kraft_host::ControllerStep& step, const Process& process,
@@ -70,7 +68,6 @@ class ControllerAudit {
   bool has_model_ = false;  // the cluster is one whose decisions the model can predict
   std::map<NodeId, Process> processes_;
   kraft::differential::StaleIndexes stale_;
-  std::vector<NodeId> replaced_unfenced_;
 };
 
 }  // namespace kraftsim::check
