@@ -60,9 +60,9 @@ def test_a_level_is_finalized_only_when_every_controller_supports_it(kafka_engin
 @pytest.mark.parametrize(
     ("scenario", "needed", "expected"),
     [
-        ("release_upgrade", ["3.9.2", "4.1.1", "4.4.0"], "metadata.version is set to 4.4"),
-        ("release_rollback", ["4.1.1", "4.4.0"], "is reconfigured with Kafka 4.1.1"),
-        ("release_upgrade_to_dynamic_quorum", ["3.9.2", "4.1.1"], "is removed from the voter set"),
+        ("upgrade_rolling", ["3.9.2", "4.1.1", "4.4.0"], "metadata.version is set to 4.4"),
+        ("upgrade_rollback", ["4.1.1", "4.4.0"], "is reconfigured with Kafka 4.1.1"),
+        ("upgrade_to_dynamic_quorum", ["3.9.2", "4.1.1"], "is removed from the voter set"),
     ],
 )
 def test_the_built_in_upgrades_pass(kafka_engine, scenario, needed, expected):

@@ -1,4 +1,4 @@
-"""Compares the rolling upgrade of the scenario release_upgrade with the same upgrade of ordinary Kafka processes.
+"""Compares the rolling upgrade of the scenario upgrade_rolling with the same upgrade of ordinary Kafka processes.
 
 Both have a dynamic quorum. The finalized levels of metadata.version must be equal, and some seed must have the real
 sequence of the leaders' releases. The exit code is 1 if they differ, and 2 if the experiment could not be completed.
@@ -38,7 +38,7 @@ def simulated(seed: int, directory: Path) -> Upgrade:
     """Reads Kafka's log. Each restart of a controller moves it to the next release."""
     log = directory / f"simulated-{seed}.log"
     options = ["--engine", "kafka", "--seed", str(seed), "--set", "/cluster/controllers/kraft_version=1"]
-    subprocess.run([KRAFTSIM, "run", "release_upgrade", *options, "--kafka-log", log], check=True, capture_output=True)
+    subprocess.run([KRAFTSIM, "run", "upgrade_rolling", *options, "--kafka-log", log], check=True, capture_output=True)
     starts: dict[str, int] = {}
     leaders: list[str] = []
     features: list[tuple[str, int]] = []
