@@ -11,7 +11,7 @@ from cli_process import ROOT, kraftsim
 SMALL = {
     "version": 1,
     "description": "Test.",
-    "duration": "12s",
+    "duration": "20s",
     "warm_up": "1s",
     "kafka": "4.1.1",
     "network": {"latency": {"p50": "5ms", "p99": "10ms"}},
@@ -45,15 +45,16 @@ def upgrade(second, controller, release="4.4.0"):
 def test_a_level_is_finalized_only_when_every_controller_supports_it(kafka_engine, tmp_path):
     kafka_engine("4.1.1")
     kafka_engine("4.4.0")
+    broker = {"at": "0s", "restart": {"node": "broker:1", "kafka": "4.4.0", "restart_after": "1s"}}
     scenario = SMALL | {
-        "faults": [upgrade(0, 1), upgrade(3, 2), upgrade(7, 3)],
-        "workload": [{"finalize": {"at": f"{second}s", "metadata_version": "4.4"}} for second in (6, 11)],
+        "faults": [broker, upgrade(2, 1), upgrade(5, 2), upgrade(14, 3)],
+        "workload": [{"finalize": {"at": f"{second}s", "metadata_version": "4.4"}} for second in (13, 19)],
     }
     (tmp_path / "upgrade.json").write_text(json.dumps(scenario))
     result = run(tmp_path / "upgrade.json")
     assert releases(result) == ["4.1.1", "4.4.0"]
     early, late = [line for line in timeline(result).splitlines() if "metadata.version is set to 4.4" in line]
-    assert "INVALID_UPDATE_VERSION" in early and "completed in" in late
+    assert "INVALID_UPDATE_VERSION): controller 3 is" in early and "completed in" in late
 
 
 @pytest.mark.nightly
