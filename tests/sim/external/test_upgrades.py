@@ -125,3 +125,14 @@ def test_the_example_of_the_manual_finalizes_its_upgrade(tmp_path):
     (tmp_path / "example.json").write_text(example)
     done = kraftsim("run", tmp_path / "example.json")
     assert done.returncode == 0 and "metadata.version is set to 4.4 (completed" in done.stdout, done.stdout
+
+
+@pytest.mark.nightly
+def test_python_generates_the_same_upgrade_as_the_command(kafka_engine, tmp_path):
+    module = pytest.importorskip("kraftsim")
+    kafka_engine("4.1.1")
+    kafka_engine("4.4.0")
+    swarm = module.swarm("77001", engine="kafka", upgrade_from="4.1.1", allow_known_bugs=True, jobs=1)
+    options = ("--engine", "kafka", "--upgrade-from", "4.1.1", "--allow-known-bugs", "--out", tmp_path)
+    done = kraftsim("swarm", "--seeds", "77001", *options, "--format", "json")
+    assert swarm.digest == json.loads(done.stdout)["digest"]
