@@ -16,7 +16,8 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-from reproduce import EXIT_CODES, HERE, INCOMPLETE, experiment_command, jars_of
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from kafka_bugs.reproduce import EXIT_CODES, HERE, INCOMPLETE, experiment_command, jars_of
 
 RELEASES = ("3.9.2", "4.1.1", "4.4.0")
 SEEDS = range(1, 9)
