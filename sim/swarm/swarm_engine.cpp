@@ -30,8 +30,8 @@ std::optional<std::string> swarm_usage_error(cluster::Coordination coordination,
     const std::string full = external::full_name(from);
     if (from.empty() || std::ranges::count(external::kReleases, full) == 0 || full == external::full_name(release) ||
         external::release_numbers(full) > external::release_numbers(external::full_release(release))) {
-      return fmt::format("expected a supported release before {} to upgrade from, got '{}'",
-                         external::full_name(release), from);
+      return fmt::format("expected a release to upgrade from that is {} or later and before {}, got '{}'",
+                         external::kReleases.front(), external::full_name(release), from);
     }
   }
   return std::nullopt;
