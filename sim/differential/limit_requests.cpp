@@ -40,8 +40,7 @@ void collect_numbers(const Type& type, const void* value, std::vector<Number>& n
 
 template <class Integer> void set_limit(void* value, Choices& choose) {
   using Limits = std::numeric_limits<Integer>;
-  // Zero would name one partition twice, which Kafka's admin client cannot do.
-  const auto limit = choose.among<Integer>({Limits::min(), -1, Limits::min() + 1, Limits::max() - 1, Limits::max()});
+  const auto limit = choose.among<Integer>({Limits::min(), -1, 0, Limits::min() + 1, Limits::max() - 1, Limits::max()});
   std::memcpy(value, &limit, sizeof limit);
 }
 
@@ -76,10 +75,12 @@ Body request_at_limits(const Image& image, Rng& rng) {
   auto* registration = get_if<BrokerRegistrationRequest>(&request);
   if (registration != nullptr && choose.percent(70)) {
     limit_requests::omit_feature(*registration, choose);
-  } else {
-    limit_requests::set_one_limit(request, choose);
+    return request;
   }
-  return request;
+  Body changed = request;
+  limit_requests::set_one_limit(changed, choose);
+  const auto* reassignments = get_if<AlterPartitionReassignmentsRequest>(&changed);
+  return reassignments != nullptr && names_partition_twice(*reassignments) ? request : changed;
 }
 
 }  // namespace kraft::differential

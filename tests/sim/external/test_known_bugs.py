@@ -228,7 +228,7 @@ def test_a_rare_run_is_classified(kafka_engine: Any, tmp_path: Any, seed: int, b
 @pytest.mark.nightly
 @pytest.mark.parametrize(
     ("generated_by", "seed", "bug"),
-    [(701770, 38, "new_voter_rejects_pre_votes"), (702932, 27, "lost_scram_credentials")],
+    [(701770, 38, "new_voter_rejects_pre_votes"), (702932, 1, "lost_scram_credentials")],
 )
 def test_a_rare_run_of_a_generated_scenario_is_classified(
     kafka_engine: Any, tmp_path: Any, generated_by: int, seed: int, bug: str
