@@ -19,7 +19,9 @@ public interface Interceptor {
       return (T) arguments[index];
     }
 
+    @SuppressWarnings("deprecation") // only isAccessible tells whether the check is already suppressed
     public Object proceed() {
+      if (!method.isAccessible()) method.setAccessible(true); // or every call would walk the stack to check access
       return Reflection.invoke(method, target, arguments);
     }
   }

@@ -10,11 +10,23 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A missing or inaccessible member is a {@link HostException}: the engine does not support that Kafka build. */
 public final class Reflection {
+  /** The members of one class that have been looked up. A search costs more than most steps of a node. */
+  private record Members(Map<String, Field> fields, Map<String, Method> methods) {}
+
+  private static final ClassValue<Members> MEMBERS = new ClassValue<>() {
+    @Override
+    protected Members computeValue(Class<?> type) {
+      return new Members(new HashMap<>(), new HashMap<>());
+    }
+  };
+
   private Reflection() {}
 
   /** Returns the first of these classes that the jars contain, or null. */
@@ -70,6 +82,10 @@ public final class Reflection {
   public record ByType(Interceptor interceptor) {}
 
   public static Field field(Class<?> type, String name) {
+    return MEMBERS.get(type).fields().computeIfAbsent(name, unknown -> searchField(type, name));
+  }
+
+  private static Field searchField(Class<?> type, String name) {
     for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
       for (Field field : owner.getDeclaredFields()) {
         if (!field.getName().equals(name)) continue;
@@ -103,6 +119,10 @@ public final class Reflection {
 
   /** Returns the method with this name, or null. Of several overloads it returns the one with the most parameters. */
   public static Method findMethod(Class<?> type, String name) {
+    return MEMBERS.get(type).methods().computeIfAbsent(name, unknown -> searchMethod(type, name));
+  }
+
+  private static Method searchMethod(Class<?> type, String name) {
     for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
       Method found = null;
       for (Method method : owner.getDeclaredMethods()) {
