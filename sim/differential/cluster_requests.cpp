@@ -49,8 +49,12 @@ bool admit(CreateTopicsRequest& request, const Image& /*image*/) {
   return std::ranges::count_if(request.topics, [](const auto& topic) { return topic.name.starts_with('g'); }) < 2;
 }
 
+/// Kafka decides each entry on the same state, so two for one partition corrupt it. No Kafka client can send that.
 bool admit(AlterPartitionReassignmentsRequest& request, const Image& /*image*/) {
-  return !names_partition_twice(request);
+  std::set<std::pair<std::string, PartitionId>> named;
+  return std::ranges::all_of(request.topics, [&](const auto& topic) {
+    return named.emplace(topic.name, topic.partitions.front().partition_index).second;
+  });
 }
 
 /// Kafka appends an empty value to a list as an element, which the native controller does not model.
@@ -71,13 +75,6 @@ bool admit(UpdateFeaturesRequest& request, const Image& /*image*/) {
 
 }  // namespace
 }  // namespace cluster_requests
-
-bool names_partition_twice(const AlterPartitionReassignmentsRequest& request) {
-  std::set<std::pair<std::string, PartitionId>> named;
-  return !std::ranges::all_of(request.topics, [&](const auto& topic) {
-    return named.emplace(topic.name, topic.partitions.front().partition_index).second;
-  });
-}
 
 Body request_for_cluster(const Image& image, Rng& rng) {
   Choices choose(rng, image, cluster_requests::kWithoutProcess);

@@ -17,6 +17,7 @@ namespace {
 struct Number {
   Type::Kind kind{};
   void* value = nullptr;
+  bool is_partition = false;
 };
 
 /// A node that registers with another ID, or with other levels than it can run, would stay in the metadata and would
@@ -25,34 +26,36 @@ bool identifies_node(std::string_view field) {
   return field == "brokerId" || field == "controllerId" || field == "features";
 }
 
-void collect_numbers(const Type& type, const void* value, std::vector<Number>& numbers) {
+void collect_numbers(const Type& type, const void* value, bool is_partition, std::vector<Number>& numbers) {
   using enum Type::Kind;
   if (type.kind == kInt16 || type.kind == kInt32 || type.kind == kInt64) {
-    numbers.push_back({.kind = type.kind, .value = const_cast<void*>(value)});
+    numbers.push_back({.kind = type.kind, .value = const_cast<void*>(value), .is_partition = is_partition});
   }
   for (const Field& field : type.fields) {
-    if (!identifies_node(field.name)) collect_numbers(*field.type, field.in(value), numbers);
+    const bool names_partitions = field.name == "partitions" || field.name == "partitionIndex";
+    if (!identifies_node(field.name)) collect_numbers(*field.type, field.in(value), names_partitions, numbers);
   }
   for (std::size_t i = 0; type.element != nullptr && i < type.size(value); ++i) {
-    collect_numbers(*type.element, type.at(value, i), numbers);
+    collect_numbers(*type.element, type.at(value, i), is_partition, numbers);
   }
 }
 
-template <class Integer> void set_limit(void* value, Choices& choose) {
+template <class Integer> void set_limit(const Number& number, Choices& choose) {
   using Limits = std::numeric_limits<Integer>;
   const auto limit = choose.among<Integer>({Limits::min(), -1, 0, Limits::min() + 1, Limits::max() - 1, Limits::max()});
-  std::memcpy(value, &limit, sizeof limit);
+  // Partition 0 is no special value, and the request could then name it twice, which no Kafka client does.
+  if (limit != 0 || !number.is_partition) std::memcpy(number.value, &limit, sizeof limit);
 }
 
 void set_one_limit(Body& request, Choices& choose) {
   std::vector<Number> numbers;
   const AnyMessage message = any(request);
-  collect_numbers(*message.type, message.value, numbers);
+  collect_numbers(*message.type, message.value, false, numbers);
   if (numbers.empty()) return;
   const Number number = choose.among(numbers);
-  if (number.kind == Type::Kind::kInt16) set_limit<std::int16_t>(number.value, choose);
-  if (number.kind == Type::Kind::kInt32) set_limit<std::int32_t>(number.value, choose);
-  if (number.kind == Type::Kind::kInt64) set_limit<std::int64_t>(number.value, choose);
+  if (number.kind == Type::Kind::kInt16) set_limit<std::int16_t>(number, choose);
+  if (number.kind == Type::Kind::kInt32) set_limit<std::int32_t>(number, choose);
+  if (number.kind == Type::Kind::kInt64) set_limit<std::int64_t>(number, choose);
 }
 
 /// Only features that no generated request disables are left out, so the registration is invalid whenever it arrives.
@@ -75,12 +78,10 @@ Body request_at_limits(const Image& image, Rng& rng) {
   auto* registration = get_if<BrokerRegistrationRequest>(&request);
   if (registration != nullptr && choose.percent(70)) {
     limit_requests::omit_feature(*registration, choose);
-    return request;
+  } else {
+    limit_requests::set_one_limit(request, choose);
   }
-  Body changed = request;
-  limit_requests::set_one_limit(changed, choose);
-  const auto* reassignments = get_if<AlterPartitionReassignmentsRequest>(&changed);
-  return reassignments != nullptr && names_partition_twice(*reassignments) ? request : changed;
+  return request;
 }
 
 }  // namespace kraft::differential

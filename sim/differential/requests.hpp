@@ -12,8 +12,6 @@ namespace kraft::differential {
 // cluster_requests.cpp
 /// The same in a running cluster. It registers brokers that have no process, and changes only its own topics.
 [[nodiscard]] Body request_for_cluster(const Image& image, Rng& rng);
-/// Kafka decides each entry on the same state, so two for one partition corrupt it. No Kafka client can send that.
-[[nodiscard]] bool names_partition_twice(const AlterPartitionReassignmentsRequest& request);
 
 // limit_requests.cpp
 /// As `request_for_cluster`, but a number may be at a limit of its type, or a registration may lack a feature.
