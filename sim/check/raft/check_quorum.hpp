@@ -26,8 +26,9 @@ class CheckQuorum {
     if (!now.up || now.role != kraft::raft::Role::kLeader) return {};
     Reign& reign = reigns_[step.index];
     if (now.voter_set == nullptr || !now.config->election.check_quorum) return {};
-    const bool is_new = !same_process(step) || reign.epoch != now.epoch;
-    if (is_new) reign = {.epoch = now.epoch, .clock = LatestReading(step)};
+    // A node can win an epoch twice, if it crashes before the first victory is on its disk.
+    const bool is_new = reign.incarnation != now.incarnation || reign.epoch != now.epoch;
+    if (is_new) reign = {.incarnation = now.incarnation, .epoch = now.epoch, .clock = LatestReading(step)};
     const Time clock = reign.clock.observe(step);
     if (const Offset since = now.voter_history->latest().offset;
         is_new || reign.voters_since != since || reign.contacts.size() != now.voter_set->size()) {
@@ -58,6 +59,7 @@ class CheckQuorum {
     Time at;  // the last
   };
   struct Reign {
+    std::uint64_t incarnation = 0;
     Epoch epoch{-1};
     LatestReading clock{};
     Offset voters_since{-1};

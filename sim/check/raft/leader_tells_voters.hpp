@@ -28,7 +28,9 @@ class LeaderTellsVoters {
     const NodeView& now = *step.after;
     if (!now.up || now.role != kraft::raft::Role::kLeader) return {};
     Reign& reign = reigns_[step.index];
-    if (!same_process(step) || reign.epoch != now.epoch) reign = {.epoch = now.epoch, .clock = LatestReading(step)};
+    if (reign.incarnation != now.incarnation || reign.epoch != now.epoch) {
+      reign = {.incarnation = now.incarnation, .epoch = now.epoch, .clock = LatestReading(step)};
+    }
     const Time clock = reign.clock.observe(step);
     if (step.received != nullptr && is_fetch(*step.received)) note(reign, step.received->from, clock);
     for (const Message* message : step.sent) {
@@ -61,6 +63,7 @@ class LeaderTellsVoters {
     std::optional<Time> late;  // when it was first seen to be silent and without a request in flight
   };
   struct Reign {
+    std::uint64_t incarnation = 0;
     Epoch epoch{-1};
     LatestReading clock{};
     Offset voters_since{-1};

@@ -764,6 +764,21 @@ TEST_CASE("CheckQuorum fires on a leader that goes on with nobody listening, onc
   CHECK(h.broken(1, {.timer = true}));
 }
 
+TEST_CASE_TEMPLATE("a leader's timers start again if it wins the same epoch after a crash", Invariant, CheckQuorum,
+                   LeaderTellsVoters) {
+  History<Invariant> h;
+  h.lead(1, 1);
+  CHECK_FALSE(h.broken(1, {.timer = true}));
+  h.pass(h.config().election.check_quorum_timeout);
+  CHECK_FALSE(h.broken(1, {.timer = true}));
+  ++h[1].view.incarnation;
+  h.be(1, Role::kCandidate, 1);
+  CHECK_FALSE(h.broken(1));
+  h.pass(10 * h.config().election.check_quorum_timeout);
+  h.lead(1, 1);
+  CHECK_FALSE(h.broken(1, {.timer = true}));
+}
+
 TEST_CASE("CheckQuorum holds for a leader whose voters become fewer than it had heard of, and of which one goes on") {
   History<CheckQuorum> h;
   const raft::VoterSet three = h.voters();
