@@ -38,6 +38,7 @@ enum class KnownBugId : std::uint8_t {
   kFailedDirectoryLeads,
   kUnknownTypeInSnapshot,
   kUnboundedPartitionCount,
+  kPartitionCountOverflow,
   kMigrationZnodeOverwritten,
   kSecondFetchInFlight,
   kVoterIgnoresBootstrapServers,

@@ -141,6 +141,22 @@ bool unlimited_new_partitions(Comparison& c) {
   return true;
 }
 
+/// Before Kafka 4.4, the total of a CreateTopics request is an int, which passes the limit if it overflows.
+bool partition_count_overflow(Comparison& c) {
+  constexpr std::int32_t kFixedIn = 404;
+  const auto* native = c.native.as<CreateTopicsResponse>();
+  if (native == nullptr || native->topics.empty() || c.series >= kFixedIn) return false;
+  std::int64_t total = 0;
+  for (const auto& topic : c.step.as<CreateTopicsRequest>()->topics) {
+    const std::int64_t counted = topic.num_partitions == -1 ? 1 : std::max(topic.num_partitions, 0);
+    total += topic.assignments.empty() ? counted : static_cast<std::int64_t>(topic.assignments.size());
+  }
+  if (total <= INT32_MAX || native->topics.front().error_code != Error::kPolicyViolation) return false;
+  c.diverges = !c.kafka.records.empty();
+  c.native = c.kafka;
+  return true;
+}
+
 /// Kafka's index of ELR members (BrokersToElrs) is not updated by a ClearElrRecord. When the broker registers or is
 /// unregistered, Kafka evaluates those partitions too, and throws if their topic has been deleted.
 bool stale_elr_index(Comparison& c) {
@@ -237,6 +253,7 @@ std::vector<KnownDifference> anomalies() {
       {"no-last-known-leader", no_last_known_leader},
       {"placement-during-shutdown", placement_during_shutdown},
       {"unlimited-new-partitions", unlimited_new_partitions},
+      {"partition-count-overflow", partition_count_overflow},
   };
 }
 

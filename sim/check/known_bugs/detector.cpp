@@ -138,8 +138,9 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& 
     bug = KnownBugId::kRemovedLeaderKeepsLeading;
   }
   if (!bug) return std::nullopt;
-  // A broker would repeat the request, or the node replay the records, so the cluster cannot recover from these two.
-  const bool recurs = bug == KnownBugId::kUnboundedPartitionCount || bug == KnownBugId::kClearElrAfterDeletionHalts;
+  // A broker would repeat the request, or the node replay the records, so the cluster cannot recover from these.
+  const bool recurs = bug == KnownBugId::kUnboundedPartitionCount || bug == KnownBugId::kPartitionCountOverflow ||
+                      bug == KnownBugId::kClearElrAfterDeletionHalts;
   return Match{.bug = *bug, .violates_safety = known_bug(*bug).affects_safety || recurs};
 }
 

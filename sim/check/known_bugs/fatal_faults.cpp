@@ -38,10 +38,15 @@ std::optional<KnownBugId> match_fatal_fault(const Step& step, const LeaderHistor
     const bool lost_election = state.voted_key && state.voted_key->id == node.id && state.leader_id;
     if (lost_election && !node.voter_set->contains(node.id)) return KnownBugId::kRemovedVoterCannotStart;
   }
-  // ReplicationControlManager.createPartitions places any number of partitions, unlike createTopics.
-  if (step.fatal_fault->find("would exhaust the heap") != std::string::npos &&
-      step.fatal_fault->find("(at ReplicationControlManager.createPartitions,") != std::string::npos) {
-    return KnownBugId::kUnboundedPartitionCount;
+  if (step.fatal_fault->find("would exhaust the heap") != std::string::npos) {
+    // createPartitions places any number of partitions.
+    if (step.fatal_fault->find("(at ReplicationControlManager.createPartitions,") != std::string::npos) {
+      return KnownBugId::kUnboundedPartitionCount;
+    }
+    // createTopics limits the sum of the partition counts, which it computes in an int.
+    if (step.fatal_fault->find("(at ReplicationControlManager.createTopic,") != std::string::npos) {
+      return KnownBugId::kPartitionCountOverflow;
+    }
   }
   // TopicsDelta keeps a topic that it has created and deleted among the created ones.
   if (step.fatal_fault->find("java.lang.NullPointerException") != std::string::npos &&

@@ -75,6 +75,7 @@ CASES = {
     "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True),
     "deleted_topic_keeps_config": Case(("4.4.0",), (), ends_run=True),
     "unbounded_partition_count": Case(("4.1.1",), (), unaffected=("4.3.2",), ends_run=True),
+    "partition_count_overflow": Case(("3.9.0",), (), ends_run=True),
     "unknown_type_in_snapshot": Case(("3.9.2",), (), ends_run=True, also_needs=("4.1.1",)),
     "KAFKA-20247": Case(("4.1.1",), ("controller 3 is isolated",), unaffected=("4.2.1",)),
 }
@@ -228,7 +229,7 @@ def test_a_rare_run_is_classified(kafka_engine: Any, tmp_path: Any, seed: int, b
 @pytest.mark.nightly
 @pytest.mark.parametrize(
     ("generated_by", "seed", "bug"),
-    [(701770, 38, "new_voter_rejects_pre_votes"), (702932, 1, "lost_scram_credentials")],
+    [(701770, 74, "new_voter_rejects_pre_votes"), (702932, 1, "lost_scram_credentials")],
 )
 def test_a_rare_run_of_a_generated_scenario_is_classified(
     kafka_engine: Any, tmp_path: Any, generated_by: int, seed: int, bug: str

@@ -3,6 +3,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -17,6 +18,14 @@ public final class UnboundedPartitionCount {
   }
 
   private static Experiment.Outcome run(Path directory) throws Exception {
+    return exhaustsHeap(directory, admin -> {
+      Experiment.step("Increase its partitions to %d", Integer.MAX_VALUE);
+      admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(Integer.MAX_VALUE)));
+    });
+  }
+
+  /** Sends a request to a cluster that has the topic "orders". */
+  static Experiment.Outcome exhaustsHeap(Path directory, Consumer<Admin> request) throws Exception {
     var roles = List.of(LocalQuorum.Role.CONTROLLER, LocalQuorum.Role.BROKER);
     LocalQuorum quorum = new LocalQuorum(directory, roles, List.of(CONTROLLER));
     Experiment.step("Start a controller and a broker, and create a topic");
@@ -24,8 +33,7 @@ public final class UnboundedPartitionCount {
     quorum.call(BROKER, admin -> admin.describeCluster().nodes().get().iterator().next());
     try (Admin admin = quorum.connect(BROKER)) {
       admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
-      Experiment.step("Increase its partitions to %d", Integer.MAX_VALUE);
-      admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(Integer.MAX_VALUE)));
+      request.accept(admin);
       if (!quorum.logsWithin(LIMIT, CONTROLLER, "OutOfMemoryError")) {
         return Experiment.notReproduced("the controller does not run out of memory");
       }

@@ -56,6 +56,7 @@ BUGS = {
     "unattached_fetch_halts": Bug("UnattachedFetchHalts"),
     "wiped_leader_halts": Bug("WipedLeaderHalts"),
     "unbounded_partition_count": Bug("UnboundedPartitionCount", default_release="4.1.1"),
+    "partition_count_overflow": Bug("PartitionCountOverflow", default_release="4.1.1"),
     "unknown_type_in_snapshot": Bug("GroupConfigLost", older_release="3.9.2"),
     "KAFKA-18106": Bug("DeadBrokerNotFenced", default_release="3.9.0"),
 }
