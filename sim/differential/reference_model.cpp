@@ -32,6 +32,14 @@ bool is_blocked(const UpdateFeaturesRequest& request, const Image& image, const 
          });
 }
 
+/// The same difference for a registration that lists only metadata.version and kraft.version, as one of Kafka 3.9 does.
+bool lacks_finalized_feature(const BrokerRegistrationRequest& request, const Image& image) {
+  const auto levels = metadata::levels_in(request.features);
+  return levels && std::ranges::any_of(image.features, [&](const auto& finalized) {
+           return !levels->of(finalized.key).contains(finalized.value);
+         });
+}
+
 /// Leaves out the records that both sides wrote, and adds the former state of the partitions in the others.
 std::string describe_difference(const Comparison& comparison) {
   std::set<TopicPartition> partitions;
@@ -78,7 +86,10 @@ std::optional<Outcome> ReferenceModel::predict(const Body& request, const Image&
           return heartbeat(message, before, kafka);
         } else if constexpr (std::is_same_v<Message, BrokerRegistrationRequest>) {
           const bool has_session = failed_with(kafka, Error::kDuplicateBrokerRegistration);
-          return outcome_of(metadata::decide(before, message, has_session, rules.elections));
+          Outcome outcome = outcome_of(metadata::decide(before, message, has_session, rules.elections));
+          const bool is_accepted = node::error_of(*outcome.response) == Error::kNone;
+          if (!is_accepted || !lacks_finalized_feature(message, before)) return outcome;
+          return Outcome{.response = BrokerRegistrationResponse{.error_code = Error::kUnsupportedVersion}};
         } else if constexpr (std::is_same_v<Message, ControllerRegistrationRequest>) {
           return outcome_of(metadata::decide(before, message));
         } else if constexpr (std::is_same_v<Message, AlterPartitionRequest> ||

@@ -117,7 +117,7 @@ bool KraftCluster::settle_incidents(Host& host) {
   if (incidents.ignored_setting) ignored_setting_ = std::move(incidents.ignored_setting);
   if (incidents.fatal_fault) {
     world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);
-    if (auto unsupported = unsupported_by_kafka(*host.spec)) {
+    if (auto unsupported = unsupported_by_kafka(*host.spec); unsupported && unsupported->halts) {
       halt_on_level(host, *std::move(unsupported));
       return false;
     }

@@ -163,12 +163,13 @@ void KraftCluster::note_written_levels(const kraft::records::MetadataRecords& re
   }
 }
 
-/// FeatureControlManager.replay throws for a level of any feature that the controller does not support.
+/// FeatureControlManager.replay throws for a level of any feature that the controller does not support, and
+/// ClusterControlManager.registerBroker refuses a broker that lacks one.
 std::optional<cluster::LevelUnsupported> KraftCluster::unsupported_by_kafka(const cluster::NodeSpec& node) const {
   namespace metadata = kraft::metadata;
-  if (node.engine != cluster::Engine::kKafka || cluster::is_broker(node.id) || !cluster::tracks_releases(*spec_)) {
-    return std::nullopt;
-  }
+  const bool is_controller = !cluster::is_broker(node.id);
+  const bool is_checked = is_controller ? node.engine == cluster::Engine::kKafka : !node.release.empty();
+  if (!is_checked || !cluster::tracks_releases(*spec_)) return std::nullopt;
   const metadata::SupportedLevels levels = metadata::levels_of_release(node.release);
   for (const auto& [feature, level] : upgrades_.written_levels) {
     const metadata::LevelRange range = levels.of(feature);
@@ -177,7 +178,7 @@ std::optional<cluster::LevelUnsupported> KraftCluster::unsupported_by_kafka(cons
                                      .feature = feature,
                                      .finalized = mixed_releases::nearest_level(feature, {level, level}, level),
                                      .supported = mixed_releases::nearest_level(feature, range, level),
-                                     .halts = true};
+                                     .halts = is_controller};
   }
   return std::nullopt;
 }

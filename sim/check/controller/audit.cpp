@@ -66,6 +66,18 @@ bool is_committed(const ControllerStep& step, Offset end, Epoch epoch, const Com
   return last == batches.end() || (*last)->epoch <= epoch;
 }
 
+/// In Kafka 3.9, a heartbeat or a registration schedules the fencing of other brokers, which can be due at once.
+bool fences_another_broker(const ControllerStep& step, const Body& request) {
+  std::optional<NodeId> sender;
+  if (const auto* heartbeat = get_if<kraft::node::BrokerHeartbeatRequest>(&request)) sender = heartbeat->broker_id;
+  if (const auto* joining = get_if<kraft::node::BrokerRegistrationRequest>(&request)) sender = joining->broker_id;
+  return sender && std::ranges::any_of(step.writes, [&](const kraft::records::MetadataRecords& records) {
+           if (records.empty()) return false;
+           const auto* change = get_if<kraft::records::BrokerRegistrationChangeRecord>(&records.back());
+           return change != nullptr && change->fenced == kraft::records::kFence && change->broker_id != sender;
+         });
+}
+
 void add(std::optional<Finding> finding, std::vector<Finding>& findings) {
   if (finding) findings.push_back(*std::move(finding));
 }
@@ -162,7 +174,7 @@ void ControllerAudit::follow(const kraft_host::ControllerStep& step, const world
   const Body* response = body == nullptr ? nullptr : immediate_response(step, rpc_in(request));
   if (body != nullptr) {
     process.open.push_back({.request = request, .epoch = term.epoch, .before = step.before});
-    if (!step.timer_was_due) process.open.back().after = step.after;
+    if (!step.timer_was_due && !fences_another_broker(step, *body)) process.open.back().after = step.after;
   }
   if (term.sessions) add(term.sessions->check(step, body, response), findings);
   if (term.elections) add(term.elections->check(step), findings);

@@ -136,3 +136,21 @@ def test_python_generates_the_same_upgrade_as_the_command(kafka_engine, tmp_path
     options = ("--engine", "kafka", "--upgrade-from", "4.1.1", "--allow-known-bugs", "--out", tmp_path)
     done = kraftsim("swarm", "--seeds", "77001", *options, "--format", "json")
     assert swarm.digest == json.loads(done.stdout)["digest"]
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("older", "newer", "seed"),
+    [
+        ("3.9.0", "4.0.0", 50133),  # a node wins an epoch twice, because its first victory did not reach the disk
+        ("3.9.0", "4.0.0", 60629),  # a heartbeat makes Kafka 3.9 fence other brokers in the same step
+        ("3.9.0", "4.0.0", 60631),  # a broker is rolled back after group.version was finalized
+        ("3.9.2,4.1.1", "4.4.0", 60527),  # the same with streams.version, while the model follows the controller
+    ],
+)
+def test_a_rare_upgrade_has_no_unexplained_violation(kafka_engine, tmp_path, older, newer, seed):
+    for release in (*older.split(","), newer):
+        kafka_engine(release)
+    options = ("--engine", "kafka", "--kafka", newer, "--upgrade-from", older, "--allow-known-bugs", "--no-shrink")
+    done = kraftsim("swarm", "--seeds", str(seed), *options, "--out", tmp_path)
+    assert done.returncode in (0, 4), done.stdout
