@@ -183,7 +183,7 @@ class CowMap {
  private:
   /// Copying a leaf of plain values costs a memcpy; a child costs a count up, and one down when the copy goes.
   /// Leaves of large entries are small, because a broker failure changes a few partitions in every topic.
-  static constexpr std::size_t kMostEntries = std::is_trivially_copyable_v<Entry> ? 64 : sizeof(Entry) > 128 ? 8 : 16;
+  static constexpr std::size_t kMostEntries = std::is_trivially_copyable_v<Entry> ? 64 : sizeof(Entry) > 96 ? 8 : 16;
   static constexpr std::size_t kMostChildren = 16;
 
   /// A position in a walk in key order that can skip whole subtrees.

@@ -12,7 +12,6 @@
 #pragma once
 
 #include <algorithm>
-#include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -21,6 +20,7 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
+#include "core/base/inline_vector.hpp"
 #include "core/base/shared.hpp"
 #include "core/metadata/cow_map.hpp"
 #include "core/metadata/settings.hpp"
@@ -64,7 +64,7 @@ struct Broker {
 };
 
 /// Replicas of one partition, in place for the usual replication factors.
-using Replicas = boost::container::small_vector<NodeId, 4>;
+using Replicas = InlineVector<NodeId, 4>;
 [[nodiscard]] inline Replicas without(const Replicas& replicas, NodeId id) {
   Replicas rest = replicas;
   rest.erase(std::remove(rest.begin(), rest.end(), id), rest.end());

@@ -66,7 +66,7 @@ void PartitionCohorts::evaluate(Cohort& cohort) {
   if (cohort.was_available && !has_broker(cohort.complete, leadership.leader)) {
     const auto damage = std::ranges::find(cohort.damaged, leadership.leader, &std::pair<NodeId, LossCause>::first);
     lose_records(cohort, damage == cohort.damaged.end() ? LossCause::kUncleanElection : damage->second);
-    cohort.complete.assign(1, leadership.leader);
+    cohort.complete = {leadership.leader};
   }
   if (!condition) {
     cohort.was_available = true;

@@ -3,17 +3,17 @@
 // Changes at one instant are evaluated together, so a leader change within one commit is not an outage.
 #pragma once
 
-#include <boost/container/small_vector.hpp>
 #include <map>
 #include <set>
 
+#include "core/base/inline_vector.hpp"
 #include "sim/cluster/partition_status.hpp"
 #include "sim/measure/availability/outage_log.hpp"
 
 namespace kraftsim::measure {
 
 using kraft::NodeId;
-using BrokerList = boost::container::small_vector<NodeId, 4>;
+using BrokerList = kraft::InlineVector<NodeId, 4>;
 
 struct BrokerHealth {
   bool can_lead = true;        // clients can write to it

@@ -2,6 +2,8 @@
 // A partition stores only the number of its cohort; cohorts.cpp has the definition of availability.
 #pragma once
 
+#include <boost/container/small_vector.hpp>
+
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/availability/cohorts.hpp"
 
