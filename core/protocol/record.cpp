@@ -43,15 +43,6 @@ Version version_written(const BrokerRegistrationChangeRecord& change) {
   return !change.log_dirs.empty() ? 2 : change.in_controlled_shutdown != 0 ? 1 : 0;
 }
 
-/// In its current version.
-std::size_t value_size(const MetadataRecord& record) {
-  return visit([]<class Message>(const Message& message) {
-    const Version version = version_written(message);
-    return unsigned_varint_size(kFrameVersion) + unsigned_varint_size(kMessage<Message>.id) +
-           unsigned_varint_size(static_cast<std::uint64_t>(version)) + size_of(message, version);
-  }, record);
-}
-
 std::size_t value_size(const ControlRecord& record) {
   return visit([&](const auto& message) { return size_of(message, current_version(record)); }, record);
 }
@@ -61,11 +52,6 @@ Bytes value_of(const AnyRecord& record, Version version) {
   Writer out;
   put_value(out, record, version);
   return out.take();
-}
-
-template <class AnyRecord>
-std::size_t size_in(const AnyRecord& record, std::int32_t offset_delta, std::size_t key_size) {
-  return record_size(offset_delta, key_size, value_size(record));
 }
 
 }  // namespace
@@ -96,12 +82,20 @@ DefaultRecord in_batch(const ControlRecord& record, std::int32_t offset_delta) {
           .value = write_value(record, current_version(record))};
 }
 
+std::size_t value_size(const MetadataRecord& record) {
+  return visit([]<class Message>(const Message& message) {
+    const Version version = version_written(message);
+    return unsigned_varint_size(kFrameVersion) + unsigned_varint_size(kMessage<Message>.id) +
+           unsigned_varint_size(static_cast<std::uint64_t>(version)) + size_of(message, version);
+  }, record);
+}
+
 std::size_t size_in_batch(const MetadataRecord& record, std::int32_t offset_delta) {
-  return size_in(record, offset_delta, 0);
+  return record_size(offset_delta, 0, value_size(record));
 }
 
 std::size_t size_in_batch(const ControlRecord& record, std::int32_t offset_delta) {
-  return size_in(record, offset_delta, 2 * sizeof(std::int16_t));
+  return record_size(offset_delta, 2 * sizeof(std::int16_t), value_size(record));
 }
 
 Versioned<MetadataRecord> read_metadata_record(Reader& in) {

@@ -34,6 +34,8 @@ struct Versioned {
 /// The bytes that it takes there, without making them.
 [[nodiscard]] std::size_t size_in_batch(const MetadataRecord& record, std::int32_t offset_delta);
 [[nodiscard]] std::size_t size_in_batch(const ControlRecord& record, std::int32_t offset_delta);
+/// The size of its value alone, in its current version.
+[[nodiscard]] std::size_t value_size(const MetadataRecord& record);
 
 /// What `in` holds from here to its end; look at `in.error()` afterwards.
 [[nodiscard]] Versioned<MetadataRecord> read_metadata_record(Reader& in);

@@ -14,9 +14,27 @@ BatchRef footer_batch(const Snapshot::Header& header, Offset base) {
   return make_batch(base, header.epoch, header.last_contained_log_timestamp, ControlRecords{SnapshotFooterRecord{}});
 }
 
+Snapshot::Extent extent_of(const RecordSource& source) {
+  Snapshot::Extent extent;
+  source([&](const MetadataRecords& records) {
+    ++extent.batches;
+    extent.records += std::ssize(records);
+    extent.bytes += protocol::kBatchHeaderSize + total_size(records);
+  });
+  return extent;
+}
+
 }  // namespace
 
-Snapshot::Snapshot(Header what, RecordSource source) : header(std::move(what)), read_metadata(std::move(source)) {
+Snapshot::Snapshot(Header what, RecordSource source)
+    : Snapshot(std::move(what), extent_of(source), std::move(source)) {}
+
+Snapshot::Snapshot(Header what, const Extent& metadata, RecordSource&& source)
+    : header(std::move(what)),
+      read_metadata(std::move(source)),
+      batch_count(metadata.batches),
+      record_count(metadata.records),
+      size_bytes(metadata.bytes) {
   const std::int64_t last_append_ms = millis(header.last_contained_log_timestamp);
   ControlRecords first;
   first.reserve(3);
@@ -33,9 +51,6 @@ Snapshot::Snapshot(Header what, RecordSource source) : header(std::move(what)), 
     size_bytes += bytes;
   };
   count(opening->count, opening->size_bytes);
-  read_metadata([&](const MetadataRecords& records) {
-    count(std::ssize(records), protocol::kBatchHeaderSize + total_size(records));
-  });
   const BatchRef footer = footer_batch(header, Offset(record_count));
   count(footer->count, footer->size_bytes);
 }

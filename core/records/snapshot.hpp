@@ -34,7 +34,15 @@ struct Snapshot : Shared<Snapshot> {
     VotersRecord voters{};  // empty under kraft.version 0, where the voters are configured
     friend bool operator==(const Header&, const Header&) = default;
   };
+  /// The totals of the batches of metadata records.
+  struct Extent {
+    std::size_t batches = 0;
+    std::int64_t records = 0;
+    std::int64_t bytes = 0;
+  };
+  /// Reads the source once for its extent.
   Snapshot(Header what, RecordSource source);
+  Snapshot(Header what, const Extent& metadata, RecordSource&& source);
 
   Header header;
   BatchRef opening;  // the control records before the metadata

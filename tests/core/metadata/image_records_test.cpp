@@ -98,6 +98,36 @@ TEST_CASE("property: what is loaded from a snapshot is what was saved") {
   CHECK(topics > 100);
 }
 
+TEST_CASE("property: a snapshot that is sized without its records has the size of its file") {
+  for (std::uint64_t seed = 0; seed < 10; ++seed) {
+    Rng rng = Rng::stream(seed, 0, "partitions");
+    const auto brokers = [&](std::uint64_t least) {
+      Array<NodeId> ids(least + rng.below(3) * rng.below(2));
+      for (NodeId& id : ids) id = NodeId(static_cast<std::int32_t>(rng.below(1000)));
+      return ids;
+    };
+    const TopicId topic{7, 7};
+    MetadataRecords records{TopicRecord{.name = "large", .topic_id = topic}};
+    for (std::int32_t id = 0; id < 1500; ++id) {
+      PartitionRecord record{.partition_id = PartitionId(id), .topic_id = topic, .replicas = brokers(1)};
+      record.isr = brokers(0);
+      record.adding_replicas = brokers(0);
+      record.removing_replicas = brokers(0);
+      record.eligible_leader_replicas = brokers(0);
+      record.last_known_elr = brokers(0);
+      record.leader_recovery_state = rng.chance(1, 4) ? kRecovering : kRecovered;
+      if (rng.chance(1, 4)) record.directories.assign(record.replicas.size(), DirectoryId{1, rng.next()});
+      records.emplace_back(std::move(record));
+    }
+    const Ref<Image> image = apply(random_image(seed), records, Epoch(1000));
+    const SnapshotRef sized = snapshot_of(image, {.end_offset = image->end_offset, .epoch = image->epoch});
+    const SnapshotRef written = save(*image);
+    REQUIRE(sized->size_bytes == std::ssize(to_bytes(*written)));
+    REQUIRE(sized->batch_count == written->batch_count);
+    REQUIRE(sized->record_count == written->record_count);
+  }
+}
+
 TEST_CASE("property: a snapshot that was written to a file and read again is the same") {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     const SnapshotRef snapshot = save(*random_image(seed));
