@@ -2,6 +2,8 @@
 #include "sim/check/controller/responses.hpp"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "core/metadata/config_control.hpp"
 #include "sim/check/failure.hpp"
@@ -18,10 +20,15 @@ using IsrChange = api::AlterPartitionRequest::TopicData::PartitionData;
 /// Calls `check` for the result of each partition that has no error, until it reports something.
 Broken for_altered(const api::AlterPartitionRequest& request, const api::AlterPartitionResponse& response,
                    const auto& check) {
+  // A broker that returns can change partitions of every topic in one request.
+  std::vector<std::pair<kraft::TopicId, std::size_t>> positions;  // in the response
+  positions.reserve(response.topics.size());
+  for (const auto& results : response.topics) positions.emplace_back(results.topic_id, positions.size());
+  std::sort(positions.begin(), positions.end());
   for (const auto& topic : request.topics) {
-    for (const auto& results : response.topics) {
-      if (results.topic_id != topic.topic_id) continue;
-      for (const auto& result : results.partitions) {
+    auto found = std::lower_bound(positions.begin(), positions.end(), std::pair(topic.topic_id, std::size_t{0}));
+    for (; found != positions.end() && found->first == topic.topic_id; ++found) {
+      for (const auto& result : response.topics[static_cast<kraft::protocol::ArraySize>(found->second)].partitions) {
         const auto change = std::ranges::find(topic.partitions, result.partition_index, &IsrChange::partition_index);
         if (result.error_code != Error::kNone || change == topic.partitions.end()) continue;
         if (Broken broken = check(api::TopicPartition{topic.topic_id, result.partition_index}, *change, result)) {
