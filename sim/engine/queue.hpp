@@ -216,7 +216,8 @@ class EventQueue {
     heap_[hole] = last;
   }
 
-  std::array<Key, 16> soon_{};  // the earliest is last; all precede every key in `heap_`
+  // Has room for a leader's responses to all waiting fetches of a typical cluster.
+  std::array<Key, 48> soon_{};  // the earliest is last; all precede every key in `heap_`
   std::uint32_t soon_count_ = 0;
   std::uint32_t first_free_ = kNoSlot;
   std::vector<Key> heap_;
