@@ -32,6 +32,8 @@ constexpr std::uint64_t kLeastRuns = 20;
 constexpr std::uint64_t kMostChecks = 8;
 constexpr std::uint64_t kInfluenceRuns = 50;
 constexpr Duration kBeforeKill = 30s;  // in these
+constexpr Duration kLeastRecovery = 10s;
+constexpr double kEarlyConfidence = 0.999;  // for ending a series of runs early, which is considered after each batch
 constexpr double kMostOfThree = 7.754;  // upper 95 % bound of a Poisson mean of which 3 were seen
 
 /// The time-outs whose expiry replaces a controller, in their usual proportions.
@@ -54,6 +56,19 @@ bool pauses_a_controller(const measure::Measures& measures) {
   });
 }
 
+/// When a run kills the active controller, and how long it continues.
+struct Kill {
+  Duration at{};
+  Duration spread{};  // each run draws a delay of up to this
+  Duration recovery = kForRecovery;
+};
+
+/// The times from the kill of the active controller, one of each for a run.
+struct KillTimings {
+  std::vector<measure::Sample> detection;
+  std::vector<measure::Sample> failover;
+};
+
 class Tuner {
  public:
   Tuner(const std::string& text, const std::string& path, const ReadOptions& options, const TuneOptions& how)
@@ -62,6 +77,9 @@ class Tuner {
     coordination_ = scenario.coordination.front();
     faults_ = scenario.faults.size();
     has_pauses_ = !scenario.spec(coordination_).pauses.empty();
+    for (const cluster::Fault& fault : scenario.faults) {
+      faults_begin_ = std::max({faults_begin_, fault.at.time_since_epoch(), fault.latest.time_since_epoch()});
+    }
     options_.overrides.push_back({"/expect", "[]"});
     hours_ = static_cast<std::uint64_t>(std::ceil(kMostOfThree / how.wanted_per_hour));
   }
@@ -94,13 +112,15 @@ class Tuner {
  private:
   [[nodiscard]] bool going() const { return !engine_error_ && (!how_.keep_going || how_.keep_going()); }
 
-  /// The scenario with the active controller killed so long after time 0.
-  [[nodiscard]] Scenario scenario_with(std::vector<Override> settings, Duration watched) const {
+  [[nodiscard]] Scenario scenario_with(std::vector<Override> settings, const Kill& when) const {
     ReadOptions options = options_;
     std::ranges::move(settings, std::back_inserter(options.overrides));
-    const std::string kill =
-        fmt::format(R"({{"at":"{}","crash":{{"node":"active_controller"}}}})", duration_value(watched));
-    const std::string end = duration_value(watched + kForRecovery);
+    const std::string from = duration_value(when.at);
+    const std::string time = when.spread == Duration{} ? fmt::format(R"("at":"{}")", from)
+                                                       : fmt::format(R"("between":["{}","{}"])", from,
+                                                                     duration_value(when.at + when.spread));
+    const std::string kill = fmt::format(R"({{{},"crash":{{"node":"active_controller"}}}})", time);
+    const std::string end = duration_value(when.at + when.spread + when.recovery);
     options.overrides.push_back({"/duration", end});
     for (std::size_t i = 0; i < faults_; ++i) options.overrides.push_back({fmt::format("/faults/{}/until", i), end});
     options.overrides.push_back(faults_ == 0 ? Override{"/faults", "[" + kill + "]"}
@@ -119,54 +139,76 @@ class Tuner {
     engine_error_ = result.engine_error;
   }
 
-  /// `all`: for as many hours as it takes to keep the rate; else it ends once it clearly does not.
+  /// Adds the false failovers of a run, and the timing of the failover after the kill.
+  void add_run(const RunResult& run, const Kill& kill, Trade& trade, KillTimings& timings) {
+    if (!run.began) {
+      ++trade.not_ready;
+      return;
+    }
+    if (!not_modelled_) not_modelled_ = hidden_by(run.measures, measure::Subject::kController);
+    has_pauses_ = has_pauses_ || pauses_a_controller(run.measures);
+    Time killed_at(kill.at);
+    for (const measure::Struck& fault : run.measures.faults) {
+      if (fault.planned == faults_) killed_at = fault.at;
+    }
+    std::uint64_t false_failovers = 0;
+    for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
+      const auto after_kill = [&](cluster::Phase phase) {
+        auto sample = measure::phase_metric(phase).sample(run.measures, i);
+        if (sample) sample->value += (run.measures.failovers[i].fault_at - killed_at).count();
+        return sample;
+      };
+      // A controller that is killed during a pause was lost when the pause began. So only the time of the next
+      // controller tells whether a failover came before the kill.
+      const auto active = after_kill(cluster::Phase::kActive);
+      if (active && active->value < 0) {
+        ++false_failovers;
+        continue;
+      }
+      const auto seen = after_kill(coordination_ == Coordination::kKraft ? cluster::Phase::kDetected
+                                                                         : cluster::Phase::kSessionExpired);
+      if (seen) timings.detection.push_back(*seen);
+      if (active) timings.failover.push_back(*active);
+      break;
+    }
+    if (kill.at != kWatched) return;  // too short to represent the rate
+    const Duration watched = std::clamp(run.measures.end.time_since_epoch(), Duration::zero(), kWatched);
+    trade.hours += std::chrono::duration<double, std::ratio<3600>>(watched).count();
+    trade.failovers += false_failovers;
+  }
+
+  /// Whether the rate is so far above or below the target that further hours are not needed.
+  [[nodiscard]] bool is_decided(const Trade& trade) const {
+    const double allowed = how_.wanted_per_hour * trade.hours;
+    return measure::least_events(trade.failovers, kEarlyConfidence) > allowed ||
+           measure::most_events(trade.failovers, kEarlyConfidence) < allowed;
+  }
+
+  /// `all`: simulates a fixed number of hours. Otherwise the runs of an hour end once the rate is decided, and short
+  /// runs supply the remaining timings.
   [[nodiscard]] Trade trade(std::size_t which, std::uint64_t first, bool all) {
     Trade trade{.timeout = std::chrono::milliseconds(kTimeoutsMs[which]),
                 .settings = settings_for(coordination_, kTimeoutsMs[which])};
-    const Scenario scenario = scenario_with(trade.settings, kWatched);
-    std::vector<measure::Sample> noticed;
-    std::vector<measure::Sample> back;
-    const std::uint64_t most = std::max(hours_, kLeastRuns);
-    while (trade.runs < most && going()) {
-      if (how_.tell) how_.tell(fmt::format("{}, {} of up to {} hours", kraft::line(trade.timeout), trade.runs, most));
-      const std::uint64_t count = std::min(kBatch, most - trade.runs);
-      sweep_some(scenario, {first + trade.runs, first + trade.runs + count - 1}, [&](const RunResult& run) {
-        if (!run.began) {
-          ++trade.not_ready;
-          return;
-        }
-        const Duration watched = std::clamp(run.measures.end.time_since_epoch(), Duration::zero(), kWatched);
-        trade.hours += std::chrono::duration<double, std::ratio<3600>>(watched).count();
-        if (!not_modelled_) not_modelled_ = hidden_by(run.measures, measure::Subject::kController);
-        has_pauses_ = has_pauses_ || pauses_a_controller(run.measures);
-        for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
-          const auto after_kill = [&](cluster::Phase phase) {
-            auto sample = measure::phase_metric(phase).sample(run.measures, i);
-            if (sample) sample->value += (run.measures.failovers[i].fault_at - Time(kWatched)).count();
-            return sample;
-          };
-          // A controller that is killed during a pause was lost when the pause began. So only the time of the next
-          // controller tells whether a failover came before the kill.
-          const auto active = after_kill(cluster::Phase::kActive);
-          if (active && active->value < 0) {
-            ++trade.failovers;
-            continue;
-          }
-          const auto seen = after_kill(coordination_ == Coordination::kKraft ? cluster::Phase::kDetected
-                                                                             : cluster::Phase::kSessionExpired);
-          if (seen) noticed.push_back(*seen);
-          if (active) back.push_back(*active);
-          break;
-        }
-      });
+    KillTimings timings;
+    const auto add_runs = [&](std::uint64_t count, const Kill& kill) {
+      sweep_some(scenario_with(trade.settings, kill), {first + trade.runs, first + trade.runs + count - 1},
+                 [&](const RunResult& run) { add_run(run, kill, trade, timings); });
       trade.runs += count;
+    };
+    const std::uint64_t most = std::max(hours_, kLeastRuns);
+    while (trade.runs < most && going() && (all || !is_decided(trade))) {
+      if (how_.tell) how_.tell(fmt::format("{}, {} of up to {} hours", kraft::line(trade.timeout), trade.runs, most));
+      const std::uint64_t batch = all ? kBatch : std::clamp<std::uint64_t>(trade.runs, 2, kBatch);
+      add_runs(std::min(batch, most - trade.runs), {.at = kWatched});
       if (trade.not_ready == trade.runs) break;
-      const bool clearly_not = measure::least_events(trade.failovers, 0.975) / trade.hours > how_.wanted_per_hour;
-      if (!all && clearly_not && trade.runs >= kLeastRuns) break;
+    }
+    if (trade.runs < kLeastRuns && going()) {
+      // So early in a run, a fixed time would find the periodic requests in the same phase for every seed.
+      add_runs(kLeastRuns - trade.runs, {.at = faults_begin_ + kBeforeKill, .spread = kBeforeKill});
     }
     trade.most_per_hour = trade.hours > 0 ? measure::most_events(trade.failovers, 0.95) / trade.hours : INFINITY;
-    trade.noticed = measure::Censored(noticed);
-    trade.back = measure::Censored(back);
+    trade.noticed = measure::Censored(timings.detection);
+    trade.back = measure::Censored(timings.failover);
     return trade;
   }
 
@@ -175,7 +217,7 @@ class Tuner {
     for (std::uint64_t i = 0; i < kMostChecks && chosen < kTimeoutsMs.size() && going(); ++i) {
       Trade fresh = trade(chosen, seed, /*all=*/true);
       std::optional<Trade> smaller;
-      if (chosen > 0) smaller = trade(chosen - 1, seed, /*all=*/true);
+      if (chosen > 0) smaller = trade(chosen - 1, seed, /*all=*/false);
       seed += fresh.runs;
       const bool smaller_does = smaller && smaller->keeps(how_.wanted_per_hour);
       const bool does = fresh.keeps(how_.wanted_per_hour);
@@ -235,17 +277,32 @@ class Tuner {
 
   struct Values {
     std::map<std::uint64_t, measure::RunValue> of_metric;  // by seed
-    std::uint64_t false_failovers = 0;
+    std::vector<Time> false_failovers;                     // when they began
+    Duration longest_recovery{};                           // from the kill to the last phase of its failover
+
+    [[nodiscard]] bool has_lower_bounds() const {
+      return std::ranges::any_of(of_metric, [](const auto& entry) { return entry.second.open; });
+    }
+    [[nodiscard]] std::uint64_t false_failovers_before(Time end) const {
+      return static_cast<std::uint64_t>(std::ranges::count_if(false_failovers, [&](Time at) { return at < end; }));
+    }
   };
-  [[nodiscard]] Values values(const std::vector<Override>& settings) {
+  [[nodiscard]] Values values(const std::vector<Override>& settings, Duration recovery) {
     Values values;
-    sweep_some(scenario_with(settings, kBeforeKill), {1, kInfluenceRuns}, [&](const RunResult& run) {
+    const Scenario scenario = scenario_with(settings, {.at = kBeforeKill, .recovery = recovery});
+    sweep_some(scenario, {1, kInfluenceRuns}, [&](const RunResult& run) {
       const auto& failovers = run.measures.failovers;
       const auto of_kill = std::ranges::find_if(failovers, [](const measure::Failover& failover) {
         const auto& active = failover.at(cluster::Phase::kActive);
         return !active || failover.fault_at + *active >= Time(kBeforeKill);
       });
-      values.false_failovers += failovers.size() - (of_kill == failovers.end() ? 0 : 1);
+      for (auto failover = failovers.begin(); failover != failovers.end(); ++failover) {
+        if (failover != of_kill) values.false_failovers.push_back(failover->fault_at);
+      }
+      if (of_kill != failovers.end()) {
+        const Time ended = of_kill->fault_at + std::ranges::max(of_kill->phases).value_or(Duration{});
+        values.longest_recovery = std::max(values.longest_recovery, ended - Time(kBeforeKill));
+      }
       std::vector<measure::Sample> samples;
       if (how_.metric->per != "failover") {
         samples = how_.metric->observed(run.measures);
@@ -258,28 +315,38 @@ class Tuner {
     return values;
   }
 
+  /// How long the runs with a changed setting continue after the kill. A metric of that failover is final when it ends.
+  [[nodiscard]] Duration recovery_for(const Values& usual) const {
+    if (how_.metric->per != "failover" || usual.has_lower_bounds() || faults_begin_ > kBeforeKill) return kForRecovery;
+    const Duration doubled = std::chrono::ceil<std::chrono::seconds>(2 * usual.longest_recovery);
+    return std::clamp(doubled, kLeastRecovery, kForRecovery);
+  }
+
   void influences(Tuned& tuned) {
     const std::vector<Override> chosen = tuned.fresh->settings;
     if (report::is_of_other_mode(*how_.metric, coordination_)) {
       tuned.metric_missing = report::Missing::kOtherMode;
       return;
     }
-    const Values usual = values(chosen);
+    const Values usual = values(chosen, kForRecovery);
     if (usual.of_metric.empty() && going()) {
       tuned.metric_missing = report::Missing::kNoSamples;
       return;
     }
     tuned.influence_runs = kInfluenceRuns;
-    tuned.influence_length = kBeforeKill + kForRecovery;
+    const Duration recovery = recovery_for(usual);
+    tuned.influence_length = kBeforeKill + recovery;
     std::vector<measure::Pairs> family;
-    for (const Setting& setting : times(scenario_with(chosen, kBeforeKill))) {
+    for (const Setting& setting : times(scenario_with(chosen, {.at = kBeforeKill}))) {
       for (const std::int64_t tried : {std::max(setting.least, setting.usual / 2), 2 * setting.usual}) {
         if (!going()) return;
         if (how_.tell) how_.tell(fmt::format("{} {}", setting.name, tried));
         std::vector<Override> settings = chosen;
         settings.push_back({setting.pointer, fmt::format("{}", tried)});
         measure::Pairs pairs{.baseline = {}, .design = {}, .more_is_better = how_.metric->more_is_better};
-        const Values now = values(settings);
+        Values now = values(settings, recovery);
+        const bool is_cut_short = now.has_lower_bounds() || now.of_metric.size() < usual.of_metric.size();
+        if (is_cut_short && recovery < kForRecovery) now = values(settings, kForRecovery);
         for (const auto& [seed, value] : now.of_metric) {
           const auto before = usual.of_metric.find(seed);
           if (before == usual.of_metric.end()) continue;
@@ -290,8 +357,8 @@ class Tuner {
                                     .simulator_only = setting.simulator_only,
                                     .usual = setting.usual,
                                     .tried = tried,
-                                    .false_usual = usual.false_failovers,
-                                    .false_tried = now.false_failovers,
+                                    .false_usual = usual.false_failovers_before(Time(tuned.influence_length)),
+                                    .false_tried = now.false_failovers_before(Time(tuned.influence_length)),
                                     .judged = {}});
       }
     }
@@ -311,6 +378,7 @@ class Tuner {
   const TuneOptions& how_;
   Coordination coordination_{};
   std::size_t faults_ = 0;
+  Duration faults_begin_{};  // the last of them
   bool has_pauses_ = false;  // of a controller, in the profile or in a run so far
   std::optional<std::string> not_modelled_;
   std::uint64_t hours_ = 0;  // that are simulated

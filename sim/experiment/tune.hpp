@@ -64,7 +64,7 @@ struct Tuned {
   std::vector<Influence> influences;    // the strongest first
   std::optional<report::Missing> metric_missing{};  // why there are none
   std::uint64_t influence_runs = 0;     // with each value
-  Duration influence_length{};          // of each of them
+  Duration influence_length{};          // the part of each run in which false failovers are counted
   bool interrupted = false;             // by keep_going, or by `engine_error`
   std::optional<external::EngineError> engine_error{};  // it is not thrown
   std::vector<external::EngineBuild> engine_builds{};  // that ran; empty if the runs were native
