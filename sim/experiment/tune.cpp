@@ -177,14 +177,12 @@ class Tuner {
     trade.failovers += false_failovers;
   }
 
-  /// Whether the rate is so far above or below the target that further hours are not needed.
-  [[nodiscard]] bool is_decided(const Trade& trade) const {
-    const double allowed = how_.wanted_per_hour * trade.hours;
-    return measure::least_events(trade.failovers, kEarlyConfidence) > allowed ||
-           measure::most_events(trade.failovers, kEarlyConfidence) < allowed;
+  /// Only a miss ends a series early. False failovers come in clusters, so a few quiet hours would understate the rate.
+  [[nodiscard]] bool clearly_misses(const Trade& trade) const {
+    return measure::least_events(trade.failovers, kEarlyConfidence) > how_.wanted_per_hour * trade.hours;
   }
 
-  /// `all`: simulates a fixed number of hours. Otherwise the runs of an hour end once the rate is decided, and short
+  /// `all`: simulates a fixed number of hours. Otherwise the runs of an hour end at a clear miss, and short
   /// runs supply the remaining timings.
   [[nodiscard]] Trade trade(std::size_t which, std::uint64_t first, bool all) {
     Trade trade{.timeout = std::chrono::milliseconds(kTimeoutsMs[which]),
@@ -196,7 +194,7 @@ class Tuner {
       trade.runs += count;
     };
     const std::uint64_t most = std::max(hours_, kLeastRuns);
-    while (trade.runs < most && going() && (all || !is_decided(trade))) {
+    while (trade.runs < most && going() && (all || !clearly_misses(trade))) {
       if (how_.tell) how_.tell(fmt::format("{}, {} of up to {} hours", kraft::line(trade.timeout), trade.runs, most));
       const std::uint64_t batch = all ? kBatch : std::clamp<std::uint64_t>(trade.runs, 2, kBatch);
       add_runs(std::min(batch, most - trade.runs), {.at = kWatched});
