@@ -76,11 +76,15 @@ bool admit(UpdateFeaturesRequest& request, const Image& /*image*/) {
 }  // namespace
 }  // namespace cluster_requests
 
+bool admit(Body& request, const Image& image) {
+  return visit([&](auto& message) { return cluster_requests::admit(message, image); }, request);
+}
+
 Body request_for_cluster(const Image& image, Rng& rng) {
   Choices choose(rng, image, cluster_requests::kWithoutProcess);
   for (;;) {
     Body request = any_request(choose);
-    if (visit([&](auto& message) { return cluster_requests::admit(message, image); }, request)) return request;
+    if (admit(request, image)) return request;
   }
 }
 

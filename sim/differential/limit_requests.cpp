@@ -78,10 +78,11 @@ Body request_at_limits(const Image& image, Rng& rng) {
   auto* registration = get_if<BrokerRegistrationRequest>(&request);
   if (registration != nullptr && choose.percent(70)) {
     limit_requests::omit_feature(*registration, choose);
-  } else {
-    limit_requests::set_one_limit(request, choose);
+    return request;
   }
-  return request;
+  Body changed = request;
+  limit_requests::set_one_limit(changed, choose);
+  return admit(changed, image) ? changed : request;
 }
 
 }  // namespace kraft::differential

@@ -10,7 +10,9 @@ namespace kraft::differential {
 [[nodiscard]] Body any_request(Choices& choose);
 
 // cluster_requests.cpp
-/// The same in a running cluster. It registers brokers that have no process, and changes only its own topics.
+/// Adjusts a request to a running cluster. Returns false if the invariants cannot be expected to hold after it.
+[[nodiscard]] bool admit(Body& request, const Image& image);
+/// An admitted request. It registers brokers that have no process, and changes only its own topics.
 [[nodiscard]] Body request_for_cluster(const Image& image, Rng& rng);
 
 // limit_requests.cpp

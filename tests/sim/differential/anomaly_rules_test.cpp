@@ -1,9 +1,11 @@
-// Known differences that generated requests reach too rarely for the differential test to cover.
+// Known differences and generated requests that are too rare for the differential test to cover.
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <cstdint>
 
 #include "sim/differential/known_differences.hpp"
+#include "sim/differential/requests.hpp"
 #include "tests/core/metadata/fixtures.hpp"
 
 namespace kraft::differential {
@@ -42,6 +44,37 @@ TEST_CASE("election-in-offline-directory excuses no election in an online direct
   };
   CHECK(is_excused(offline));
   CHECK_FALSE(is_excused(online));
+}
+
+TEST_CASE("partition-count-overflow excuses only a total that overflows, and only before Kafka 4.4") {
+  const Image before;
+  const StaleIndexes stale;
+  const auto rules = anomalies();
+  const auto rule = std::ranges::find(rules, "partition-count-overflow", &KnownDifference::name);
+  REQUIRE(rule != rules.end());
+
+  const auto is_excused = [&](std::int32_t second_count, std::int32_t series) {
+    const Step step{.request = CreateTopicsRequest{.topics = {{.name = "a", .num_partitions = INT32_MAX - 1},
+                                                              {.name = "b", .num_partitions = second_count}}}};
+    Comparison comparison{.step = step, .before = before, .kafka_before = before, .stale = stale};
+    comparison.series = series;
+    comparison.native.response = CreateTopicsResponse{.topics = {{.name = "a", .error_code = Error::kPolicyViolation}}};
+    return rule->remove(comparison);
+  };
+  CHECK(is_excused(2, 403));
+  CHECK_FALSE(is_excused(1, 403));
+  CHECK_FALSE(is_excused(2, 404));
+}
+
+TEST_CASE("a request at the limits of its types is one that a running cluster admits") {
+  const Image image;
+  Rng rng(1);
+  int refused = 0;
+  for (int i = 0; i < 100'000; ++i) {
+    Body request = request_at_limits(image, rng);
+    refused += admit(request, image) ? 0 : 1;
+  }
+  CHECK(refused == 0);
 }
 
 }  // namespace kraft::differential
