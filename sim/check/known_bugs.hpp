@@ -37,6 +37,7 @@ enum class KnownBugId : std::uint8_t {
   kUncleanCancellation,
   kFailedDirectoryLeads,
   kUnknownTypeInSnapshot,
+  kLostBootstrapRecords,
   kUnboundedPartitionCount,
   kPartitionCountOverflow,
   kMigrationZnodeOverwritten,

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/metadata/supported_levels.hpp"
 #include "core/protocol/text.hpp"
 #include "sim/check/controller/faults.hpp"
 #include "sim/check/controller/responses.hpp"
@@ -26,6 +27,12 @@ constexpr Card kResponsesFollowCommits{
     .source = "KIP-631; Raft §8",
     .kind = kDelta,
     .assumptions = assumes::kConsensus};
+constexpr Card kClusterIsBootstrapped{
+    .name = "ClusterIsBootstrapped",
+    .promise = "When Kafka's controller becomes active, the log has a metadata.version or the controller writes one.",
+    .source = "KIP-778",
+    .kind = kDelta,
+    .assumptions = assumes::kIntactFiles};
 constexpr Card kDecisionsMatchModel{
     .name = "DecisionsMatchModel",
     .promise =
@@ -66,7 +73,7 @@ bool is_committed(const ControllerStep& step, Offset end, Epoch epoch, const Com
   return last == batches.end() || (*last)->epoch <= epoch;
 }
 
-/// In Kafka 3.9, a heartbeat or a registration schedules the fencing of other brokers, which can be due at once.
+/// Whether the step of a heartbeat or a registration has fenced a broker other than its sender.
 bool fences_another_broker(const ControllerStep& step, const Body& request) {
   std::optional<NodeId> sender;
   if (const auto* heartbeat = get_if<kraft::node::BrokerHeartbeatRequest>(&request)) sender = heartbeat->broker_id;
@@ -78,6 +85,12 @@ bool fences_another_broker(const ControllerStep& step, const Body& request) {
          });
 }
 
+bool sets_feature(const kraft::records::MetadataRecords& records) {
+  return std::ranges::any_of(records, [](const kraft::records::MetadataRecord& record) {
+    return holds_alternative<kraft::records::FeatureLevelRecord>(record);
+  });
+}
+
 void add(std::optional<Finding> finding, std::vector<Finding>& findings) {
   if (finding) findings.push_back(*std::move(finding));
 }
@@ -86,7 +99,8 @@ void add(std::optional<Finding> finding, std::vector<Finding>& findings) {
 }  // namespace controller_audit
 
 std::vector<Card> controller_invariants() {
-  return {controller_audit::kResponsesFollowCommits,
+  return {controller_audit::kClusterIsBootstrapped,
+          controller_audit::kResponsesFollowCommits,
           kResponsesMatchLog,
           kStaleRequestsRejected,
           BrokerSessions::kExpire,
@@ -116,6 +130,7 @@ ControllerAudit::Term ControllerAudit::begin_term(const kraft_host::KraftCluster
   if (host.spec->engine != cluster::Engine::kKafka) return term;
   term.no_ops.emplace(config.max_idle_interval, step.now);
   const std::int32_t series = cluster::version_number(external::full_release(host.spec->release));
+  term.fences_after_requests = series < cluster::version_number("4.0");
   if (has_model_ && series >= cluster::version_number("4.1") && !cluster.engine_changes(host).changes_decisions) {
     term.model.emplace(config, host.id, series, *step.after, step.now);
   }
@@ -143,6 +158,7 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
   if (host.controller() == nullptr) return findings;  // the process has ended in this event
   for (const ControllerStep& step : cluster.controller_steps()) {
     if (step.activated) {
+      if (host.spec->engine == cluster::Engine::kKafka) add(check_bootstrap(step, process), findings);
       process.term = begin_term(cluster, host, step, *step.activated);
     } else {
       follow(step, request, process, findings);
@@ -160,6 +176,20 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
   return findings;
 }
 
+std::optional<Finding> ControllerAudit::check_bootstrap(const kraft_host::ControllerStep& step, Process& process) {
+  using namespace controller_audit;
+  if (kraft::metadata::finalized_metadata_version(*step.after) != 0) {
+    process.has_bootstrapped = process.has_bootstrapped || std::ranges::any_of(step.writes, sets_feature);
+    return std::nullopt;
+  }
+  if (!step.is_active) return std::nullopt;
+  Finding finding{.card = &kClusterIsBootstrapped,
+                  .detail = *failure("n", step.node, " is the active controller, but the log has no metadata.version")};
+  // Before Kafka 4.1, a process that has replayed its own bootstrap records never writes them again.
+  if (process.has_bootstrapped) finding.signature = KnownBugId::kLostBootstrapRecords;
+  return finding;
+}
+
 void ControllerAudit::follow(const kraft_host::ControllerStep& step, const world::PayloadRef& request, Process& process,
                              std::vector<Finding>& findings) {
   using namespace controller_audit;
@@ -174,7 +204,8 @@ void ControllerAudit::follow(const kraft_host::ControllerStep& step, const world
   const Body* response = body == nullptr ? nullptr : immediate_response(step, rpc_in(request));
   if (body != nullptr) {
     process.open.push_back({.request = request, .epoch = term.epoch, .before = step.before});
-    if (!step.timer_was_due && !fences_another_broker(step, *body)) process.open.back().after = step.after;
+    const bool has_fenced = term.fences_after_requests && fences_another_broker(step, *body);
+    if (!step.timer_was_due && !has_fenced) process.open.back().after = step.after;
   }
   if (term.sessions) add(term.sessions->check(step, body, response), findings);
   if (term.elections) add(term.elections->check(step), findings);

@@ -48,15 +48,19 @@ class ControllerAudit {
     std::optional<NoOpSchedule> no_ops;
     std::optional<kraft::differential::ReferenceModel> model;
     bool has_queued_requests = false;  // that the controller's thread has not handled yet
+    /// In Kafka 3.9, a heartbeat or a registration schedules the fencing of other brokers, which can be due at once.
+    bool fences_after_requests = false;
   };
   struct Process {
     std::uint64_t incarnation = 0;
     std::optional<Term> term{};
     std::vector<Open> open{};
+    bool has_bootstrapped = false;  // it has written the bootstrap records, which need not have reached the log
   };
 
   [[nodiscard]] Term begin_term(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
                                 const kraft_host::ControllerStep& step, Epoch epoch) const;
+  [[nodiscard]] static std::optional<Finding> check_bootstrap(const kraft_host::ControllerStep& step, Process& process);
   void follow(const kraft_host::ControllerStep& step, const world::PayloadRef& request, Process& process,
               std::vector<Finding>& findings);
   void predict(const kraft_host::ControllerStep& step, const kraft::node::Body* request,

@@ -74,6 +74,7 @@ CASES = {
     "new_voter_rejects_pre_votes": Case(("4.4.0", "4.1.1"), (), unaffected=("3.9.0",), ends_run=True),
     "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True),
     "deleted_topic_keeps_config": Case(("4.4.0",), (), ends_run=True),
+    "lost_bootstrap_records": Case(("3.9.0", "4.0.0"), (), unaffected=("4.1.1",), ends_run=True),
     "unbounded_partition_count": Case(("4.1.1",), (), unaffected=("4.3.2",), ends_run=True),
     "partition_count_overflow": Case(("3.9.0",), (), ends_run=True),
     "unknown_type_in_snapshot": Case(("3.9.2",), (), ends_run=True, also_needs=("4.1.1",)),

@@ -55,6 +55,7 @@ BUGS = {
     "removed_leader_keeps_leading": Bug("RemovedLeaderKeepsLeading"),
     "unattached_fetch_halts": Bug("UnattachedFetchHalts"),
     "wiped_leader_halts": Bug("WipedLeaderHalts"),
+    "lost_bootstrap_records": Bug("LostBootstrapRecords", default_release="4.0.0"),
     "unbounded_partition_count": Bug("UnboundedPartitionCount", default_release="4.1.1"),
     "partition_count_overflow": Bug("PartitionCountOverflow", default_release="4.1.1"),
     "unknown_type_in_snapshot": Bug("GroupConfigLost", older_release="3.9.2"),
