@@ -3,10 +3,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
+
+#include <boost/container/flat_map.hpp>
 
 #include "core/base/rng.hpp"
 #include "sim/data/client_effects.hpp"
@@ -76,7 +77,7 @@ class ClientConnections {
   bool is_java_;
   Duration negotiation_timeout_;
   kraft::Rng rng_;
-  std::map<Endpoint, Connection> connections_;
+  boost::container::flat_map<Endpoint, Connection> connections_;
   std::int64_t last_id_ = 0;
 };
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.hpp"
+
 namespace kraftsim::data {
 namespace {
 
@@ -25,6 +27,10 @@ Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, con
       reasons_(client, these),
       partitions_(static_cast<std::size_t>(these.partitions)),
       positions_(partitions_.size(), Offset(0)) {
+  for (const NodeId broker : brokers) {
+    fetches_.push_back({.broker = broker});
+    ENSURE_EQ(fetch_at(broker).broker, broker);
+  }
   if (offsets_partition) group_.emplace(client, config_, *offsets_partition);
 }
 
@@ -85,11 +91,11 @@ void Consumers::advance(ClientStep& step) {
 void Consumers::poll(ClientStep& step) {
   if (!can_read()) return;
   bool has_records = false;
-  std::erase_if(requests_, [&](const auto& entry) {
-    const auto& [broker, request] = entry;
-    if (request.unread && read(step, broker, request, *request.unread)) has_records = true;
-    return request.unread.has_value();
-  });
+  for (Fetch& fetch : fetches_) {
+    if (fetch.state != Fetch::State::kUnread) continue;
+    if (read(step, fetch, fetch.response)) has_records = true;
+    fetch.end();
+  }
   if (!group_ || !has_records) return;
   GroupMember::Context context = group_context(step);
   group_->consumed(context);
@@ -98,7 +104,7 @@ void Consumers::poll(ClientStep& step) {
 
 void Consumers::fetch(ClientStep& step) {
   if (group_ && !group_->is_assigned()) return;
-  std::map<NodeId, FetchRequest> wanted;
+  bool has_requests = false;
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const PartitionIndex index(static_cast<std::int32_t>(i));
     const auto& [leader, epoch] = metadata_.leadership(index);
@@ -107,41 +113,39 @@ void Consumers::fetch(ClientStep& step) {
       if (partitions_[i].known) reasons_.leaderless(index, step.fx);
       continue;
     }
-    if (requests_.contains(leader) || partitions_[i].retry_at > step.now) continue;
-    if (const Time next = next_fetch_[leader]; next > step.now) {
-      fetch_due_ = std::min(fetch_due_, next);
-    } else if (connections_.connect(step, {leader})) {
+    Fetch& next = fetch_at(leader);
+    if (next.state != Fetch::State::kNone || partitions_[i].retry_at > step.now) continue;
+    if (next.not_before > step.now) {
+      fetch_due_ = std::min(fetch_due_, next.not_before);
+    } else if (!next.asked.empty() || connections_.connect(step, {leader})) {
       const LeaderEpoch sent = sends_epochs_ ? epoch : LeaderEpoch(-1);
-      wanted[leader].partitions.push_back({.partition = index, .leader_epoch = sent, .offset = positions_[i]});
+      next.asked.push_back({.partition = index, .leader_epoch = sent, .offset = positions_[i]});
+      has_requests = true;
     } else {
       metadata_.leader_unreachable(step.now);
     }
   }
-  for (auto& [leader, request] : wanted) send_fetch(step, leader, std::move(request));
+  if (!has_requests) return;
+  for (Fetch& next : fetches_) {
+    if (next.state == Fetch::State::kNone && !next.asked.empty()) send_fetch(step, next);
+  }
 }
 
-void Consumers::send_fetch(ClientStep& step, NodeId leader, FetchRequest request) {
-  Request& sent = requests_[leader];
-  sent.partitions.reserve(request.partitions.size());
-  sent.offsets.reserve(request.partitions.size());
-  for (const FetchFrom& from : request.partitions) {
-    sent.partitions.push_back(from.partition);
-    sent.offsets.push_back(from.offset);
-  }
-  request.max_wait = config_.fetch_max_wait;
+void Consumers::send_fetch(ClientStep& step, Fetch& fetch) {
+  FetchRequest request{.partitions = fetch.asked, .max_wait = config_.fetch_max_wait};
   if (request.max_wait > kStartupFetchWait && !std::ranges::all_of(partitions_, &Partition::known)) {
     request.max_wait = kStartupFetchWait;
   }
   const Duration timeout = config_.response_timeout + (config_.is_java() ? Duration{} : request.max_wait);
   if (request.max_wait > std::min(kResponseInterval, timeout / 2)) request.interim_every = kResponseInterval / 2;
-  next_fetch_[leader] = step.now + kFetchInterval;
-  sent.id = connections_.send(step, {leader}, std::move(request), step.now + timeout);
+  fetch.state = Fetch::State::kSent;
+  fetch.not_before = step.now + kFetchInterval;
+  fetch.id = connections_.send(step, {fetch.broker}, std::move(request), step.now + timeout);
 }
 
 void Consumers::receive(ClientStep& step, Endpoint from, const Message& answer) {
   metadata_.heard_from(from.broker);
   connections_.received(from, answer);
-  const auto asked = requests_.find(from.broker);
   if (const auto* metadata = get_if<MetadataResponse>(&answer.body)) {
     metadata_.answered(step, from.broker, *metadata);
   } else if (holds_alternative<GroupResponse>(answer.body)) {
@@ -150,24 +154,25 @@ void Consumers::receive(ClientStep& step, Endpoint from, const Message& answer) 
       positions_ = *std::move(committed);
       positions_.resize(partitions_.size(), Offset(0));  // auto.offset.reset=earliest
     }
-  } else if (asked != requests_.end() && asked->second.id == answer.id) {
+  } else if (Fetch& fetch = fetch_at(from.broker); fetch.state != Fetch::State::kNone && fetch.id == answer.id) {
     const auto& response = get<FetchResponse>(answer.body);
     if (!response.interim) {
-      asked->second.unread = response;
+      fetch.state = Fetch::State::kUnread;
+      fetch.response = response;
     } else if (can_read()) {
-      read(step, from.broker, asked->second, response);
+      read(step, fetch, response);
     }
   }
   advance(step);
 }
 
-bool Consumers::read(ClientStep& step, NodeId broker, const Request& request, const FetchResponse& response) {
+bool Consumers::read(ClientStep& step, const Fetch& fetch, const FetchResponse& response) {
   const std::size_t before = step.fx.read.size();
   for (std::size_t i = 0; i < response.partitions.size(); ++i) {
     const Fetched& result = response.partitions[i];
     // FetchCollector discards a stale fetch: the consumer has read on from a later leader meanwhile.
     const Offset position = positions_[static_cast<std::size_t>(result.partition.value())];
-    if (result.error != Error::kNone || position == request.offsets[i]) fetched(step, broker, result);
+    if (result.error != Error::kNone || position == fetch.asked[i].offset) fetched(step, fetch.broker, result);
   }
   return step.fx.read.size() > before;
 }
@@ -227,7 +232,7 @@ void Consumers::fail(ClientStep& step, Endpoint endpoint, Disconnect why) {
   }
   if (endpoint.is_coordinator) return metadata_.want();
   metadata_.failed(step, broker, why);
-  requests_.erase(broker);
+  fetch_at(broker).end();
   std::vector<PartitionIndex> affected;
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const PartitionIndex index(static_cast<std::int32_t>(i));
@@ -242,7 +247,7 @@ void Consumers::fail(ClientStep& step, Endpoint endpoint, Disconnect why) {
 void Consumers::crashed(ClientStep& step) {
   for (std::size_t i = 0; i < partitions_.size(); ++i) report_stall(step, i);
   if (group_) group_->crashed(step);
-  requests_.clear();
+  for (Fetch& fetch : fetches_) fetch.end();
   connections_.clear();
   metadata_.restart();
 }

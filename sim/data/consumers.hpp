@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <vector>
 
@@ -46,13 +45,28 @@ class Consumers {
     bool stands = false;
     Time retry_at{};
   };
-  struct Request {  // one at a time to each broker
+  /// The one fetch that may be in progress at a broker. Its buffers are reused for the next.
+  struct Fetch {
+    NodeId broker;
+    enum class State : std::uint8_t {
+      kNone,
+      kSent,
+      kUnread,  // the response waits for the application's next poll
+    } state = State::kNone;
     std::int64_t id = 0;
-    std::vector<PartitionIndex> partitions{};
-    std::vector<Offset> offsets{};  // the position of each when the request was sent
-    std::optional<FetchResponse> unread{};  // it waits for the application's next poll
+    std::vector<FetchFrom> asked{};  // empty in the state kNone, except while a request is assembled
+    FetchResponse response{};
+    Time not_before{};  // of the next one; see kFetchInterval
+
+    void end() {
+      state = State::kNone;
+      asked.clear();
+    }
   };
 
+  [[nodiscard]] Fetch& fetch_at(NodeId broker) {
+    return fetches_.at(static_cast<std::size_t>(broker.value() - cluster::kFirstBroker));
+  }
   [[nodiscard]] bool can_read() const { return !group_ || group_->can_read(); }
   [[nodiscard]] GroupMember::Context group_context(ClientStep& step) {
     return {.step = step, .connections = connections_, .brokers = metadata_.brokers(), .positions = positions_};
@@ -62,9 +76,9 @@ class Consumers {
   void advance(ClientStep& step);
   void poll(ClientStep& step);
   void fetch(ClientStep& step);
-  void send_fetch(ClientStep& step, NodeId leader, FetchRequest request);
+  void send_fetch(ClientStep& step, Fetch& fetch);
   /// Returns whether the response had records for the application.
-  bool read(ClientStep& step, NodeId broker, const Request& request, const FetchResponse& response);
+  bool read(ClientStep& step, const Fetch& fetch, const FetchResponse& response);
   void fetched(ClientStep& step, NodeId broker, const Fetched& result);
   void fail(ClientStep& step, Endpoint endpoint, Disconnect why);
 
@@ -77,9 +91,8 @@ class Consumers {
   std::optional<GroupMember> group_;
   std::vector<Partition> partitions_;  // by index
   std::vector<Offset> positions_;      // by index
-  std::map<NodeId, Request> requests_;
-  std::map<NodeId, Time> next_fetch_;  // see kFetchInterval
-  Time fetch_due_ = kraft::kNever;     // the earliest of these for which a partition waits
+  std::vector<Fetch> fetches_;         // by broker
+  Time fetch_due_ = kraft::kNever;     // the earliest `not_before` for which a partition waits
   Time next_look_{};
 };
 

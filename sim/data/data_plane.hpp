@@ -14,6 +14,8 @@
 #include <utility>
 #include <vector>
 
+#include <boost/container/flat_map.hpp>
+
 #include "core/base/boxed.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/faults/fault_process.hpp"
@@ -132,7 +134,7 @@ class DataPlane {
   void lost(const Ledger::Lost& lost, PartitionIndex partition, bool read, std::optional<NodeId> returned_leader = {});
 
   std::vector<Place> places_;
-  std::map<NodeId, Broker> brokers_;
+  boost::container::flat_map<NodeId, Broker> brokers_;
   std::vector<Client> clients_;
   std::vector<world::ConnectionLimits> limits_;  // by client
   bool have_clients_begun_ = false;              // they wait for the first partition to exist

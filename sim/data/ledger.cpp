@@ -14,17 +14,22 @@ std::int64_t Ledger::lose(Entry& entry, const PartitionLog& log) {
   return lost;
 }
 
+Ledger::History& Ledger::history_of(PartitionIndex partition) {
+  const auto index = static_cast<std::size_t>(partition.value());
+  if (index >= partitions_.size()) partitions_.resize(index + 1);
+  return partitions_[index];
+}
+
 Ledger::Lost Ledger::acknowledged(const ClientEffects::Acknowledged& records) {
   Lost lost;
   if (records.acks == Acks::kNone) return lost;  // nobody promised anything
   Entry entry{.epoch = records.epoch, .from = records.from, .to = records.from + records.records, .acks = records.acks};
   // Only an election can lose records. One that has overtaken the acknowledgement is judged by the log that it found.
-  const auto election = elections_.find(records.partition);
-  if (election != elections_.end() && election->second.epoch > records.epoch) {
-    if (const std::int64_t gone = lose(entry, election->second.log); gone > 0) lost[records.acks] += gone;
+  auto& [entries, election] = history_of(records.partition);
+  if (election && election->epoch > records.epoch) {
+    if (const std::int64_t gone = lose(entry, election->log); gone > 0) lost[records.acks] += gone;
   }
   if (entry.from == entry.to) return lost;
-  std::vector<Entry>& entries = partitions_[records.partition];
   // Several consumers read the same records.
   const bool goes_on = !entries.empty() && entries.back().epoch == entry.epoch && entries.back().acks == entry.acks &&
                        entries.back().from <= entry.from && entry.from <= entries.back().to;
@@ -37,9 +42,9 @@ Ledger::Lost Ledger::acknowledged(const ClientEffects::Acknowledged& records) {
 }
 
 Ledger::Lost Ledger::begins(PartitionIndex partition, LeaderEpoch epoch, const PartitionLog& log) {
-  elections_.insert_or_assign(partition, Election{epoch, log});
+  auto& [entries, election] = history_of(partition);
+  election = Election{epoch, log};
   Lost lost;
-  std::vector<Entry>& entries = partitions_[partition];
   for (Entry& entry : entries) {
     if (const std::int64_t gone = lose(entry, log); gone > 0) lost[entry.acks] += gone;
   }

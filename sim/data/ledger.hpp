@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "sim/data/client_effects.hpp"
@@ -32,10 +33,14 @@ class Ledger {
     LeaderEpoch epoch;
     PartitionLog log;  // of the leader at that time
   };
+  struct History {
+    std::vector<Entry> entries{};        // what is still there
+    std::optional<Election> election{};  // the latest
+  };
   [[nodiscard]] static std::int64_t lose(Entry& entry, const PartitionLog& log);
+  [[nodiscard]] History& history_of(PartitionIndex partition);
 
-  std::map<PartitionIndex, std::vector<Entry>> partitions_;  // what is still there
-  std::map<PartitionIndex, Election> elections_;              // the latest of each
+  std::vector<History> partitions_;  // by index
 };
 
 }  // namespace kraftsim::data

@@ -83,7 +83,7 @@ struct FetchRequest {
 struct Fetched {
   PartitionIndex partition{};
   Error error{};
-  std::vector<Run> records{};
+  Runs records{};
   Offset high_watermark{};
   std::optional<EpochEnd> diverging{};  // whoever asks has read what is no longer there
   Leadership now{};

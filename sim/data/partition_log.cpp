@@ -30,8 +30,8 @@ EpochEnd PartitionLog::end_of(LeaderEpoch epoch) const {
   return {.epoch = std::prev(next)->epoch, .end = end};
 }
 
-std::vector<Run> PartitionLog::read(Offset from, Offset to) const {
-  std::vector<Run> runs;
+Runs PartitionLog::read(Offset from, Offset to) const {
+  Runs runs;
   for (std::size_t i = 0; i < epochs_.size(); ++i) {
     const Offset begins = std::max(from, epochs_[i].offset);
     const Offset ends = std::min(to, i + 1 < epochs_.size() ? epochs_[i + 1].offset : end_);

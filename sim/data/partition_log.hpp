@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
+#include "core/base/inline_vector.hpp"
 
 namespace kraftsim::data {
 
@@ -18,6 +19,8 @@ struct Run {
   LeaderEpoch epoch;
   std::int64_t records = 0;
 };
+/// One for each leader epoch, so most reads have at most one.
+using Runs = kraft::InlineVector<Run, 1>;
 
 /// Where a log stops holding an epoch's records.
 struct EpochEnd {
@@ -44,7 +47,7 @@ class PartitionLog {
   /// Where the last epoch ends that is not later than `epoch` (OffsetsForLeaderEpoch, KIP-101).
   [[nodiscard]] EpochEnd end_of(LeaderEpoch epoch) const;
   /// The records from `from` up to `to`.
-  [[nodiscard]] std::vector<Run> read(Offset from, Offset to) const;
+  [[nodiscard]] Runs read(Offset from, Offset to) const;
   [[nodiscard]] bool holds(LeaderEpoch epoch, Offset offset) const;
 
  private:

@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include <boost/container/flat_map.hpp>
+
 #include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
 #include "sim/cluster/reason.hpp"
@@ -187,7 +189,7 @@ class ReplicaManager {
   // ---- the process ----
   bool runs_ = false;
   std::int64_t last_id_ = 0;
-  std::map<NodeId, Fetcher> fetchers_;
+  boost::container::flat_map<NodeId, Fetcher> fetchers_;
   std::map<PartitionIndex, Time> delayed_;  // not fetched before then, after an error
   std::vector<DelayedFetch> fetches_;
   std::vector<DelayedProduce> produces_;

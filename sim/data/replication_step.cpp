@@ -22,6 +22,7 @@ class RecoveryModel::Replication {
         progress_(model.brokers_.size()) {}
 
   void run() {
+    transfers_.reserve(model_.backlogs_.flows().size());
     for (auto& [ends, flow] : model_.backlogs_.flows()) {
       if (!flow.cohorts.empty()) accumulate(model_.at(ends.first), ends.second, flow);
     }
