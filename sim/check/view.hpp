@@ -273,6 +273,12 @@ inline constexpr Facets kTopic<kraft::raft::EndQuorumEpochRequest> = about::kEle
   return asked.last_epoch < own.epoch || (asked.last_epoch == own.epoch && asked.last_offset < own.offset);
 }
 
+/// The candidate has records of the epoch of its candidacy, so that epoch has had a leader and voters reject the
+/// request as invalid. Kafka resumes a lost candidacy after a restart (QuorumState.initialize), and then sends this.
+[[nodiscard]] inline bool is_for_decided_epoch(const kraft::raft::VoteRequest& request) {
+  return !request.pre_vote && request.last_epoch == request.epoch;
+}
+
 /// One value per node, by the step's index; made at first use.
 template <class T>
 class PerNode {

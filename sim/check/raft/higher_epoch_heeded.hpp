@@ -19,6 +19,8 @@ class HigherEpochHeeded {
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (step.received == nullptr || !now.up) return {};
+    const auto* vote = get_if<kraft::raft::VoteRequest>(&step.received->body);
+    if (vote != nullptr && is_for_decided_epoch(*vote)) return {};
     const auto told = visit(kraft::overloaded{
                                      [](const kraft::raft::VoteRequest& request) { return request.epoch; },
                                      [](const kraft::raft::BeginQuorumEpochRequest& request) { return request.epoch; },

@@ -19,7 +19,7 @@ class VoteRepeated {
 
   [[nodiscard]] Broken check(const Step& step) const {
     const auto* ask = step.received == nullptr ? nullptr : get_if<kraft::raft::VoteRequest>(&step.received->body);
-    if (ask == nullptr || ask->pre_vote || !same_process(step)) return {};
+    if (ask == nullptr || ask->pre_vote || is_for_decided_epoch(*ask) || !same_process(step)) return {};
     const NodeState& before = *step.before;
     // Elsewhere the vote is its own, or the epoch has its leader.
     if (before.role != kraft::raft::Role::kUnattached && before.role != kraft::raft::Role::kProspective) return {};

@@ -1032,6 +1032,28 @@ TEST_CASE("VoteRepeated fires on a voter that does not say its vote again") {
   CHECK_FALSE(h.broken(2, {.received = asked(1, false)}));  // the epoch has its leader
 }
 
+TEST_CASE("A candidate with records of its own epoch gets no vote and advances no epoch") {
+  const auto request = [](int last_epoch) {
+    return message(1, 2, 7,
+                   raft::VoteRequest{.epoch = Epoch(5),
+                                     .candidate = {NodeId(1), {}},
+                                     .voter = {NodeId(2), {}},
+                                     .last_epoch = Epoch(last_epoch),
+                                     .last_offset = Offset(1)});
+  };
+  History<VoteRepeated> voter;
+  voter.be(2, Role::kUnattached, 5);
+  voter[2].view.disk_state = on_disk(5, {}, 1);
+  CHECK_FALSE(voter.broken(2, {}));
+  CHECK(voter.broken(2, {.received = request(4)}));
+  CHECK_FALSE(voter.broken(2, {.received = request(5)}));
+
+  History<HigherEpochHeeded> behind;
+  behind.be(2, Role::kUnattached, 4);
+  CHECK(behind.broken(2, {.received = request(4)}));
+  CHECK_FALSE(behind.broken(2, {.received = request(5)}));
+}
+
 TEST_CASE("A change of the voters needs the one before committed, and something of the leader's own epoch") {
   const auto change = [](int offset, int epoch, std::vector<int> ids) {
     return records::make_batch(Offset(offset), Epoch(epoch), Time{}, records::ControlRecords{voters(std::move(ids))});

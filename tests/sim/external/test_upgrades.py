@@ -148,6 +148,7 @@ def test_python_generates_the_same_upgrade_as_the_command(kafka_engine, tmp_path
         ("3.9.2,4.1.1", "4.4.0", 60527),  # the same with streams.version, while the model follows the controller
         ("4.2.0,4.3.2", "4.4.0", 70271),  # a number at its limit would disable ELR
         ("3.9.2,4.0.0,4.1.1", "4.3.2", 70404),  # the first leader loses its bootstrap records
+        ("3.9.2,4.0.0,4.1.1", "4.3.2", 80412),  # a restarted node resumes a candidacy in an epoch that has a leader
     ],
 )
 def test_a_rare_upgrade_has_no_unexplained_violation(kafka_engine, tmp_path, older, newer, seed):
