@@ -103,7 +103,8 @@ def run(bug: str, *options: str) -> tuple[int, Json]:
     remaining = iter(timeline)
     for pattern in CASES[bug].setup:
         assert any(re.search(pattern, text) for text in remaining), (pattern, timeline)
-    assert result["commit_latency_ns"]["count"] > 0
+    # This bug ends the run before the first commit.
+    assert result["commit_latency_ns"]["count"] > 0 or "lost_bootstrap_records" in hits(result)
     return done.returncode, result
 
 
