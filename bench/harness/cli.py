@@ -19,7 +19,7 @@ from .options import Options, ProgramError
 from .output import Record, notice, show
 from .process import INTERRUPTS, BenchError
 
-DEFAULT_BASE = "73101d0"  # the latest release
+DEFAULT_BASE = "c5849e73"  # the latest release
 INTERRUPTED = 130
 DESCRIPTION = """\
 Benchmarks kraftsim with all invariants checked. Use an otherwise idle machine.
