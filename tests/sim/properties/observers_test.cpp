@@ -63,7 +63,7 @@ struct LogWitness {
     if (log == nullptr || log->high_watermark() <= high_watermark) return;
     high_watermark = log->high_watermark();
     const kraft::Offset last(high_watermark.value() - 1);
-    committed[log->read(last, high_watermark).at(0).epoch] = last;
+    committed[log->read(last, high_watermark).front().epoch] = last;
   }
 };
 
