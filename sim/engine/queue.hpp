@@ -4,13 +4,14 @@
 // future. Only 24-byte keys are ordered; the bodies lie still in a slab. Cancelling marks a slot; the key is dropped
 // when it surfaces. Every event knows its cause: the event during which it was scheduled.
 //
-// Most events (messages, CPU turns, writes) are due before all the timers that fill the queue. Their keys go into a
-// short sorted array and never enter the 4-ary heap that holds the rest.
+// The earliest keys are in a sorted array, which holds all events of a small cluster. Taking one from it is free, and
+// most new events (messages, CPU turns, writes) belong near its end. A 4-ary heap holds the keys that do not fit.
 //
 // Equal times keep the order of scheduling. `shuffle_ties(rng)` permutes them instead, which shows code that leans on
 // that order. It must not know what a body means.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -131,6 +132,8 @@ class EventQueue {
     std::uint32_t next_free = kNoSlot;
   };
   static constexpr std::uint32_t kNoSlot = UINT32_MAX;
+  static constexpr std::uint32_t kMostSoon = 256;
+  static constexpr std::uint32_t kMostSteps = 8;  // of a linear search; beyond that, a binary search is cheaper
 
   std::uint32_t add_slot(Time at, EventId cause, Place place) {
     if (first_free_ == kNoSlot) grow();
@@ -141,14 +144,26 @@ class EventQueue {
     slot.cause = cause;
     ++pending_;
     const Key key{at, ties_ ? ties_->next() : place.after, place.rank, index};
-    if (soon_count_ == soon_.size() || (!heap_.empty() && heap_.front().before(key))) {
-      push_late(key);
-      return index;
+    if (soon_count_ == kMostSoon) spill();
+    if (!heap_.empty() && heap_.front().before(key)) {
+      push_key(key);
+    } else {
+      insert_soon(key);
     }
+    return index;
+  }
+  void insert_soon(const Key& key) {
     std::uint32_t hole = soon_count_++;
+    if (hole >= kMostSteps && soon_[hole - kMostSteps].before(key)) return insert_far(key, hole);
     for (; hole > 0 && soon_[hole - 1].before(key); --hole) soon_[hole] = soon_[hole - 1];
     soon_[hole] = key;
-    return index;
+  }
+  /// Inserts the key among the first `count` keys of `soon_`.
+  [[gnu::noinline]] void insert_far(Key key, std::uint32_t count) {
+    Key* const end = soon_.data() + count;
+    Key* const place = std::partition_point(soon_.data(), end, [&](const Key& other) { return key.before(other); });
+    std::copy_backward(place, end, end + 1);
+    *place = key;
   }
   [[gnu::noinline]] void grow() {
     first_free_ = static_cast<std::uint32_t>(slots_.size());
@@ -171,20 +186,27 @@ class EventQueue {
       } else if (heap_.empty()) {
         return;
       } else {
-        soon_[soon_count_++] = heap_.front();
-        pop_key();
+        refill();
       }
     }
   }
 
-  /// Adds a key to the heap. If `soon_` is full, it is emptied into the heap, because the key may precede its keys.
-  [[gnu::noinline]] void push_late(Key key) {
-    push_key(key);
-    if (soon_count_ < soon_.size()) return;
-    while (soon_count_ > 0) push_key(soon_[--soon_count_]);
-    find_first();
+  /// Moves the later half of a full `soon_` to the heap.
+  [[gnu::noinline]] void spill() {
+    constexpr std::uint32_t kHalf = kMostSoon / 2;
+    for (std::uint32_t i = 0; i < kHalf; ++i) push_key(soon_[i]);
+    std::copy(soon_.begin() + kHalf, soon_.end(), soon_.begin());
+    soon_count_ = kMostSoon - kHalf;
   }
-  void push_key(const Key& key) {
+  /// Moves the earliest keys of the heap to an empty `soon_`.
+  [[gnu::noinline]] void refill() {
+    soon_count_ = static_cast<std::uint32_t>(std::min<std::size_t>(heap_.size(), kMostSoon / 4));
+    for (std::uint32_t i = soon_count_; i > 0; --i) {
+      soon_[i - 1] = heap_.front();
+      pop_key();
+    }
+  }
+  [[gnu::noinline]] void push_key(Key key) {
     std::size_t hole = heap_.size();
     heap_.push_back(key);
     while (hole > 0) {
@@ -216,8 +238,7 @@ class EventQueue {
     heap_[hole] = last;
   }
 
-  // Has room for a leader's responses to all waiting fetches of a typical cluster.
-  std::array<Key, 48> soon_{};  // the earliest is last; all precede every key in `heap_`
+  std::array<Key, kMostSoon> soon_{};  // the earliest is last; all precede every key in `heap_`
   std::uint32_t soon_count_ = 0;
   std::uint32_t first_free_ = kNoSlot;
   std::vector<Key> heap_;

@@ -117,6 +117,34 @@ TEST_CASE("any sequence of operations agrees with an ordered map, and so does a 
   CHECK(ok);
 }
 
+TEST_CASE("a queue that grows to thousands of events and drains again agrees with an ordered map") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    kraft::Rng rng(seed);
+    Queue queue;
+    std::map<std::pair<std::int64_t, EventId>, Handle> oracle;
+    std::int64_t now = 0;
+    for (int step = 0; step < 8000; ++step) {
+      const bool grows = step / 2000 % 2 == 0;
+      if (oracle.empty() || rng.chance(grows ? 4 : 1, 5)) {
+        const std::uint64_t horizon = std::uint64_t{1} << rng.below(16);
+        const std::int64_t at = now + static_cast<std::int64_t>(rng.below(horizon));
+        const Handle handle = queue.schedule(at_nanos(at), 0, std::string());
+        oracle[{at, handle.id}] = handle;
+      } else if (rng.chance(1, 4)) {
+        const auto cancelled = std::next(oracle.begin(), static_cast<std::ptrdiff_t>(rng.below(oracle.size())));
+        REQUIRE(queue.cancel(cancelled->second));
+        oracle.erase(cancelled);
+      } else {
+        REQUIRE(queue.pop().id == oracle.begin()->first.second);
+        now = oracle.begin()->first.first;
+        oracle.erase(oracle.begin());
+      }
+    }
+    CHECK(queue.pending() == oracle.size());
+  }
+}
+
 TEST_CASE("shuffled ties: times keep their order, equal times do not, and the stream decides how") {
   const auto run = [](std::uint64_t seed) {
     Queue queue;
