@@ -43,7 +43,6 @@ void AdminClient::retry(Time now, Call call) {
     if (controller_ == state.assigned) controller_.reset();
   }
   back_off(now, call, state, kraft::Error::kNotController);
-  drop_stale_deadlines();
 }
 
 std::optional<Time> AdminClient::end(Call call) {
@@ -52,8 +51,8 @@ std::optional<Time> AdminClient::end(Call call) {
   State& state = found->second;
   const Time submitted = state.submitted;
   unassign(state);
+  set_deadline(call, state, kraft::kNever);
   calls_.erase(found);
-  drop_stale_deadlines();
   return submitted;
 }
 
@@ -61,8 +60,8 @@ AdminClient::Due AdminClient::poll(world::World& world) {
   const Time now = world.now();
   Due due;
   if (refresh_ && refresh_->deadline <= now) close(world, refresh_->broker);
-  for (; !deadlines_.empty() && deadlines_.top().first <= now; drop_stale_deadlines()) {
-    const Call call = deadlines_.top().second;
+  while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
+    const Call call = deadlines_.begin()->second;
     State& state = calls_.at(call);
     if (state.failure || state.submitted + call_timeout() <= now) {
       expire(world, call, state, due);
@@ -80,13 +79,13 @@ AdminClient::Due AdminClient::poll(world::World& world) {
 }
 
 Time AdminClient::wake_at() const {
-  return std::min(deadlines_.empty() ? kraft::kNever : deadlines_.top().first,
+  return std::min(deadlines_.empty() ? kraft::kNever : deadlines_.begin()->first,
                   refresh_ ? refresh_->deadline : next_refresh());
 }
 
 /// The call has no time or no retries left. Its state stays until `end`.
 void AdminClient::expire(world::World& world, Call call, State& state, Due& due) {
-  state.deadline = kraft::kNever;
+  set_deadline(call, state, kraft::kNever);
   due.failed.emplace_back(call, state.failure.value_or(kraft::Error::kRequestTimedOut));
   if (state.failure) return;
   const char* const key = settings_.api_timeout ? keys::kDefaultApiTimeout.name : keys::kRequestTimeout.name;
@@ -171,9 +170,7 @@ void AdminClient::back_off(Time now, Call call, State& state, kraft::Error error
 std::vector<AdminClient::Call> AdminClient::connection_lost(Time now, const world::ConnectionLost& lost) {
   if (is_broker(lost.peer)) brokers_.failed(lost.peer, lost.timed_out.has_value());
   // The lookup of the quorum leader is not simulated, so the retry backoff alone paces such a call.
-  std::vector<Call> calls = fail_calls(now, lost.peer, lost.was_established || !is_broker(lost.peer));
-  drop_stale_deadlines();
-  return calls;
+  return fail_calls(now, lost.peer, lost.was_established || !is_broker(lost.peer));
 }
 
 /// After a request timeout.
@@ -241,21 +238,26 @@ void AdminClient::receive(world::World& world, NodeId broker, const ClusterMetad
     }
     schedule(call, state, std::max(now, state.not_before));
   }
-  drop_stale_deadlines();
 }
 
 // ---- deadlines ----
 
 void AdminClient::schedule(Call call, State& state, Time next) {
-  const Time deadline = std::min(next, state.submitted + call_timeout());
-  if (std::exchange(state.deadline, deadline) != deadline) deadlines_.emplace(deadline, call);
+  set_deadline(call, state, std::min(next, state.submitted + call_timeout()));
 }
 
-void AdminClient::drop_stale_deadlines() {
-  for (; !deadlines_.empty(); deadlines_.pop()) {
-    const auto found = calls_.find(deadlines_.top().second);
-    if (found != calls_.end() && found->second.deadline == deadlines_.top().first) return;
+void AdminClient::set_deadline(Call call, State& state, Time deadline) {
+  const Time previous = std::exchange(state.deadline, deadline);
+  if (previous == deadline) return;
+  if (previous == kraft::kNever) {
+    deadlines_.emplace(deadline, call);
+    return;
   }
+  auto entry = deadlines_.extract({previous, call});
+  ENSURE(!entry.empty(), "every deadline is in the index");
+  if (deadline == kraft::kNever) return;
+  entry.value().first = deadline;
+  deadlines_.insert(deadlines_.end(), std::move(entry));  // a new deadline is usually the latest
 }
 
 }  // namespace kraftsim::cluster

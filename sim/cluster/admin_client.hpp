@@ -8,10 +8,9 @@
 
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
-#include <queue>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -97,7 +96,7 @@ class AdminClient {
   void unassign(State& state);
   void back_off(Time now, Call call, State& state, kraft::Error error);
   void schedule(Call call, State& state, Time next);
-  void drop_stale_deadlines();
+  void set_deadline(Call call, State& state, Time deadline);
   void close(world::World& world, NodeId node);
   std::vector<Call> fail_calls(Time now, NodeId node, bool were_sent);
   void refresh_metadata(world::World& world);
@@ -116,10 +115,8 @@ class AdminClient {
   std::optional<Duration> first_metadata_age_;  // if the first refresh is due earlier than the later ones
 
   std::map<Call, State> calls_;
-  std::map<NodeId, std::int64_t> load_;  // assigned calls
-  /// Holds the deadline of every call, and stale entries. Between calls of public functions the top one is not stale.
-  using Deadline = std::pair<Time, Call>;
-  std::priority_queue<Deadline, std::vector<Deadline>, std::greater<>> deadlines_;
+  std::map<NodeId, std::int64_t> load_;        // assigned calls
+  std::set<std::pair<Time, Call>> deadlines_;  // an index of the calls whose deadline is not kNever
 };
 
 }  // namespace kraftsim::cluster
