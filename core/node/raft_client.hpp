@@ -73,8 +73,8 @@ class BasicRaftClient {
     Time appended{};
     std::optional<Time> durable;
   };
-  void check_for_news(Time now, RaftEffects& effects);
-  void make_news(Time now, const raft::LeaderAndEpoch& leader, bool leads, RaftEffects& effects);
+  [[gnu::always_inline]] inline void check_for_news(Time now, RaftEffects& effects);
+  [[gnu::noinline]] void make_news(Time now, const raft::LeaderAndEpoch& leader, bool leads, RaftEffects& effects);
   void note_appended(Time now, const raft::Appended& appended, RaftNews& news);
   void note_committed(Time now, RaftEffects& effects);
   void tell_committed(RaftNews& news);

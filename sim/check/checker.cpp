@@ -98,7 +98,7 @@ const std::vector<Card>& invariants() {
 
 std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cluster,
                                               const world::Happening& happening) {
-  if (cluster.touched() == nullptr) return {};
+  if (cluster.touched() == nullptr) return std::nullopt;
   if (!cluster.also_touched().empty()) return after_shared_event(cluster, happening);
   return after_step(cluster, cluster.touched(), happening, cluster.sent(), cluster.votes_cast());
 }
@@ -262,7 +262,7 @@ template <class Invariant, class... Others>
 
 // The order of the invariants decides which one is reported. Each call groups neighbours that look at similar steps.
 // The `check` of an invariant that runs at most events is always inlined, since a call costs as much as its work.
-bool Checker::check_messages(const Step& step) {
+[[gnu::flatten]] bool Checker::check_messages(const Step& step) {
   if (step.is_about(Markers::kHears)) markers_.hear(step);
   return violates(step, vote_once_, observer_only_follows_, vote_repeated_, vote_needs_up_to_date_log_,
                   live_follower_denies_pre_vote_, pre_vote_changes_nothing_, candidacy_needs_pre_votes_,

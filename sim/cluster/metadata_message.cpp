@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/channels.hpp"
 #include "sim/engine/fingerprint.hpp"
 
 namespace kraftsim::cluster {
@@ -21,11 +20,6 @@ std::int64_t MetadataMessage::size_bytes() const {
 }
 
 std::uint64_t MetadataMessage::fingerprint() const { return engine::fingerprint(response_); }
-
-const MetadataMessage* metadata_message(const world::Arrived& arrived) {
-  const bool is_admin = arrived.channel == channel::kKraftAdmin || arrived.channel == channel::kZookeeperAdmin;
-  return is_admin ? dynamic_cast<const MetadataMessage*>(arrived.payload.get()) : nullptr;
-}
 
 void answer_metadata_request(world::World& world, const world::Arrived& request, ClusterMetadata metadata) {
   world.respond(request.node, request.from, kraft::share<MetadataMessage>(std::move(metadata)), request.channel,

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
+#include "sim/cluster/channels.hpp"
 #include "sim/world/world.hpp"
 
 namespace kraftsim::cluster {
@@ -34,7 +35,10 @@ class MetadataMessage final : public world::Payload {
 };
 
 /// nullptr if the message is of another kind.
-[[nodiscard]] const MetadataMessage* metadata_message(const world::Arrived& arrived);
+[[nodiscard]] inline const MetadataMessage* metadata_message(const world::Arrived& arrived) {
+  const bool is_admin = arrived.channel == channel::kKraftAdmin || arrived.channel == channel::kZookeeperAdmin;
+  return is_admin ? dynamic_cast<const MetadataMessage*>(arrived.payload.get()) : nullptr;
+}
 void answer_metadata_request(world::World& world, const world::Arrived& request, ClusterMetadata metadata);
 
 }  // namespace kraftsim::cluster

@@ -22,7 +22,7 @@ class HostedReplica {
     native_ ? native_->step(now, std::move(input), effects) : external_->step(now, std::move(input), effects);
   }
   void step(kraft::Time now, const kraft::raft::Message& message, kraft::node::RaftEffects& effects) {
-    native_ ? native_->step(now, message, effects) : external_->step(now, kraft::raft::Receive{message}, effects);
+    native_ ? native_->step(now, message, effects) : step_external(now, message, effects);
   }
   /// An external client keeps its schedule.
   void reschedule(kraft::Time now, const kraft::NextRun& next_run) {
@@ -67,6 +67,11 @@ class HostedReplica {
   [[nodiscard]] kraft::Time wake_at() const { return native_ ? own().wake_at() : other().wake_at; }
 
  private:
+  /// Out of line, so that native steps do not set up a stack frame for the copy of the message.
+  [[gnu::noinline]] void step_external(kraft::Time now, const kraft::raft::Message& message,
+                                       kraft::node::RaftEffects& effects) {
+    external_->step(now, kraft::raft::Receive{message}, effects);
+  }
   // NOLINTNEXTLINE(bugprone-unchecked-optional-access): every caller checks.
   [[nodiscard]] const kraft::raft::Replica& own() const { return native_->replica(); }
   [[nodiscard]] const external::ReplicaState& other() const { return external_->state(); }

@@ -234,7 +234,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] bool install(Host& host);
   void record_voters(Host& host);
   void check_leader(Host& host);
-  [[nodiscard]] bool lacks_address(const Host& host, NodeId peer) const;
+  [[nodiscard, gnu::noinline]] bool lacks_address(const Host& host, NodeId peer) const;
   void note_uncounted_voter(const Host& host, NodeId leader);
   void emit_upgrade(NodeId id, cluster::UpgradeEvent&& event);
 
@@ -253,7 +253,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] bool refuses_kraft_version(const Host& host, std::int16_t level);
   /// True if the request was refused before it reached the replica.
   [[nodiscard]] bool refuses(Host& host, const kraft::raft::Message& request);
-  void fit_to_receiver(kraft::raft::Message& message);
+  [[gnu::noinline]] void fit_to_receiver(kraft::raft::Message& message);
 
   // ---- the recovery model (broker_recovery.cpp) ----
   void continue_startup(Host& host);
@@ -271,7 +271,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void arrived(Host& host, const world::Arrived& message);
   template <class Message>
   void note_arrival(Host& host, world::ThreadNumber thread, const world::Arrived& arrived, const Message& message);
-  void rpc_arrived(Host& host, const world::Arrived& arrived, const kraft::node::Rpc& rpc);
+  [[gnu::noinline]] void rpc_arrived(Host& host, const world::Arrived& arrived, const kraft::node::Rpc& rpc);
   [[nodiscard]] bool is_gone(const Host& host) const;
   void tell_raft(Host& host, world::ThreadNumber from, kraft::raft::Input&& input);
   void tell_main(Host& host, world::ThreadNumber from, kraft::node::Input&& input);
@@ -285,13 +285,13 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<kraft::metadata::TopicPartition> lacking(const Host& host) const;
   [[nodiscard]] static std::int64_t begins_to_lead(kraft::NodeId broker, const kraft::node::RaftNews& news);
   void settle_raft(Host& host);
-  void close_timed_out(Host& host, NodeId peer, world::Channel channel);
+  [[gnu::noinline]] void close_timed_out(Host& host, NodeId peer, world::Channel channel);
   void settle(Host& host, world::ThreadNumber thread);
   void perform(Host& host, kraft::raft::Persist&& persist);
   void finish_write(Host& host);
   void go_on_after_write(Host& host, kraft::raft::Persist&& done);
-  void send(Host& host, kraft::raft::Message&& message);
-  void report_unreachable(const Host& host, const Host& asked, std::string_view api);
+  [[gnu::noinline, gnu::flatten]] void send(Host& host, kraft::raft::Message&& message);
+  [[gnu::noinline]] void report_unreachable(const Host& host, const Host& asked, std::string_view api);
   void request(Host& host, NodeId to, world::PayloadRef payload, world::Channel channel);
   void answer(Host& host, world::ThreadNumber thread, NodeId to, kraft::CorrelationId id, world::PayloadRef payload);
   void note_vote(const kraft::raft::Message& message);

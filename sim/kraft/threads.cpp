@@ -46,7 +46,7 @@ Time end_of_poll(const HostedReplica& replica, Time now, Time deadline) {
 }
 
 /// The JVM loads and links the code of a role when the process first enters it.
-void charge_first_use(world::World& world, Host& host) {
+[[gnu::always_inline]] inline void charge_first_use(world::World& world, Host& host) {
   const auto role = static_cast<std::uint8_t>(1U << static_cast<unsigned>(host.replica()->role()));
   if ((host.process.roles_entered & role) != 0) return;
   host.process.roles_entered |= role;

@@ -45,9 +45,9 @@ class Clock {
   static constexpr std::int64_t kMillion = 1'000'000;
 
   [[nodiscard]] [[gnu::noinline]] Time raw(Time now) const {
-    __extension__ using Wide = __int128;
+    // elapsed * drift / 10^6 in two parts, so that the product fits into 64 bits.
     const Duration elapsed = now - true_;
-    return local_ + elapsed + Duration(static_cast<std::int64_t>(Wide{elapsed.count()} * drift_ppm_ / kMillion));
+    return local_ + elapsed + elapsed / kMillion * drift_ppm_ + elapsed % kMillion * drift_ppm_ / kMillion;
   }
   [[nodiscard]] [[gnu::noinline]] Time skewed_reads_at(Time local, Time now) const {
     if (read(now) >= local) return now;

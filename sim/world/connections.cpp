@@ -21,7 +21,7 @@ void World::request(NodeId from, NodeId to, PayloadRef payload, Channel channel)
   Process& sender = running(from);
   const std::uint32_t index = network_.connection(from, to, channel);
   Connection& connection = network_[index];
-  close_if_idle(connection);
+  if (is_idle(connection)) close_idle(connection);
   switch (connection.state) {
     case Connection::Client::kClosed: open(index, std::move(payload)); break;
     case Connection::Client::kConnecting: connection.waiting.push_back(std::move(payload)); break;
@@ -40,8 +40,7 @@ bool World::is_idle(const Connection& connection) const {
          connection.state == Connection::Client::kEstablished;
 }
 
-void World::close_if_idle(Connection& connection) {
-  if (!is_idle(connection)) return;
+void World::close_idle(Connection& connection) {
   connection.close_client(Connection::Client::kClosed);
   connection.close_server();
 }
@@ -306,15 +305,18 @@ void World::send(Process& sender, ConnectionRef ref, Direction direction, Payloa
 
 void World::transmit(Connection& connection, Deliver&& message) {
   const Network::Arrival arrival = network_.transmit(connection, message.direction, message.departs, *message.payload);
-  if (!network_.is_whole(connection, message.direction) && !network_.is_cut(connection, message.direction)) {
+  if (!network_.is_whole(connection, message.direction)) apply_damage(connection, message, arrival);
+  push(arrival.at, std::move(message));
+}
+
+void World::apply_damage(const Connection& connection, const Deliver& message, Network::Arrival arrival) {
+  if (!network_.is_cut(connection, message.direction)) {
     note_damage(connection, arrival.at - network_.last_damage().delay, arrival.at, /*is_delay=*/true);
   }
-  if (arrival.copy_at) {
-    Deliver copy = message;
-    copy.duplicate = true;
-    push(*arrival.copy_at, std::move(copy));
-  }
-  push(arrival.at, std::move(message));
+  if (!arrival.copy_at) return;
+  Deliver copy = message;
+  copy.duplicate = true;
+  push(*arrival.copy_at, std::move(copy));
 }
 
 bool World::is_silent(ConnectionRef ref, Direction direction) const {
@@ -466,7 +468,7 @@ void World::close_connections(NodeId node, bool silently, Time departs) {
   for (std::uint32_t index = 0; index < network_.connection_count(); ++index) {
     Connection& connection = network_[index];
     if (connection.client != node && connection.server != node) continue;
-    close_if_idle(connection);
+    if (is_idle(connection)) close_idle(connection);
     const ConnectionRef client_end{index, connection.generation};
     const ConnectionRef server_end{index, connection.server_generation};
     if (connection.client == node) {

@@ -96,7 +96,8 @@ void World::add_to_digest(const T& event) {
   }
 }
 
-const Happening* World::advance(Time until) {
+/// Most events deliver a message, so that case is compiled into the loop.
+[[gnu::flatten]] const Happening* World::advance(Time until) {
   if (told_) {
     // Only now is it known how long the thread is busy with what it was told.
     Process& process = at(told_->node);
@@ -109,7 +110,13 @@ const Happening* World::advance(Time until) {
     current_ = event.id;
     cause_ = event.cause;
     ++events_;
-    if (trace_.enabled() ? dispatch_traced(event.body) : dispatch(event.body)) return &happening_;
+    if (trace_.enabled()) {
+      if (dispatch_traced(event.body)) return &happening_;
+    } else if (auto* message = get_if<Deliver>(&event.body)) {
+      if (digest_and_handle(*message)) return &happening_;
+    } else if (dispatch(event.body)) {
+      return &happening_;
+    }
   }
   current_ = 0;
   if (until != kNever) now_ = std::max(now_, until);
@@ -117,11 +124,7 @@ const Happening* World::advance(Time until) {
 }
 
 bool World::dispatch(Event& event) {
-  const auto digest_and_handle = [this](auto& body) {
-    add_to_digest(body);
-    return handle(body);
-  };
-  return visit(digest_and_handle, event);
+  return visit([this](auto& body) { return digest_and_handle(body); }, event);
 }
 
 bool World::dispatch_traced(Event& event) {
@@ -214,21 +217,24 @@ void World::occupy(ThreadOf who, Duration cpu) {
   const Time begins = process.ready_at(thread, now_);
   const Machine& machine = machines_[process.machine];
   const bool full_speed = machine.cores == 0 && process.cpu_percent == 100 && machine.percent == 100;
-  thread.busy_until = begins + (full_speed ? cpu : slowed(process, thread, begins, cpu));
-  if (!full_speed) note_slowed(process, thread, begins);
+  if (!full_speed) return occupy_slowed(process, thread, begins, cpu);
+  thread.busy_until = begins + cpu;
 }
 
 /// A machine shares its cores evenly among all threads that compute there. How many these are is taken for the whole
 /// piece of work as it was at its beginning.
-Duration World::slowed(const Process& process, const Thread& thread, Time begins, Duration cpu) const {
+void World::occupy_slowed(const Process& process, Thread& thread, Time begins, Duration cpu) {
   const Machine& machine = machines_[process.machine];
-  const Duration own = at_its_pace(process, cpu);
-  if (machine.cores == 0) return own;
-  std::int32_t computing = 1;
-  for (const NodeId node : machine.nodes) {
-    for (const Thread& other : at(node).threads) computing += &other != &thread && other.busy_until > begins ? 1 : 0;
+  Duration length = at_its_pace(process, cpu);
+  if (machine.cores != 0 && length != Duration::zero()) {
+    std::int32_t computing = 1;  // this thread, whose earlier work has ended by `begins`
+    for (const NodeId node : machine.nodes) {
+      for (const Thread& other : at(node).threads) computing += other.busy_until > begins ? 1 : 0;
+    }
+    if (computing > machine.cores) length = length * computing / machine.cores;
   }
-  return computing <= machine.cores ? own : own * computing / machine.cores;
+  thread.busy_until = begins + length;
+  note_slowed(process, thread, begins);
 }
 
 /// What is ready soon is taken over at once, in the same event, and the thread counts as busy until it can begin: most

@@ -284,7 +284,12 @@ class World {
 
  private:
   // ---- the event loop: true if something was told ----
-  bool dispatch(Event& event);
+  template <class T>
+  bool digest_and_handle(T& event) {
+    add_to_digest(event);
+    return handle(event);
+  }
+  [[gnu::noinline]] bool dispatch(Event& event);
   [[gnu::noinline]] bool dispatch_traced(Event& event);
   bool handle(Nothing&);
   bool handle(Deliver& message);
@@ -319,14 +324,14 @@ class World {
     ENSURE(process.state != ProcessState::kDown, "a process that is down does nothing");
     return process;
   }
-  void arm_timer(Process& process, Thread& thread);
+  [[gnu::noinline, gnu::flatten]] void arm_timer(Process& process, Thread& thread);
   void rearm_timers(Process& process);
   /// Sees to it that the thread takes its next turn once it can.
-  void arm_cpu(Process& process, Thread& thread);
+  [[gnu::noinline]] void arm_cpu(Process& process, Thread& thread);
   void arm_cpus(Process& process);
   /// The thread deals with it now, or it waits in the inbox.
-  bool offer(Process& process, Thread& thread, Waiting&& item);
-  bool take_turn(Process& process, Thread& thread);
+  [[gnu::noinline]] bool offer(Process& process, Thread& thread, Waiting&& item);
+  [[gnu::flatten]] bool take_turn(Process& process, Thread& thread);
   bool tell(Process& process, Thread& thread, Waiting&& item);
   /// Makes `what` the present happening, of this thread.
   template <class T>
@@ -342,9 +347,8 @@ class World {
   [[nodiscard]] Duration at_its_pace(const Process& process, Duration cpu) const {
     return cpu * process.cpu_percent / 100 * machines_[process.machine].percent / 100;
   }
-  /// How long work that takes `cpu` by itself takes there if it begins then.
-  [[nodiscard]] [[gnu::noinline]] Duration slowed(const Process& process, const Thread& thread, Time begins,
-                                                  Duration cpu) const;
+  /// As `occupy`, for a process that is slowed or shares its cores.
+  [[gnu::noinline]] void occupy_slowed(const Process& process, Thread& thread, Time begins, Duration cpu);
   void crash_one(Process& process, bool machine);
   void pause_one(Process& process, Duration length);
   void launch(NodeId node, bool in_place);
@@ -357,9 +361,11 @@ class World {
 
   // ---- connections (connections.cpp) ----
   /// Begins a new generation of a closed connection, with `payload` as its first request.
-  void open(std::uint32_t index, PayloadRef&& payload);
-  void send(Process& sender, ConnectionRef ref, Direction direction, PayloadRef&& payload);
+  [[gnu::noinline]] void open(std::uint32_t index, PayloadRef&& payload);
+  [[gnu::flatten]] void send(Process& sender, ConnectionRef ref, Direction direction, PayloadRef&& payload);
   void transmit(Connection& connection, Deliver&& message);
+  /// Notes the delay on a link that is cut or damaged, and schedules the duplicate if the link has made one.
+  [[gnu::noinline]] void apply_damage(const Connection& connection, const Deliver& message, Network::Arrival arrival);
   void stall(Deliver&& message);
   /// Whether the receiver's process gets the message. If not, the message has been dropped, stalled or refused.
   [[gnu::noinline]] bool gets_through(Deliver& message);
@@ -376,7 +382,7 @@ class World {
   bool lose_client(ConnectionRef ref, std::optional<Duration> timed_out = {});
   bool tell_lost(ConnectionRef ref, std::optional<Duration> timed_out = {});
   [[nodiscard]] bool is_idle(const Connection& connection) const;
-  void close_if_idle(Connection& connection);
+  [[gnu::noinline]] static void close_idle(Connection& connection);
   void disconnect(std::uint32_t connection);
   void send_reset(ConnectionRef ref, Direction direction, Time departs);
   void close_connections(NodeId node, bool silently, Time departs);

@@ -190,7 +190,7 @@ void ZookeeperCluster::forget_last_event() {
 
 void ZookeeperCluster::handle(const world::Happening& happening) {
   forget_last_event();
-  if (data_->handle(*this, happening)) return settle_data();
+  if (data_->exists() && data_->handle(*this, happening)) return settle_data();
   Effects& fx = event_effects_;
   fx.clear();
   visit(overloaded{
@@ -429,7 +429,7 @@ void ZookeeperCluster::act(NodeId node, std::vector<Act>& acts) {
   acts.clear();
 }
 
-void ZookeeperCluster::set_timer(NodeId node, Time wake) {
+[[gnu::flatten]] void ZookeeperCluster::set_timer(NodeId node, Time wake) {
   if (const auto timer = timers_.try_emplace(node, kNever).first; timer->second != wake) {
     timer->second = wake;
     world_->set_timer({node, on(kMainThread)}, wake);
@@ -595,6 +595,7 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
 
 void ZookeeperCluster::take_observations(std::vector<cluster::Observation>& out) {
   if (spec_->recovery && data_.is_own()) data_->observe(observations_);
+  if (observations_.empty()) return;
   if (out.empty()) return out.swap(observations_);
   for (auto& observation : observations_) out.push_back(std::move(observation));
   observations_.clear();

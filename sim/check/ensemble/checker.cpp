@@ -34,7 +34,7 @@ const std::vector<Card>& ensemble_invariants() {
 std::optional<Violation> EnsembleChecker::after_event(const zookeeper::ZookeeperCluster& cluster,
                                                       const world::Happening& happening) {
   const auto* arrived = get_if<world::Arrived>(&happening.what);
-  if (arrived != nullptr && cluster::channel::is_data(arrived->channel)) return {};
+  if (arrived != nullptr && cluster::channel::is_data(arrived->channel)) return std::nullopt;
   if (arrived != nullptr && !zookeeper::carries_packets(*arrived)) arrived = nullptr;
   const NodeId node = visit(
       []<class What>(const What& what) {
