@@ -120,7 +120,7 @@ void read_placements(const cluster::ClusterSpec& spec, const cluster::ControlPla
       most = std::max(most, static_cast<std::int32_t>(inside));
     }
     std::ranges::sort(status.replicas);
-    ++counts[{.replicas = std::move(status.replicas),
+    ++counts[{.replicas = {status.replicas.begin(), status.replicas.end()},
               .leader = status.leader,
               .min_isr = status.min_isr,
               .bytes = group.is_implicit ? 0 : spec.recovery->partition_sizes.at(topic.group).bytes,

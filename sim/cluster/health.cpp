@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 
 #include "core/base/check.hpp"
 #include "sim/cluster/keys/keys.hpp"
@@ -10,7 +11,7 @@
 namespace kraftsim::cluster {
 namespace {
 
-bool is_among(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
+bool is_among(std::span<const NodeId> nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
 
 Obstacle partition_obstacle(Obstacle::Kind kind, std::int64_t partitions, const std::set<NodeId>& out_of_sync) {
   if (partitions == 0) return {};

@@ -8,15 +8,18 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
+#include "core/base/inline_vector.hpp"
 
 namespace kraftsim::cluster {
 
 struct PartitionStatus {
+  using Brokers = kraft::InlineVector<kraft::NodeId, 4>;
+
   std::string topic{};
   std::int32_t index = 0;
   std::optional<kraft::NodeId> leader{};
-  std::vector<kraft::NodeId> replicas{};  // empty only in PartitionsChanged, for a deleted partition
-  std::vector<kraft::NodeId> isr{};       // may still hold the last in-sync replica of a partition without a leader
+  Brokers replicas{};  // empty only in PartitionsChanged, for a deleted partition
+  Brokers isr{};       // may still hold the last in-sync replica of a partition without a leader
   /// The smallest ISR with which the leader accepts acks=all writes.
   std::int32_t min_isr = 1;
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include <boost/container/small_vector.hpp>
+
 #include "sim/cluster/recovery_costs.hpp"
 
 namespace kraftsim::data {
@@ -13,17 +15,17 @@ void ReplicaState::add_lag(std::int64_t change) {
   lag = std::clamp<std::int64_t>(lag + change, 0, most);
 }
 
-std::vector<const Cohort*> Backlogs::cohorts_of(std::int32_t partition) const {
-  std::vector<const Cohort*> cohorts;
+ReplicaCohorts Backlogs::cohorts_of(std::int32_t partition) const {
+  ReplicaCohorts cohorts;
   for (const Membership& replica : replicas_[static_cast<std::size_t>(partition)]) {
     cohorts.push_back(&flows_.at(replica.flow).cohorts.at(replica.cohort));
   }
   return cohorts;
 }
 
-void Backlogs::replace(std::int32_t partition, const std::vector<ReplicaState>& states) {
+void Backlogs::replace(std::int32_t partition, std::span<const ReplicaState> states) {
   std::vector<Membership>& present = replicas_[static_cast<std::size_t>(partition)];
-  std::vector<Membership> next(states.size());
+  boost::container::small_vector<Membership, 4> next(states.size());
   for (const Membership& replica : present) {
     const auto same = std::ranges::find(states, flows_.at(replica.flow).cohorts.at(replica.cohort).state);
     if (same == states.end()) {
@@ -35,7 +37,7 @@ void Backlogs::replace(std::int32_t partition, const std::vector<ReplicaState>& 
   for (std::size_t i = 0; i < states.size(); ++i) {
     if (next[i].cohort == 0) next[i] = insert(partition, states[i]);
   }
-  present = std::move(next);
+  present.assign(next.begin(), next.end());
 }
 
 Backlogs::Membership Backlogs::insert(std::int32_t partition, const ReplicaState& state) {

@@ -6,10 +6,12 @@
 
 #include <cstdint>
 #include <map>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "core/base/ids.hpp"
+#include "core/base/inline_vector.hpp"
 #include "core/base/time.hpp"
 
 namespace kraftsim::data {
@@ -52,6 +54,9 @@ struct Cohort {
   }
 };
 
+/// The cohorts of one partition's replicas.
+using ReplicaCohorts = kraft::InlineVector<const Cohort*, 4>;
+
 /// The replicas that one broker fetches from one leader.
 struct ReplicaFlow {
   std::map<std::uint64_t, Cohort> cohorts{};
@@ -65,8 +70,8 @@ class Backlogs {
   explicit Backlogs(std::int64_t partitions) : replicas_(static_cast<std::size_t>(partitions)) {}
 
   /// In the order of the assignment. Empty until the partition is created.
-  [[nodiscard]] std::vector<const Cohort*> cohorts_of(std::int32_t partition) const;
-  void replace(std::int32_t partition, const std::vector<ReplicaState>& states);
+  [[nodiscard]] ReplicaCohorts cohorts_of(std::int32_t partition) const;
+  void replace(std::int32_t partition, std::span<const ReplicaState> states);
 
   /// A cohort's state may be changed in place, except for its broker and leader.
   [[nodiscard]] Flows& flows() { return flows_; }

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include <boost/container/small_vector.hpp>
+
 #include "sim/data/config.hpp"
 #include "sim/data/page_cache.hpp"
 
@@ -247,7 +249,7 @@ void RecoveryModel::throttle(const cluster::Operation& reassignment) {
 }
 
 void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluster::PartitionStatus& status) {
-  const std::vector<const Cohort*> before = backlogs_.cohorts_of(partition);
+  const ReplicaCohorts before = backlogs_.cohorts_of(partition);
   const cluster::PartitionSize size = layout_->topics[topic_of(partition)].size;
   const auto state_of = [&](NodeId broker) {
     const auto known = std::ranges::find(before, broker, [](const Cohort* cohort) { return cohort->state.broker; });
@@ -262,7 +264,7 @@ void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluste
                         .throttle = throttle == throttles_.end() ? 0 : throttle->second};
   };
   const NodeId leader = status.leader.value_or(kNobody);
-  std::vector<ReplicaState> states;
+  boost::container::small_vector<ReplicaState, 4> states;
   for (const NodeId broker : status.replicas) {
     ReplicaState& state = states.emplace_back(state_of(broker));
     state.in_isr = std::ranges::count(status.isr, broker) > 0;
@@ -278,10 +280,10 @@ void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluste
   }
   for (const Cohort* cohort : before) --at(cohort->state.broker).replicas;
   if (!before.empty() && !states.empty()) note_departure(now, before, status);
-  backlogs_.replace(partition, states);
+  backlogs_.replace(partition, {states.data(), states.size()});
 }
 
-void RecoveryModel::note_departure(kraft::Time now, const std::vector<const Cohort*>& before,
+void RecoveryModel::note_departure(kraft::Time now, const ReplicaCohorts& before,
                                    const cluster::PartitionStatus& after) {
   NodeId departed = before.front()->state.leader;
   if (departed == kNobody) return;

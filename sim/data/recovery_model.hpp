@@ -114,7 +114,7 @@ class RecoveryModel {
   [[nodiscard]] cluster::LogLoading plan_loading(const world::World& world, const Broker& broker) const;
   void advance_loading(const world::World& world, Broker& broker);
   void update(kraft::Time now, std::int32_t partition, const cluster::PartitionStatus& status);
-  void note_departure(kraft::Time now, const std::vector<const Cohort*>& before, const cluster::PartitionStatus& after);
+  void note_departure(kraft::Time now, const ReplicaCohorts& before, const cluster::PartitionStatus& after);
   void advance_replication(const world::World& world);
 
   std::shared_ptr<const cluster::RecoverySpec> spec_;

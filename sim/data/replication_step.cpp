@@ -340,7 +340,7 @@ class RecoveryModel::Replication {
     const Topic& topic = model_.layout_->topics[number];
     IsrRequest request{
         .topic = static_cast<std::int32_t>(number), .topic_name = topic.name, .partition = partition - topic.first};
-    const std::vector<const Cohort*> replicas = model_.backlogs_.cohorts_of(partition);
+    const ReplicaCohorts replicas = model_.backlogs_.cohorts_of(partition);
     for (const Cohort* cohort : replicas) {
       const NodeId broker = cohort->state.broker;
       if (cohort->change == Cohort::Change::kJoin) request.joined.push_back(broker);

@@ -29,10 +29,8 @@ class StatusReader {
 
   cluster::PartitionStatus read(const kraft::TopicId& id, const kraft::metadata::Topic& topic, kraft::PartitionId index,
                                 const kraft::metadata::Partition& partition) {
-    cluster::PartitionStatus status{.topic = topic.name,
-                                    .index = index.value(),
-                                    .replicas = {partition.replicas.begin(), partition.replicas.end()},
-                                    .isr = {partition.isr.begin(), partition.isr.end()}};
+    cluster::PartitionStatus status{
+        .topic = topic.name, .index = index.value(), .replicas = partition.replicas, .isr = partition.isr};
     if (partition.leader != kraft::records::kNoLeader) status.leader = partition.leader;
     if (topic_ != id) {
       topic_ = id;
@@ -71,7 +69,10 @@ class StatusReader {
 std::vector<cluster::PartitionStatus> partition_statuses(const kraft::metadata::Image& image,
                                                          const cluster::ClusterSpec& spec) {
   StatusReader reader(image, spec);
+  std::size_t count = 0;
+  for (const auto& [id, topic] : image.topics) count += topic.partitions.size();
   std::vector<cluster::PartitionStatus> statuses;
+  statuses.reserve(count);
   for (const auto& [id, topic] : image.topics) {
     for (const auto& [index, partition] : topic.partitions) {
       statuses.push_back(reader.read(id, topic, index, partition));
@@ -104,6 +105,7 @@ cluster::PartitionsChanged changed_partitions(const kraft::metadata::Image& befo
   });
   // A configuration change can alter min.insync.replicas of any partition.
   if (before.settings.configs != after.settings.configs) existing = partition_statuses(after, spec);
+  if (changed.partitions.empty()) return {std::move(existing)};
   std::ranges::move(existing, std::back_inserter(changed.partitions));
   return changed;
 }

@@ -31,11 +31,13 @@ std::set<std::string> topics_of(const PartitionChange& change, const cluster::Cl
 
 std::optional<std::vector<NodeId>> PartitionChanges::target_of(const PartitionChange& change,
                                                                const cluster::PartitionStatus& status) const {
+  std::vector<NodeId> replicas(status.replicas.begin(), status.replicas.end());
   if (change.kind == PartitionChange::Kind::kPreferredElection) {
-    return status.leader == status.replicas.front() ? std::nullopt : std::optional(status.replicas);
+    return status.leader == replicas.front() ? std::nullopt : std::optional(replicas);
   }
-  const auto earlier = targets_.find({status.topic, status.index});
-  std::vector<NodeId> replicas = earlier == targets_.end() ? status.replicas : earlier->second;
+  if (const auto earlier = targets_.find({status.topic, status.index}); earlier != targets_.end()) {
+    replicas = earlier->second;
+  }
   if (std::ranges::count(replicas, change.from) == 0 || std::ranges::count(replicas, change.to) > 0)
     return std::nullopt;
   std::ranges::replace(replicas, change.from, change.to);

@@ -52,7 +52,7 @@ std::optional<std::int64_t> Simulation::metric(const std::string& name, const st
 }
 
 std::string Simulation::partitions() const {
-  const auto names = [this](const std::vector<cluster::NodeId>& nodes) {
+  const auto names = [this](const cluster::PartitionStatus::Brokers& nodes) {
     Document list = Document::array();
     for (const cluster::NodeId node : nodes) list.push_back(cluster::name(node, naming()));
     return list;
