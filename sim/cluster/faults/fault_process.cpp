@@ -70,12 +70,13 @@ std::string ClockFault::told(const Telling& of) const {
                      about(std::max(forward, back)));
 }
 
-std::vector<GcPauses> gc_pauses() {
+const std::vector<GcPauses>& gc_pauses() {
   using engine::Quantiles;
   using std::chrono::microseconds;
   using std::chrono::milliseconds;
   using std::chrono::seconds;
-  return {
+  // tidy: allow(static) because it is a constant table.
+  static const std::vector<GcPauses> kPauses = {
       // Kafka's documentation, LinkedIn: G1, 6 GB heap, p90 21 ms; the shape is a guess (lognormal, sigma 0.68).
       {"g1_6gb", Quantiles::from_points({{500'000, milliseconds(9)}, {900'000, milliseconds(21)},
                                          {990'000, milliseconds(44)}, {999'000, milliseconds(74)}})},
@@ -91,6 +92,7 @@ std::vector<GcPauses> gc_pauses() {
                                           {990'000, milliseconds(44)}, {999'000, milliseconds(220)},
                                           {999'001, seconds(8)}, {1'000'000, seconds(10)}})},
   };
+  return kPauses;
 }
 
 }  // namespace kraftsim::cluster

@@ -22,7 +22,7 @@ struct GcPauses {
   std::string_view name;
   engine::Quantiles length;
 };
-[[nodiscard]] std::vector<GcPauses> gc_pauses();
+[[nodiscard]] const std::vector<GcPauses>& gc_pauses();
 
 struct PauseFault {
   Whom node{};
@@ -34,8 +34,9 @@ struct PauseFault {
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span({.name = "for", .what = "Duration of the pause."}, length);
-    const std::vector<GcPauses> collectors = gc_pauses();
+    const std::vector<GcPauses>& collectors = gc_pauses();
     std::vector<std::string_view> names;
+    names.reserve(collectors.size());
     for (const GcPauses& pauses : collectors) names.push_back(pauses.name);
     std::optional<std::size_t> gc;  // a length by another name: it is written as one
     keys.word({.name = "gc",
