@@ -326,6 +326,7 @@ Json side_json(const Summary& summary, const SweepFacts& facts) {
   const bool raw = facts.samples;
   const Side& side = *summary.side;
   Json metrics = Json::object();
+  metrics.get_ref<Json::object_t&>().reserve(summary.metrics.size());  // growing would copy every sample
   for (const Samples& samples : summary.metrics) {
     if (!has_key(*samples.metric, side) || !facts.shows(*samples.metric)) continue;
     metrics[samples.metric->name] = metric_json(samples, side, raw);
