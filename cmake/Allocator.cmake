@@ -7,7 +7,7 @@ if(KRAFTSIM_MIMALLOC AND EXISTS "${KRAFTSIM_LIBRARIES}/mimalloc" AND NOT APPLE)
   # Compiled as C++, so that a failed allocation throws std::bad_alloc. malloc itself is not replaced.
   set(source ${PROJECT_BINARY_DIR}/generated/mimalloc.cpp)
   file(CONFIGURE OUTPUT ${source} CONTENT "#include <static.c>\n#include <mimalloc-new-delete.h>\n")
-  add_library(kraftsim_mimalloc OBJECT ${source})
+  add_library(kraftsim_mimalloc OBJECT ${source} cmake/huge_pages.cpp)
   target_include_directories(kraftsim_mimalloc PRIVATE ${KRAFTSIM_LIBRARIES}/mimalloc)
   target_compile_definitions(kraftsim_mimalloc PRIVATE NDEBUG)
   # As in its own build; otherwise each allocation in the Python module calls __tls_get_addr.
@@ -18,7 +18,7 @@ elseif(KRAFTSIM_MIMALLOC AND TARGET mimalloc)
   if(NOT APPLE)  # conda-forge's library does not replace operator new by itself
     set(source ${PROJECT_BINARY_DIR}/generated/mimalloc_new.cpp)
     file(CONFIGURE OUTPUT ${source} CONTENT "#include <mimalloc-new-delete.h>\n")
-    add_library(kraftsim_operator_new OBJECT ${source})
+    add_library(kraftsim_operator_new OBJECT ${source} cmake/huge_pages.cpp)
     target_link_libraries(kraftsim_operator_new PRIVATE mimalloc)
     target_sources(kraftsim_allocator INTERFACE $<TARGET_OBJECTS:kraftsim_operator_new>)
   endif()
