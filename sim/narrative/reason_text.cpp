@@ -18,6 +18,9 @@ std::string what_failed(const cluster::Reason& reason, const std::string& peer) 
   switch (reason.kind) {
     case Kind::kTimeout:
       if (reason.request.empty() && peer.empty()) return "a timeout expires" + after;
+      if (reason.key == keys::kMetadataMaxAge.name || reason.key == keys::kTopicMetadataRefreshInterval.name) {
+        return "the new leader is found only by the metadata refresh every " + length;
+      }
       return request + (peer.empty() ? "" : " to " + peer) + " times out" + after;
     case Kind::kRejection:
       if (reason.key == keys::kRetries.name) return request + " is not retried";

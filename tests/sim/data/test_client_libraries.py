@@ -46,6 +46,12 @@ def test_a_periodic_refresh_ends_the_wait_of_librdkafka_but_not_of_a_java_produc
     assert max(lengths(found, "1", "producers")) >= 30 and max(lengths(found, "2", "producers")) < 20
 
 
+def test_a_periodic_refresh_is_not_reported_as_a_request_that_timed_out():
+    entries = [{"library": "librdkafka", "config": {"topic.metadata.refresh.interval.ms": 2000}}]
+    text = " ".join(report(scenario(entries, [POWER_LOSS])).split())
+    assert "found only by the metadata refresh every 2" in text and "Metadata times out" not in text
+
+
 def test_librdkafka_leaves_an_isolated_leader_that_answers_with_timeouts():
     fault = {"at": "5s", "partition": {"isolate": "broker:2"}}
     assert 59 < max(lengths(stalls(scenario([{"library": "librdkafka"}], [fault], 120)), "1", "producers")) < 66
