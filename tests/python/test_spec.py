@@ -38,7 +38,7 @@ def test_a_built_in_scenario_can_be_written_with_constructors(name):
     assert rewritten(scenario).to_dict() == scenario.to_dict()
 
 
-@pytest.mark.long
+@pytest.mark.nightly
 def test_every_rewritten_built_in_scenario_has_the_same_digest():
     for name in BUILT_IN:
         scenario = kraftsim.load(name)

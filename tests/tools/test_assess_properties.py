@@ -42,7 +42,7 @@ def test_weaknesses_are_named() -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.mark.long
+@pytest.mark.nightly
 def test_suggestions_predict_the_verdict() -> None:
     done = properties("suggestions", "--only=two_replicas_min_isr_2", "--only=one_controller")
     assert done.returncode == 0 and "confirmed" in done.stdout, done.stdout + done.stderr

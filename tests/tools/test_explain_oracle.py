@@ -10,7 +10,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 
 
-@pytest.mark.long
+@pytest.mark.nightly
 def test_no_statement_of_a_sample_is_contradicted(tmp_path):
     options = ["--scenarios", "6", "--key", "sample", "--out", tmp_path]
     command = [sys.executable, ROOT / "tools/validation/explain_oracle", *options]

@@ -5,7 +5,11 @@ import subprocess
 import pytest
 from cli_process import ROOT
 
-CASES = ["pause/static/dedicated/new", "pause/static/dedicated/long_running", "crash/dynamic/combined/new"]
+CASES = [
+    "pause/static/dedicated/long_running",
+    pytest.param("pause/static/dedicated/new", marks=pytest.mark.nightly),
+    pytest.param("crash/dynamic/combined/new", marks=pytest.mark.nightly),
+]
 
 
 @pytest.mark.engine
