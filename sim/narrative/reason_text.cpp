@@ -19,7 +19,7 @@ std::string what_failed(const cluster::Reason& reason, const std::string& peer) 
     case Kind::kTimeout:
       if (reason.request.empty() && peer.empty()) return "a timeout expires" + after;
       if (reason.key == keys::kMetadataMaxAge.name || reason.key == keys::kTopicMetadataRefreshInterval.name) {
-        return "the new leader is found only by the metadata refresh every " + length;
+        return "the client learns the new leader from its metadata refresh every " + length;
       }
       return request + (peer.empty() ? "" : " to " + peer) + " times out" + after;
     case Kind::kRejection:

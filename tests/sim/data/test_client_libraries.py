@@ -49,7 +49,7 @@ def test_a_periodic_refresh_ends_the_wait_of_librdkafka_but_not_of_a_java_produc
 def test_a_periodic_refresh_is_not_reported_as_a_request_that_timed_out():
     entries = [{"library": "librdkafka", "config": {"topic.metadata.refresh.interval.ms": 30000}}]
     _, text = report(scenario(entries, [POWER_LOSS], 80))
-    assert "found only by the metadata refresh every 30 s" in text and "Metadata times out" not in text
+    assert "from its metadata refresh every 30 s" in text and "Metadata times out" not in text
 
 
 def test_librdkafka_leaves_an_isolated_leader_that_answers_with_timeouts():
