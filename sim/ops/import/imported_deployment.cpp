@@ -14,6 +14,7 @@
 #include "sim/scenario/checkpoint.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/scenario/versions.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools {
 namespace imported_deployment {
@@ -102,9 +103,12 @@ void Importer::write_machines(Document& cluster) {
         fmt::format("zookeeper:{}", number));
   }
   // A name that several containers have, such as that of a Service, is not a machine.
+  std::map<std::string, std::set<const QuorumNode*>> nodes_by_host;
+  for (const QuorumNode& node : quorum_.nodes) {
+    for (const std::string& host : node.hosts) nodes_by_host[support::lower(host)].insert(&node);
+  }
   std::erase_if(machines, [&](const auto& machine) {
-    const auto has_name = [&](const QuorumNode& node) { return checks::has_host(node, machine.first); };
-    return in_containers && std::ranges::count_if(quorum_.nodes, has_name) > 1;
+    return in_containers && nodes_by_host[support::lower(machine.first)].size() > 1;
   });
   std::map<std::string, Origin> stated;
   for (const Process& process : processes()) {
