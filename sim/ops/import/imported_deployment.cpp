@@ -103,9 +103,9 @@ void Importer::write_machines(Document& cluster) {
         fmt::format("zookeeper:{}", number));
   }
   // A name that several containers have, such as that of a Service, is not a machine.
-  std::map<std::string, std::set<const QuorumNode*>> nodes_by_host;
-  for (const QuorumNode& node : quorum_.nodes) {
-    for (const std::string& host : node.hosts) nodes_by_host[support::lower(host)].insert(&node);
+  std::map<std::string, std::set<std::size_t>> nodes_by_host;
+  for (std::size_t i = 0; i < quorum_.nodes.size(); ++i) {
+    for (const std::string& host : quorum_.nodes[i].hosts) nodes_by_host[support::lower(host)].insert(i);
   }
   std::erase_if(machines, [&](const auto& machine) {
     return in_containers && nodes_by_host[support::lower(machine.first)].size() > 1;
