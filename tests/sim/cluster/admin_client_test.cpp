@@ -203,6 +203,22 @@ TEST_CASE("the retry backoff doubles up to its maximum; before KIP-580 it is con
   }
 }
 
+TEST_CASE("a call that times out together with a metadata refresh still waits for its retry backoff") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Rig rig(channel::kZookeeperAdmin, seed);
+    rig.metadata = {.brokers = {a}, .controller = a};
+    rig.call(Route::kController);
+    const Time refresh = rig.client.wake_at();
+    while (rig.world.advance(refresh) != nullptr) {
+    }
+    rig.world.pause(a, 60s);
+    rig.client.submit(refresh, 2, Route::kController);
+    rig.run(refresh - Time{} + 31s);
+    REQUIRE(rig.sent.size() == 3);
+    CHECK(rig.sent.back().at >= refresh + 30s + 80ms);
+  }
+}
+
 TEST_CASE("a request without a response is retried after 30 s on a new connection, and the call fails after 60 s") {
   Rig rig(channel::kZookeeperAdmin);
   rig.client.submit(at(0s), 1, Route::kController);
