@@ -25,6 +25,12 @@ _ALL = tuple(MAY_INCLUDE)
 VERSION_HEADER = "kraftsim_version.hpp"
 MAY_INCLUDE_VERSION = ("sim/report",)
 
+# An edit of these headers recompiles every unit that reaches them, so only the code that simulates or steps a run may.
+WORLD_HEADERS = ("sim/world/world.hpp", "sim/engine/queue.hpp")
+MAY_REACH_WORLD = ("sim/engine/", "sim/world/", "sim/cluster/", "sim/data/", "sim/kraft/", "sim/zookeeper/",
+                   "sim/migration/", "sim/check/", "sim/run/", "sim/explore/", "sim/explain/", "sim/assess/",
+                   "sim/web/", "sim/report/html/series.cpp")
+
 # ---- The determinism bans --------------------------------------------------------------------------------------------
 CORE = tuple(room for room in _ALL if room.startswith("core/"))
 DECIDES_TIMES = CORE + ("sim/engine", "sim/world", "sim/cluster", "sim/data", "sim/kraft", "sim/zookeeper",
@@ -135,6 +141,7 @@ OTHER_RULES: dict[str, str] = {
     "file-write": "only OutputFile refuses to replace an input, and writes atomically",
     "file-read": "only a file that is read through text_file.hpp is protected from being overwritten",
     "layers": f"a file may include its own module and those that {MODULE_TABLE} lists for it",
+    "world-include": "descriptions of scenarios and results include neither the world nor the event queue",
     "static": "a variable outside the copyable simulation survives a fork and leaks between runs; constexpr may stay",
     "config-key": f"a configuration key is declared once, in {KEY_FOLDER}, and listed in its catalog",
     "header-comment": "every file opens with what it is, why it has this shape, and what it must not know",
@@ -163,6 +170,7 @@ _TOKEN = re.compile(
       |(?P<literal>(?<!\w)(?:u8|[uUL])?R"(?P<end>[^()\\\s]{0,16})\(.*?\)(?P=end)"
                   |"(?:[^"\\\n]|\\.)*"
                   |(?<!\w)(?:u8|[uUL])?'(?:[^'\\\n]|\\.)+')""", re.S | re.X)
+_INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*(["<])([^">]+)[">]', re.M)
 
 
 def _blank(text: str) -> str:
@@ -264,7 +272,7 @@ def check_layers(file: str, text: str) -> Iterator[Finding]:
         yield Finding(file, 1, "layers", f"'{room}' is not a module in {MODULE_TABLE}")
         return
     code = strip_comments(text)
-    for match in re.finditer(r'^[ \t]*#[ \t]*include[ \t]*(["<])([^">]+)[">]', code, re.M):
+    for match in _INCLUDE.finditer(code):
         quote, target, line = match[1], match[2], _line_of(code, match.start())
         if target.endswith(VERSION_HEADER):
             if room not in MAY_INCLUDE_VERSION:
@@ -337,6 +345,24 @@ def check_keys(root: Path, file: str, text: str, keys: dict[str, str]) -> Iterat
                 yield Finding(file, _line_of(text, token.start()), "config-key", f"use keys::{keys[token[0]]}")
 
 
+def check_world_includes(root: Path) -> Iterator[Finding]:
+    """Reports each include by which other code enters MAY_REACH_WORLD and then reaches one of WORLD_HEADERS."""
+    includes: dict[str, list[tuple[int, str]]] = {}
+    for path in sorted((root / "sim").rglob("*.[ch]pp")):
+        text = path.read_text(encoding="utf-8")
+        includes[path.relative_to(root).as_posix()] = [
+            (_line_of(text, match.start()), match[2]) for match in _INCLUDE.finditer(text)]
+    chains = {header: [header] for header in WORLD_HEADERS}
+    while found := {file: [file, *chains[target]] for file, targets in includes.items() for _, target in targets
+                    if target in chains and file not in chains and file.startswith(MAY_REACH_WORLD)}:
+        chains |= found
+    for file, targets in includes.items():
+        for line, target in targets:
+            if target in chains and not file.startswith(MAY_REACH_WORLD):
+                yield Finding(file, line, "world-include",
+                              f"{RULES['world-include']}; found {' -> '.join(chains[target])}")
+
+
 def check_scenarios(root: Path) -> Iterator[Finding]:
     folder = root / "scenarios"
     readme = folder / "README.md"
@@ -381,7 +407,7 @@ def check_tree(root: Path) -> list[Finding]:
             findings += Excuses(name, text.splitlines()).filter(found)
     for path in sorted((root / "python" / "kraftsim").rglob("*.py")):
         findings += check_file_access(path.relative_to(root).as_posix(), path.read_text(encoding="utf-8"))
-    return sorted([*findings, *check_scenarios(root), *check_tests(root)])
+    return sorted([*findings, *check_world_includes(root), *check_scenarios(root), *check_tests(root)])
 
 
 def main(arguments: list[str] | None = None) -> int:

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 

@@ -10,7 +10,10 @@
 
 #include "sim/assess/assessment.hpp"
 #include "sim/assess/subject.hpp"
-#include "sim/cluster/control_plane.hpp"
+
+namespace kraftsim::cluster {
+class ControlPlane;
+}
 
 namespace kraftsim::assess {
 

@@ -7,6 +7,7 @@
 #include "core/base/check.hpp"
 #include "sim/cluster/channels.hpp"
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/world/world.hpp"
 
 namespace kraftsim::cluster {
 namespace {

@@ -15,7 +15,9 @@
 
 #include "core/base/ids.hpp"
 #include "sim/cluster/disk_usage.hpp"
+#include "sim/cluster/file.hpp"
 #include "sim/cluster/metadata_message.hpp"
+#include "sim/cluster/node_state.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/cluster/target.hpp"
@@ -55,12 +57,6 @@ struct Operation {
   std::uint32_t client = 0;   // the admin client that makes the call
   std::vector<ReplicaAssignment> assignments{};  // of kReassign and kElectPreferredLeaders, grouped by topic
   std::int64_t throttle = 0;                     // of kReassign, in bytes per second; 0: none
-};
-
-/// Of a disk; `path` is relative to what the node calls its log directory.
-struct File {
-  std::string path;
-  std::string content;  // bytes
 };
 
 /// `Due` kinds at and above this belong to the coordination; below, to the runner (workload, faults).
@@ -142,56 +138,10 @@ class ControlPlane {
   /// A metadata change would be committed now. Only a mode that writes nothing while idle needs to tell.
   [[nodiscard]] virtual bool could_commit() const { return false; }
 
-  /// Of the metadata that a controller has applied.
-  struct MetadataCounts {
-    std::optional<std::int64_t> last_applied{};  // KRaft: an offset
-    std::int64_t topics = 0;
-    std::int64_t partitions = 0;
-    std::int64_t offline_partitions = 0;  // without a leader
-    std::int64_t active_brokers = 0;
-    std::int64_t fenced_brokers = 0;
-  };
-
-  /// Of the partitions that a broker leads, by its own metadata.
-  struct LedCounts {
-    std::int64_t under_replicated = 0;  // a replica is out of sync
-    std::int64_t under_min_isr = 0;     // fewer are in sync than min.insync.replicas asks for
-  };
-
-  /// What a controller reports of the move (ControllerMetadataMetrics, QuorumControllerMetrics).
-  struct MoveCounts {
-    std::int64_t state = 0;  // as in the log: 2 before the metadata are copied, 1 while it is on, 3 afterwards
-    std::int64_t brokers = 0;  // that run with ZooKeeper and have registered
-    std::int64_t write_lag = 0;
-  };
-
-  /// How a node stands. What it has not, or does not know, is none.
-  struct NodeState {
-    NodeId node{};
-    world::ProcessState process{};
-    bool can_control = false;           // it runs, and could be the active controller
-    bool is_active_controller = false;  // none that is newer is known of anywhere
-    std::string role{};                 // in the words of its protocol; empty while it is down
-    std::optional<std::int64_t> epoch{};
-    std::optional<std::int64_t> log_end{};    // KRaft: an offset; ZooKeeper: a zxid
-    std::optional<std::int64_t> committed{};  // up to there, as the node knows: the high watermark
-    std::optional<NodeId> leader{};           // KRaft: of the quorum, as the node knows
-    std::optional<MetadataCounts> counts{};   // of a controller; ZooKeeper: of the active one
-    std::optional<MoveCounts> move{};         // KRaft: of a controller whose cluster comes from ZooKeeper
-    bool has_raft = false;                    // KRaft: it votes or listens
-    std::optional<std::int64_t> disk_bytes{};  // used on its metadata disk, if that has a capacity
-    // ---- of a controller or ZooKeeper server ----
-    bool in_quorum = false;            // it leads or follows a leader, and knows what is committed
-    bool is_observer = false;          // by its own copy of the voter set
-    std::vector<NodeId> led_voters{};  // the voter set, if it considers itself the leader
-    bool is_available_voter = false;          // KRaft: it runs, and is the newest leader or connected to it
-    std::optional<std::int64_t> voter_lag{};  // KRaft voters only: committed records that its log lacks
-    // ---- of a broker ----
-    std::optional<NodeId> controller{};      // whom it takes for the active one
-    std::optional<std::int64_t> metadata{};  // the offset up to which it has applied them
-    std::optional<bool> fenced{};            // as it was last told
-    std::optional<LedCounts> led{};
-  };
+  using MetadataCounts = cluster::MetadataCounts;
+  using LedCounts = cluster::LedCounts;
+  using MoveCounts = cluster::MoveCounts;
+  using NodeState = cluster::NodeState;
   /// Every node, in order of id; not the clients.
   [[nodiscard]] std::vector<NodeState> states() const { return node_states(Counts::kInclude); }
   /// kSkip leaves out `counts`, `move` and `led`, which take time in proportion to the number of partitions.

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "sim/engine/fingerprint.hpp"
+#include "sim/world/world.hpp"
 
 namespace kraftsim::cluster {
 

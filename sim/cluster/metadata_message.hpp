@@ -9,7 +9,12 @@
 
 #include "core/base/ids.hpp"
 #include "sim/cluster/channels.hpp"
-#include "sim/world/world.hpp"
+#include "sim/world/happening.hpp"
+#include "sim/world/payload.hpp"
+
+namespace kraftsim::world {
+class World;
+}
 
 namespace kraftsim::cluster {
 

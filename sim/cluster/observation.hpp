@@ -19,7 +19,7 @@
 #include "sim/cluster/recovery_facts.hpp"
 #include "sim/cluster/release_gap.hpp"
 #include "sim/cluster/spec.hpp"
-#include "sim/engine/queue.hpp"
+#include "sim/engine/event_id.hpp"
 
 namespace kraftsim::cluster {
 

@@ -12,9 +12,11 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
-#include "sim/engine/queue.hpp"
+#include "sim/engine/event_id.hpp"
 
 namespace kraftsim::engine {
+
+using kraft::Time;
 
 struct TraceEntry {
   enum class Kind : std::uint8_t { kMessage, kTimer, kDisk, kProcess, kConnection, kFault, kWorkload, kNote };

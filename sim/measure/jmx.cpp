@@ -7,10 +7,10 @@
 namespace kraftsim::measure {
 namespace {
 
-using State = cluster::ControlPlane::NodeState;
-using Metadata = cluster::ControlPlane::MetadataCounts;
-using Led = cluster::ControlPlane::LedCounts;
-using Move = cluster::ControlPlane::MoveCounts;
+using State = cluster::NodeState;
+using Metadata = cluster::MetadataCounts;
+using Led = cluster::LedCounts;
+using Move = cluster::MoveCounts;
 using Value = std::optional<std::int64_t>;
 
 /// Of Raft's own metrics, which no node has that runs with ZooKeeper alone.
@@ -126,8 +126,8 @@ std::string prometheus_name(const JmxMetric& metric) {
   return name;
 }
 
-void sample(const cluster::ControlPlane& plane, Time at, std::vector<JmxSample>& samples) {
-  for (const State& node : plane.states()) {
+void sample(std::span<const cluster::NodeState> nodes, Time at, std::vector<JmxSample>& samples) {
+  for (const State& node : nodes) {
     for (std::size_t metric = 0; metric < kJmxMetrics.size(); ++metric) {
       if (const Value value = kJmxMetrics[metric].value(node)) samples.push_back({at, node.node, metric, *value});
     }

@@ -1,6 +1,6 @@
 // Kafka's own metrics, as each node would report them over JMX at a moment: what dashboards and alerts are made of.
 //
-// Adding one: a row in jmx.cpp. What it reads is in ControlPlane::NodeState.
+// Adding one: a row in jmx.cpp. What it reads is in cluster::NodeState.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/node_state.hpp"
 #include "sim/measure/measures.hpp"
 
 namespace kraftsim::measure {
@@ -34,7 +34,7 @@ struct JmxMetric {
   std::string_view name;  // "kafka.controller:type=KafkaController,name=ActiveControllerCount"
   std::string_view what;
   /// None where the node has no such metric, or does not run.
-  std::optional<std::int64_t> (*value)(const cluster::ControlPlane::NodeState& node);
+  std::optional<std::int64_t> (*value)(const cluster::NodeState& node);
   JmxSource source = JmxSource::kRaft;
   JmxRange range = JmxRange::kUnbounded;
   bool is_summed = false;  // alert rules look at the sum over all nodes
@@ -61,6 +61,6 @@ struct JmxMetric {
 [[nodiscard]] std::string prometheus_name(const JmxMetric& metric);
 
 /// Every metric of every node, as of now.
-void sample(const cluster::ControlPlane& plane, Time at, std::vector<JmxSample>& samples);
+void sample(std::span<const cluster::NodeState> nodes, Time at, std::vector<JmxSample>& samples);
 
 }  // namespace kraftsim::measure

@@ -15,10 +15,10 @@ const JmxMetric* find_jmx_metric(std::string_view name) {
   return nullptr;
 }
 
-JmxReading read_metric(const JmxMetric& metric, const std::vector<cluster::ControlPlane::NodeState>& states,
+JmxReading read_metric(const JmxMetric& metric, const std::vector<cluster::NodeState>& states,
                        const std::vector<NodeId>& named) {
   JmxReading reading;
-  for (const cluster::ControlPlane::NodeState& state : states) {
+  for (const cluster::NodeState& state : states) {
     if (!named.empty() && !std::ranges::binary_search(named, state.node)) continue;
     const std::optional<std::int64_t> value = metric.value(state);
     if (!value) {

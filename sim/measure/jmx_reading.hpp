@@ -24,8 +24,7 @@ struct JmxReading {
 };
 
 /// `named`, in ascending order, limits the reading to these nodes; empty: all nodes.
-[[nodiscard]] JmxReading read_metric(const JmxMetric& metric,
-                                     const std::vector<cluster::ControlPlane::NodeState>& states,
+[[nodiscard]] JmxReading read_metric(const JmxMetric& metric, const std::vector<cluster::NodeState>& states,
                                      const std::vector<NodeId>& named);
 
 }  // namespace kraftsim::measure

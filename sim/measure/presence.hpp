@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "core/base/ids.hpp"
-#include "sim/world/process.hpp"
+#include "sim/world/process_state.hpp"
 
 namespace kraftsim::measure {
 

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "core/base/boxed.hpp"
-#include "sim/cluster/faults/fault_plan.hpp"
+#include "sim/cluster/faults/fault.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/availability/unserved_stretch.hpp"

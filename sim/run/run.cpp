@@ -232,7 +232,7 @@ bool Run::go_on_measuring(Time until) {
   }
   for (Time due = next_sample(); due < until; due = next_sample()) {
     if (go_on(due)) return true;
-    measure::sample(*plane_, due, jmx_);
+    measure::sample(plane_->states(), due, jmx_);
     ++samples_;
   }
   return go_on(until);

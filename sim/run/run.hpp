@@ -10,6 +10,7 @@
 
 #include "sim/check/known_bug_hit.hpp"
 #include "sim/check/marker.hpp"
+#include "sim/cluster/file.hpp"
 #include "sim/engine/trace.hpp"
 #include "sim/external/engine_build.hpp"
 #include "sim/external/log_line.hpp"

@@ -11,7 +11,7 @@
 #include "core/base/time.hpp"
 #include "sim/check/liveness/core_choice.hpp"
 #include "sim/check/marker.hpp"
-#include "sim/cluster/faults/fault_plan.hpp"
+#include "sim/cluster/faults/fault.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/external/engine_build.hpp"

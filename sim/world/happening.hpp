@@ -12,7 +12,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
-#include "sim/engine/queue.hpp"
+#include "sim/engine/event_id.hpp"
 #include "sim/world/payload.hpp"
 
 namespace kraftsim::world {

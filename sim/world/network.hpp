@@ -35,9 +35,6 @@ struct Link {
   kraft::Rng loss;
 };
 
-/// Names a damage among those of its link.
-using DamageId = std::uint32_t;
-
 /// What faults have made of a link. Kept apart: hardly any link has one, and what it draws moves no other's draws.
 struct DamagedLink {
   struct Damage {

@@ -13,31 +13,17 @@
 #include <optional>
 #include <vector>
 
-#include "sim/engine/queue.hpp"
+#include "core/base/time.hpp"
+#include "sim/engine/event_id.hpp"
 #include "sim/world/clock.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/event.hpp"
 #include "sim/world/fifo.hpp"
 #include "sim/world/happening.hpp"
+#include "sim/world/process_state.hpp"
 #include "sim/world/profile.hpp"
 
 namespace kraftsim::world {
-
-enum class ProcessState : std::uint8_t { kDown, kUp, kPaused };
-
-/// A node's process has started or ended, stands still or runs again.
-struct ProcessChange {
-  Time at{};
-  NodeId node;
-  ProcessState state;
-  /// All but kState leave the state at kDown, and are reported only if the node is supervised or starts take time.
-  enum class Kind : std::uint8_t {
-    kState,
-    kLaunched,      // a start has begun
-    kStartAborted,  // by a signal or a power loss
-    kStartFailed,   // the disk cannot be read
-  } kind = Kind::kState;
-};
 
 /// Something that waits for its turn.
 struct Waiting {

@@ -43,6 +43,9 @@ struct LinkDamage {
   friend bool operator==(const LinkDamage&, const LinkDamage&) = default;
 };
 
+/// Names a damage among those of its link.
+using DamageId = std::uint32_t;
+
 /// One direction of a link together with its damages.
 struct LinkCondition {
   Duration latency{};                      // the median

@@ -2,6 +2,7 @@
 #include "sim/zookeeper/admin_client.hpp"
 
 #include "sim/data/config.hpp"
+#include "sim/world/world.hpp"
 #include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {

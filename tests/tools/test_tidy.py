@@ -115,6 +115,8 @@ FIRES: dict[str, list[tuple[str, str]]] = {
     "scenario-json": [],
     "scenario-listed": [],
     "test-registered": [], "config-key": [],
+    "world-include": [("sim/measure", '#include "sim/world/world.hpp"'),
+                      ("sim/scenario", '#include "sim/engine/queue.hpp"')],
     "allow": [
         ("core/raft", "int f();  // tidy: allow(static) because nothing here needs it"),
         ("core/raft", "int f();  // tidy: allow(no-such-rule) because I say so"),
@@ -181,6 +183,8 @@ SILENT: dict[str, list[tuple[str, str]]] = {
     "leftover": [("core/raft", "int f();  // mktemp XXXXXX, hacking")],
     "line-length": [("core/raft", "// " + 117 * "x")],
     "scenario-json": [], "scenario-listed": [], "test-registered": [], "config-key": [],
+    "world-include": [("sim/run", '#include "sim/world/world.hpp"'),
+                      ("sim/measure", '#include "sim/world/profile.hpp"')],
     "allow": [
         ("core/raft", "int calls = 0;  // tidy: allow(static) because it belongs to the process"),
         ("core/raft", "// tidy: allow(static) because it belongs to the process,\n// not to any run.\nint calls = 0;"),
@@ -237,6 +241,14 @@ def test_scenarios(tmp_path: Path) -> None:
     broken = found(tmp_path, {"scenarios/schema/scenario.schema.json": '{\n  "a":\n}'})
     assert [(f.file, f.line, f.rule) for f in broken] == [("scenarios/schema/scenario.schema.json", 3, "scenario-json")]
     assert rules(tmp_path, {"scenarios/schema/scenario.schema.json": "{}"}) == []
+
+
+def test_an_indirect_include_of_the_world_is_reported_once_with_its_chain(tmp_path: Path) -> None:
+    chain = ["sim/report/a.hpp", "sim/scenario/b.hpp", "sim/cluster/c.hpp", "sim/cluster/d.hpp", "sim/world/world.hpp"]
+    files = {file: f'{HEADER}#pragma once\n#include "{target}"\n' for file, target in zip(chain, chain[1:])}
+    [finding] = found(tmp_path, files)
+    assert finding[:3] == ("sim/scenario/b.hpp", 4, "world-include")
+    assert finding.message.endswith(" -> ".join(chain[2:]))
 
 
 def test_test_registered(tmp_path: Path) -> None:

@@ -26,6 +26,9 @@
 //   needs_disk_contents()        only disks with contents can be struck by it
 //   effects()                    what whoever measures a run must know of it (FaultEffects)
 //
+// Members that take a Hand or a ControlPlane are defined in the family's source file, because scenarios and results
+// include these headers.
+//
 // It must not know which protocol coordinates.
 #pragma once
 
@@ -42,6 +45,7 @@
 #include "sim/cluster/faults/fault_process.hpp"
 #include "sim/cluster/faults/fault_roll.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/cluster/faults/stroke.hpp"
 
 namespace kraftsim::cluster {
 
@@ -62,6 +66,12 @@ struct Fault {
   Time until = kraft::kNever; // by then it is over: nothing strikes any more, and what lasts is cut short
   std::optional<Condition> condition{};  // each occurrence waits for it, from the time at which it is due
   friend bool operator==(const Fault&, const Fault&) = default;
+};
+
+/// What was done: to whom, and how to undo it when its length is over.
+struct Injected : Stroke {
+  std::string text;    // with targets resolved: "crash controller:1"
+  FaultAction action;  // the same, to be carried out again; nothing about it is left to chance
 };
 
 /// One of each kind, with nothing stated.

@@ -1,7 +1,9 @@
-// What damage on disks is called.
+// The effects of the disk faults, and the descriptions of corruption.
 #include "sim/cluster/faults/fault_disk.hpp"
 
 #include <fmt/format.h>
+
+#include "sim/cluster/faults/fault_hand.hpp"
 
 namespace kraftsim::cluster {
 namespace {
@@ -23,6 +25,34 @@ std::string DamageFault::text() const {
 std::string DamageFault::told(const Telling& of) const {
   return of.disks("has", "have") + fmt::format(" undetected corruption in the {}",
                                                kFiles[static_cast<std::size_t>(file)]);
+}
+
+void SlowDiskFault::set(ControlPlane& plane, NodeId node, const SlowDiskFault* to) {
+  plane.world().slow_disk(node, to == nullptr ? nothing_extra() : to->disk);
+}
+
+void StallDiskFault::strike(Hand& hand) const {
+  hand.each(node, [&](NodeId each) { hand.world().stall_disk(each, length.fixed()); });
+}
+
+void FailDiskFault::set(ControlPlane& plane, NodeId node, const FailDiskFault* to) {
+  plane.world().fail_disk(node, to == nullptr ? world::DiskError::kNone : to->error);
+  if (to != nullptr) plane.disk_failed(node);
+  if (to == nullptr && plane.world().lacks_disk(node) && !plane.world().is_supervised(node)) {
+    plane.world().start(node);
+  }
+}
+
+void FailLogDirFault::strike(Hand& hand) const {
+  hand.each(node, [&](NodeId each) { return hand.plane().fail_log_dir(each, directory); });
+}
+
+void LyingFsyncFault::set(ControlPlane& plane, NodeId node, const LyingFsyncFault* to) {
+  plane.lie_about_fsync(node, to != nullptr);
+}
+
+void DamageFault::strike(Hand& hand) {
+  hand.each(node, [&](NodeId each) { return hand.plane().damage_disk(each, *this, hand.rng()); });
 }
 
 }  // namespace kraftsim::cluster

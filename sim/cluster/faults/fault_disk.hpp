@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/faults/fault_hand.hpp"
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/cluster/faults/stroke.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/profile.hpp"
 
@@ -46,9 +46,7 @@ struct SlowDiskFault {
   [[nodiscard]] std::string over(const Telling& of) const {
     return of.disks("returns to normal speed", "return to normal speed");
   }
-  static void set(ControlPlane& plane, NodeId node, const SlowDiskFault* to) {
-    plane.world().slow_disk(node, to == nullptr ? nothing_extra() : to->disk);
-  }
+  static void set(ControlPlane& plane, NodeId node, const SlowDiskFault* to);
   [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kSlowDisk}; }
   friend bool operator==(const SlowDiskFault&, const SlowDiskFault&) = default;
 };
@@ -69,9 +67,7 @@ struct StallDiskFault {
   [[nodiscard]] std::string text() const { return "stalled disk of " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.disks("stalls", "stall"); }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
-  void strike(Hand& hand) const {
-    hand.each(node, [&](NodeId each) { hand.world().stall_disk(each, length.fixed()); });
-  }
+  void strike(Hand& hand) const;
   friend bool operator==(const StallDiskFault&, const StallDiskFault&) = default;
 };
 
@@ -104,13 +100,7 @@ struct FailDiskFault {
                                             : of.disks("returns I/O errors", "return I/O errors");
   }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
-  static void set(ControlPlane& plane, NodeId node, const FailDiskFault* to) {
-    plane.world().fail_disk(node, to == nullptr ? world::DiskError::kNone : to->error);
-    if (to != nullptr) plane.disk_failed(node);
-    if (to == nullptr && plane.world().lacks_disk(node) && !plane.world().is_supervised(node)) {
-      plane.world().start(node);
-    }
-  }
+  static void set(ControlPlane& plane, NodeId node, const FailDiskFault* to);
   [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kDiskError}; }
   friend bool operator==(const FailDiskFault&, const FailDiskFault&) = default;
 };
@@ -140,9 +130,7 @@ struct FailLogDirFault {
   [[nodiscard]] std::string told(const Telling& of) const {
     return (of.one() ? "a log directory of " : "one log directory on each of ") + of.they("fails", "fails");
   }
-  void strike(Hand& hand) const {
-    hand.each(node, [&](NodeId each) { return hand.plane().fail_log_dir(each, directory); });
-  }
+  void strike(Hand& hand) const;
   [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kLogDirFailure}; }
   friend bool operator==(const FailLogDirFault&, const FailLogDirFault&) = default;
 };
@@ -166,9 +154,7 @@ struct LyingFsyncFault {
     return of.disks("reports", "report") + " successful fsyncs without persisting the data";
   }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
-  static void set(ControlPlane& plane, NodeId node, const LyingFsyncFault* to) {
-    plane.lie_about_fsync(node, to != nullptr);
-  }
+  static void set(ControlPlane& plane, NodeId node, const LyingFsyncFault* to);
   friend bool operator==(const LyingFsyncFault&, const LyingFsyncFault&) = default;
 };
 
@@ -201,9 +187,7 @@ struct DamageFault {
   [[nodiscard]] bool breaks_durability() const { return true; }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
-  void strike(Hand& hand) {
-    hand.each(node, [&](NodeId each) { return hand.plane().damage_disk(each, *this, hand.rng()); });
-  }
+  void strike(Hand& hand);
   friend bool operator==(const DamageFault&, const DamageFault&) = default;
 };
 

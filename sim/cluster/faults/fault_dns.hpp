@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "sim/cluster/faults/fault_hand.hpp"
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/cluster/faults/stroke.hpp"
 
 namespace kraftsim::cluster {
 
@@ -29,9 +29,7 @@ struct DnsFailureFault {
   [[nodiscard]] std::string text() const { return "DNS failure for " + line(node); }
   [[nodiscard]] static std::string told(const Telling& of) { return "DNS lookups of " + of.names() + " fail"; }
   [[nodiscard]] static std::string over(const Telling& of) { return "DNS resolves " + of.names() + " again"; }
-  static void set(ControlPlane& plane, NodeId node, const DnsFailureFault* to) {
-    plane.world().fail_name(node, to != nullptr);
-  }
+  static void set(ControlPlane& plane, NodeId node, const DnsFailureFault* to);
   [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kDnsFailure}; }
   friend bool operator==(const DnsFailureFault&, const DnsFailureFault&) = default;
 };

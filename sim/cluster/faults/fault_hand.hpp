@@ -12,23 +12,10 @@
 #include "core/base/rng.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/faults/fault_keys.hpp"
+#include "sim/cluster/faults/stroke.hpp"
 #include "sim/world/world.hpp"
 
 namespace kraftsim::cluster {
-
-/// One direction of a link.
-using DirectedLink = std::pair<NodeId, NodeId>;
-
-/// What one stroke did, as far as it must be known to end it.
-struct Stroke {
-  std::vector<NodeId> nodes;       // whom it struck, in ascending order; none: nobody
-  std::vector<DirectedLink> cuts;  // to heal
-  bool whole = false;              // of a flaky link: its cuts are healed at present
-  std::vector<std::pair<DirectedLink, world::DamageId>> damages;
-  std::vector<std::pair<NodeId, std::size_t>> absences;  // of a crash or a stop, as World::boot counts them
-  std::vector<NodeId> clients;    // the hosts of producers and consumers that lost power with their rack
-  std::vector<NodeId> reachable;  // brokers that it cut off from other nodes, but not from clients without a rack
-};
 
 class Hand {
  public:

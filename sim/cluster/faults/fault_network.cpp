@@ -9,6 +9,7 @@
 #include <iterator>
 #include <set>
 
+#include "sim/cluster/faults/fault_hand.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::cluster {
@@ -433,5 +434,9 @@ void BadLinkFault::strike(Hand& hand) const {
     hand.stroke().damages.emplace_back(link, hand.world().damage_link(link.first, link.second, damage));
   }
 }
+
+void CutFault::strike(Hand& hand) const { cut_between(hand, from, to, both); }
+
+void FlakyFault::strike(Hand& hand) const { cut_between(hand, from, to, both); }
 
 }  // namespace kraftsim::cluster

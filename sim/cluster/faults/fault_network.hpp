@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/faults/fault_hand.hpp"
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/cluster/faults/stroke.hpp"
 #include "sim/world/profile.hpp"
 
 namespace kraftsim::cluster {
@@ -102,7 +102,7 @@ struct CutFault {
   [[nodiscard]] std::string text() const { return "cut " + text_of_ends(*this); }
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling&) const { return "the network link is restored"; }
-  void strike(Hand& hand) const { cut_between(hand, from, to, both); }
+  void strike(Hand& hand) const;
   friend bool operator==(const CutFault&, const CutFault&) = default;
 };
 
@@ -133,7 +133,7 @@ struct FlakyFault {
   }
   [[nodiscard]] std::string over(const Telling&) const { return "the network link is stable again"; }
   [[nodiscard]] Duration stays(bool whole) const { return whole ? up : down; }
-  void strike(Hand& hand) const { cut_between(hand, from, to, both); }
+  void strike(Hand& hand) const;
   friend bool operator==(const FlakyFault&, const FlakyFault&) = default;
 };
 

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/cluster/faults/fault_hand.hpp"
+
 namespace kraftsim::cluster {
 namespace {
 

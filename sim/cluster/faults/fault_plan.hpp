@@ -12,12 +12,6 @@
 
 namespace kraftsim::cluster {
 
-/// What was done: to whom, and how to undo it when its length is over.
-struct Injected : Stroke {
-  std::string text;    // with targets resolved: "crash controller:1"
-  FaultAction action;  // the same, to be carried out again; nothing about it is left to chance
-};
-
 /// Acts on the plane's world at its present time. `most`: no length is longer, and one that had no end has this
 /// (Duration::max(): none has).
 [[nodiscard]] Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng, TargetLabels& labels,

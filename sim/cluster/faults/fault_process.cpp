@@ -1,4 +1,4 @@
-// What faults of processes are called where that takes more than a line, and what JVMs were seen to do to processes.
+// The effects and the longer descriptions of the process faults, and the measured GC pauses.
 #include "sim/cluster/faults/fault_process.hpp"
 
 #include <fmt/format.h>
@@ -6,6 +6,9 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+
+#include "sim/cluster/faults/fault_hand.hpp"
+#include "sim/cluster/process_control.hpp"
 
 namespace kraftsim::cluster {
 
@@ -93,6 +96,83 @@ const std::vector<GcPauses>& gc_pauses() {
                                           {999'001, seconds(8)}, {1'000'000, seconds(10)}})},
   };
   return kPauses;
+}
+
+void PauseFault::strike(Hand& hand) const {
+  hand.each_running(node, /*machine=*/false, [&](const std::vector<NodeId>& nodes) {
+    hand.world().pause(nodes.front(), length.fixed());
+  });
+}
+
+void CrashFault::settle(Hand& hand) {
+  if (unsynced == Unsynced::kSubset && !subset) subset = static_cast<std::uint32_t>(hand.rng().next());
+  if (unsynced == Unsynced::kTorn && !torn_at) torn_at = static_cast<std::uint32_t>(hand.rng().below(kLongWrite));
+}
+
+void CrashFault::strike(Hand& hand) const {
+  const bool overrides_supervisor = machine || restart_after != Span();
+  const auto kill = [&](const std::vector<NodeId>& nodes) {
+    for (const NodeId each : nodes) hand.plane().before_crash(each, *this);
+    hand.world().crash(nodes.front(), machine);
+    for (const NodeId each : nodes) {
+      hand.stroke().absences.emplace_back(each, hand.world().boot(each));
+      if (overrides_supervisor) hand.world().hold(each);
+    }
+  };
+  hand.each_running(node, machine, kill, /*or_awaited=*/overrides_supervisor || wipe);
+  for (const NodeId client : machine ? hand.clients_in_racks(node) : std::vector<NodeId>()) {
+    if (!hand.world().exists(client)) continue;
+    hand.world().crash(client, machine);
+    hand.stroke().absences.emplace_back(client, hand.world().boot(client));
+    hand.stroke().clients.push_back(client);
+  }
+}
+
+void CrashFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+
+void StopFault::strike(Hand& hand) const {
+  const auto stop = [&](const std::vector<NodeId>& nodes) {
+    for (const NodeId each : nodes) {
+      hand.stroke().absences.emplace_back(each, hand.world().boot(each) + (hand.world().exists(each) ? 1 : 0));
+    }
+    shut_down(hand.plane(), nodes.front());
+  };
+  hand.each_running(node, /*machine=*/false, stop, /*or_awaited=*/true);
+}
+
+void StopFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+
+void RestartFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+
+void StartFault::strike(Hand& hand) const {
+  const auto is_down = [&](NodeId each) { return !hand.world().exists(each); };
+  for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
+    if (!std::ranges::all_of(nodes, is_down)) continue;
+    hand.world().start(nodes.front());
+    hand.struck(nodes);
+  }
+  for (const NodeId client : hand.clients_in_racks(node)) {
+    if (is_down(client)) hand.world().start(client);
+  }
+}
+
+void SlowCpuFault::set(ControlPlane& plane, NodeId node, const SlowCpuFault* to) {
+  plane.world().slow_cpu(node, to == nullptr ? 100 : to->percent);
+}
+
+void ClockFault::set(ControlPlane& plane, NodeId node, const ClockFault* to) {
+  plane.world().disturb_clock(node, to == nullptr ? std::nullopt : std::optional(to->drift_ppm));
+}
+
+void ClockFault::strike(Hand& hand) const {
+  if (!hand.plane().reads_wall_clock()) return;
+  hand.each_process(node, [&](NodeId each) { hand.world().jump_clock(each, forward - back); });
+}
+
+void ClockFault::end(ControlPlane& plane, const Stroke& stroke) const {
+  for (const NodeId each : stroke.nodes) {
+    if (plane.world().sharing(each).front() == each) plane.world().jump_clock(each, back - forward);
+  }
 }
 
 }  // namespace kraftsim::cluster

@@ -2,18 +2,16 @@
 // fault.hpp says what each struct declares.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/faults/fault_hand.hpp"
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/cluster/faults/stroke.hpp"
 #include "sim/cluster/node_change.hpp"
-#include "sim/cluster/process_control.hpp"
 
 namespace kraftsim::cluster {
 
@@ -50,11 +48,7 @@ struct PauseFault {
   [[nodiscard]] std::string text() const { return "pause " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("pauses", "pause"); }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("resumes", "resume"); }
-  void strike(Hand& hand) const {
-    hand.each_running(node, /*machine=*/false, [&](const std::vector<NodeId>& nodes) {
-      hand.world().pause(nodes.front(), length.fixed());
-    });
-  }
+  void strike(Hand& hand) const;
   [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kPause}; }
   friend bool operator==(const PauseFault&, const PauseFault&) = default;
 };
@@ -132,29 +126,9 @@ struct CrashFault {
            (wipe ? (of.one() ? ", loses its disk" : ", lose their disks") : "");
   }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("restarts", "restart"); }
-  void settle(Hand& hand) {
-    if (unsynced == Unsynced::kSubset && !subset) subset = static_cast<std::uint32_t>(hand.rng().next());
-    if (unsynced == Unsynced::kTorn && !torn_at) torn_at = static_cast<std::uint32_t>(hand.rng().below(kLongWrite));
-  }
-  void strike(Hand& hand) const {
-    const bool overrides_supervisor = machine || restart_after != Span();
-    const auto kill = [&](const std::vector<NodeId>& nodes) {
-      for (const NodeId each : nodes) hand.plane().before_crash(each, *this);
-      hand.world().crash(nodes.front(), machine);
-      for (const NodeId each : nodes) {
-        hand.stroke().absences.emplace_back(each, hand.world().boot(each));
-        if (overrides_supervisor) hand.world().hold(each);
-      }
-    };
-    hand.each_running(node, machine, kill, /*or_awaited=*/overrides_supervisor || wipe);
-    for (const NodeId client : machine ? hand.clients_in_racks(node) : std::vector<NodeId>()) {
-      if (!hand.world().exists(client)) continue;
-      hand.world().crash(client, machine);
-      hand.stroke().absences.emplace_back(client, hand.world().boot(client));
-      hand.stroke().clients.push_back(client);
-    }
-  }
-  void end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+  void settle(Hand& hand);
+  void strike(Hand& hand) const;
+  void end(ControlPlane& plane, const Stroke& stroke) const;
   friend bool operator==(const CrashFault&, const CrashFault&) = default;
 };
 
@@ -178,16 +152,8 @@ struct StopFault {
   [[nodiscard]] std::string text() const { return "stop " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("receives SIGTERM", "receive SIGTERM"); }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("restarts", "restart"); }
-  void strike(Hand& hand) const {
-    const auto stop = [&](const std::vector<NodeId>& nodes) {
-      for (const NodeId each : nodes) {
-        hand.stroke().absences.emplace_back(each, hand.world().boot(each) + (hand.world().exists(each) ? 1 : 0));
-      }
-      shut_down(hand.plane(), nodes.front());
-    };
-    hand.each_running(node, /*machine=*/false, stop, /*or_awaited=*/true);
-  }
-  void end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+  void strike(Hand& hand) const;
+  void end(ControlPlane& plane, const Stroke& stroke) const;
   friend bool operator==(const StopFault&, const StopFault&) = default;
 };
 
@@ -215,7 +181,7 @@ struct RestartFault {
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling& of) const;
   void strike(Hand& hand) const;
-  void end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+  void end(ControlPlane& plane, const Stroke& stroke) const;
   friend bool operator==(const RestartFault&, const RestartFault&) = default;
 };
 
@@ -229,17 +195,7 @@ struct StartFault {
   void keys(Keys& keys) { keys.targets(kNode, node.targets); }
   [[nodiscard]] std::string text() const { return "start " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("is started", "are started"); }
-  void strike(Hand& hand) const {
-    const auto is_down = [&](NodeId each) { return !hand.world().exists(each); };
-    for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
-      if (!std::ranges::all_of(nodes, is_down)) continue;
-      hand.world().start(nodes.front());
-      hand.struck(nodes);
-    }
-    for (const NodeId client : hand.clients_in_racks(node)) {
-      if (is_down(client)) hand.world().start(client);
-    }
-  }
+  void strike(Hand& hand) const;
   friend bool operator==(const StartFault&, const StartFault&) = default;
 };
 
@@ -271,9 +227,7 @@ struct SlowCpuFault {
     return of.they("returns to normal speed", "return to normal speed");
   }
   static constexpr bool kOfProcess = true;
-  static void set(ControlPlane& plane, NodeId node, const SlowCpuFault* to) {
-    plane.world().slow_cpu(node, to == nullptr ? 100 : to->percent);
-  }
+  static void set(ControlPlane& plane, NodeId node, const SlowCpuFault* to);
   [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kSlowCpu}; }
   friend bool operator==(const SlowCpuFault&, const SlowCpuFault&) = default;
 };
@@ -315,18 +269,9 @@ struct ClockFault {
   }
   [[nodiscard]] bool sets_machine() const { return drift_ppm != 0; }
   static constexpr bool kOfProcess = true;
-  static void set(ControlPlane& plane, NodeId node, const ClockFault* to) {
-    plane.world().disturb_clock(node, to == nullptr ? std::nullopt : std::optional(to->drift_ppm));
-  }
-  void strike(Hand& hand) const {
-    if (!hand.plane().reads_wall_clock()) return;
-    hand.each_process(node, [&](NodeId each) { hand.world().jump_clock(each, forward - back); });
-  }
-  void end(ControlPlane& plane, const Stroke& stroke) const {
-    for (const NodeId each : stroke.nodes) {
-      if (plane.world().sharing(each).front() == each) plane.world().jump_clock(each, back - forward);
-    }
-  }
+  static void set(ControlPlane& plane, NodeId node, const ClockFault* to);
+  void strike(Hand& hand) const;
+  void end(ControlPlane& plane, const Stroke& stroke) const;
   [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kClock}; }
   friend bool operator==(const ClockFault&, const ClockFault&) = default;
 };

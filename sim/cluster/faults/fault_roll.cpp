@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/faults/fault_hand.hpp"
+
 namespace kraftsim::cluster {
 namespace {
 
@@ -88,6 +90,10 @@ std::string RollingRestartFault::told(const Telling& of) const {
 std::string RollingRestartFault::over(const Telling& of) const {
   return of.they("restarts", "restart") + (wipe.empty() || step == 0 ? "" : " with an empty disk") +
          with_change(change);
+}
+
+void RollingRestartFault::strike(Hand& hand) const {
+  for (const std::vector<NodeId>& process : hand.sharing(node)) hand.struck(process);
 }
 
 }  // namespace kraftsim::cluster

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/faults/fault_hand.hpp"
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/cluster/faults/stroke.hpp"
 #include "sim/cluster/node_change.hpp"
 
 namespace kraftsim::cluster {
@@ -49,9 +49,7 @@ struct RollingRestartFault {
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling& of) const;
-  void strike(Hand& hand) const {
-    for (const std::vector<NodeId>& process : hand.sharing(node)) hand.struck(process);
-  }
+  void strike(Hand& hand) const;
   friend bool operator==(const RollingRestartFault&, const RollingRestartFault&) = default;
 };
 

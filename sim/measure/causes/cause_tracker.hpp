@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/cluster/faults/fault_plan.hpp"
+#include "sim/cluster/faults/fault.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/measure/causes/obstruction_log.hpp"
 #include "sim/measure/causes/payloads.hpp"

@@ -1,0 +1,12 @@
+// The effect of `dns_failure` on the simulated world.
+#include "sim/cluster/faults/fault_dns.hpp"
+
+#include "sim/cluster/faults/fault_hand.hpp"
+
+namespace kraftsim::cluster {
+
+void DnsFailureFault::set(ControlPlane& plane, NodeId node, const DnsFailureFault* to) {
+  plane.world().fail_name(node, to != nullptr);
+}
+
+}  // namespace kraftsim::cluster
