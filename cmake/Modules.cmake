@@ -57,12 +57,13 @@ function(kraftsim_objects objects library files)
   target_link_libraries(${objects} PRIVATE ${dependencies})
 endfunction()
 
-# kraftsim_modules(<group> IN <library> [HOT | COLD] MODULES <module>...)
+# kraftsim_modules(<group> IN <library> [HOT | WARM | COLD] MODULES <module>...)
 #
 # Compiles these modules together into the library, and makes each module's target an alias of it. Release builds
-# optimise by how often the code runs: HOT for every event, COLD once per command, and otherwise once per run.
+# optimise by how often the code runs: HOT for every event, COLD once per command, and otherwise once per run. WARM code
+# has a small share of each event: it is compiled as HOT only with profile-guided optimisation.
 function(kraftsim_modules group)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT;COLD" "IN" "MODULES")
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT;WARM;COLD" "IN" "MODULES")
   set(objects kraftsim_group_${group})
   set(library kraftsim_${ARG_IN})
   set(sources)
@@ -85,7 +86,7 @@ function(kraftsim_modules group)
   endif()
 
   kraftsim_objects(${objects} ${library} ${KRAFTSIM_UNITY_FILES} ${sources})
-  if(ARG_HOT)
+  if(ARG_HOT OR (ARG_WARM AND KRAFTSIM_TRAINING))
     target_link_libraries(${objects} PRIVATE kraftsim_training)
     target_sources(kraftsim_hot_objects INTERFACE $<TARGET_OBJECTS:${objects}>)
   elseif(ARG_COLD)
