@@ -44,7 +44,7 @@ jobs:
   test:
     runs-on: ubuntu-latest
     container: {image: "debian:12", options: --privileged}  # real clusters run in network namespaces
-    timeout-minutes: 60
+    timeout-minutes: 130
     steps:
       - name: Tools that the checkout needs
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends bzip2 ca-certificates git
@@ -53,15 +53,22 @@ jobs:
           fetch-depth: 0  # tools/lint compares its exemptions with a past release
       - uses: mamba-org/setup-micromamba@v3  # for tools/validation/conda_build
       - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/cache@v5
+      - uses: actions/cache/restore@v5
         with:
           path: .ccache
           key: ccache-${{ github.sha }}
           restore-keys: ccache-
       - name: Test
         run: bash .ci/run
+        timeout-minutes: 120  # below the limit of the job, so that the cache is still saved
         env:
           CCACHE_DIR: ${{ github.workspace }}/.ccache
+          CCACHE_MAXSIZE: 2G
+      - uses: actions/cache/save@v5
+        if: always()
+        with:
+          path: .ccache
+          key: ccache-${{ github.sha }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v7.0.1
         if: failure()
         with:
