@@ -16,14 +16,14 @@ test: ## run the quick C++ and Python tests; MODULE=sim/report builds and runs o
 	@tools/test $(if $(filter command line,$(origin MODULE)),"$(MODULE)")
 	@$(if $(filter 1,$(WHOLE)),tools/test long)
 
-test-all: ## run the quick and the long tests (real Kafka, linters, WebAssembly, validation, documentation)
+test-all: ## run the quick and the long tests (real Kafka, linters, validation, documentation)
 	@$(MAKE) --no-print-directory test WHOLE=1
 
 lint: ## run clang-format, clang-tidy, ruff, shellcheck, mypy and actionlint on files that are not exempt
 	@tools/setup lint
 	@tools/python tools/lint
 
-nightly: ## run sanitizers, fuzzers, all mutants, installations and long swarms; select with PARTS="fuzzers swarms"
+nightly: ## run sanitizers, fuzzers, all mutants, WebAssembly, installations and long swarms; select with PARTS="fuzzers swarms"
 	@tools/nightly $(PARTS)
 
 trained: ## build the profile-guided (PGO) CLI, build/trained/sim/cli/kraftsim, for long sweeps and swarms

@@ -22,7 +22,8 @@ SCENARIOS = sorted(path.stem for path in (ROOT / "scenarios").glob("*.json")) if
     "migration_broker_old_settings"]
 SEEDS = "1,2,3"
 
-pytestmark = [pytest.mark.skipif(not (SITE / "kraftsim.wasm").exists(), reason="there is no build/web: run tools/web"),
+pytestmark = [pytest.mark.web,
+              pytest.mark.skipif(not (SITE / "kraftsim.wasm").exists(), reason="there is no build/web: run tools/web"),
               pytest.mark.skipif(shutil.which("node") is None, reason="there is no Node")]
 
 
