@@ -121,6 +121,7 @@ def test_plan_migration_without_runs(cli: Cli) -> None:
         kraftsim.plan_migration("zk.json", "small.json")
 
 
+@pytest.mark.long
 def test_plan_migration_with_runs(cli: Cli) -> None:
     Path("zk.json").write_text(json.dumps(SMALL | {"coordination": "zookeeper"}))
     plan = kraftsim.plan_migration("zk.json", seeds=[3, 1], restart=2).to_dict()

@@ -101,6 +101,7 @@ def test_a_broken_executor_is_named_and_what_is_done_is_kept(scenario):
     assert same(kraftsim.sweep(scenario, "1-400", resume=part), kraftsim.sweep(scenario, "1-400"))
 
 
+@pytest.mark.long
 @pytest.mark.filterwarnings("ignore::DeprecationWarning:(tornado|distributed)")  # among Debian's packages
 def test_dask_does_a_killed_workers_seeds_again(scenario):
     distributed = pytest.importorskip("distributed")

@@ -60,6 +60,7 @@ def install(site: Path, repository: Path) -> None:
     (info / "entry_points.txt").write_text("\n".join(["[pytest11]", *(f"{k} = {v}" for k, v in plugins.items()), ""]))
 
 
+@pytest.mark.long
 def test_it_holds_and_one_changed_line_breaks_it(project, repository):
     folder, shell = project
     session = []

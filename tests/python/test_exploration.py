@@ -31,6 +31,7 @@ def deadlock():
     return kraftsim.explore("operation_remove_voter", **DEADLOCK)
 
 
+@pytest.mark.long
 def test_the_printed_command_gives_the_same_result(deadlock, command, tmp_path):
     _, *arguments = deadlock.to_dict()["reproduce"].split()
     done = subprocess.run([command, *arguments, "--format", "json"], cwd=tmp_path, capture_output=True, check=False)
@@ -49,6 +50,7 @@ def test_a_failure_carries_its_scenario(deadlock):
         kraftsim.check(deadlock)
 
 
+@pytest.mark.long
 def test_shards_an_executor_and_a_pickle_change_nothing(deadlock):
     shards = [kraftsim.explore("operation_remove_voter", **DEADLOCK, shard=(number, 3)) for number in (3, 1, 2)]
     assert not any(shard.complete for shard in shards)

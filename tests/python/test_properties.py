@@ -18,11 +18,13 @@ FEW = settings(max_examples=50)
 FIRST = settings(database=None, phases=[Phase.generate])
 
 
+@pytest.mark.long
 @given(scenario=sim.scenarios(), seed=sim.seeds())
 def test_random_faults_break_no_promise_and_the_cluster_comes_back(scenario, seed):
     kraftsim.check(kraftsim.run(scenario, seed))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("coordination", ["kraft", "zookeeper", ["kraft", "zookeeper"]])
 @FEW
 @given(data=st.data())

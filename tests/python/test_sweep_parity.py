@@ -60,6 +60,7 @@ def assert_parity(command: Path, folder: Path, scenario: dict[str, Any]) -> None
     assert all(sentence in text for sentence in [*in_python.caveats, *in_python.different_roles, in_python.digest])
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper", "migration"])
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_generated_scenarios(command: Path, tmp_path: Path, mode: str, seed: int) -> None:

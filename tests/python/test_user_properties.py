@@ -149,6 +149,7 @@ def test_a_result_that_is_always_true_is_refused(role, predicate):
         kraftsim.check(kraftsim.run(kraftsim.Scenario(duration="1s")), **{role: predicate})
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "header",
     [
@@ -177,6 +178,7 @@ def test_the_plugin_saves_a_shrunk_file_and_a_command_that_fails_on_it(tmp_path,
         assert {path: path.read_bytes() for path in tmp_path.glob(".kraftsim/*/*")} == saved
 
 
+@pytest.mark.long
 def test_shrinking_shows_progress_although_pytest_captures_the_output(tmp_path):
     (tmp_path / "conftest.py").write_text("import kraftsim.status\nkraftsim.status.PERIOD_SECONDS = 0\n")
     (tmp_path / "test_mine.py").write_text(

@@ -37,11 +37,13 @@ def missing_packages(done):
     return set(re.search(r"apt-get install (.+)", done.stderr)[1].split())
 
 
+@pytest.mark.long
 def test_missing_libraries_are_named_together(tmp_path):
     done = configure(ROOT, tmp_path, "-DKRAFTSIM_TESTS=OFF", *without("fmt", "yaml-cpp", "mimalloc"))
     assert missing_packages(done) == {"libfmt-dev", "libyaml-cpp-dev"}
 
 
+@pytest.mark.long
 def test_a_missing_compiler_lists_what_the_setup_and_the_ci_templates_install(tmp_path):
     settings = ["-DKRAFTSIM_TESTS=OFF", "-DKRAFTSIM_MIMALLOC=ON", f"-DMBEDTLS_INCLUDE_DIR={tmp_path}-NOTFOUND"]
     hidden = [f"-DCMAKE_FIND_ROOT_PATH={tmp_path}", "-DCMAKE_FIND_ROOT_PATH_MODE_INCLUDE=ONLY"]
@@ -51,6 +53,7 @@ def test_a_missing_compiler_lists_what_the_setup_and_the_ci_templates_install(tm
         assert packages <= set((ROOT / "python/examples/property_tests" / template).read_text().split())
 
 
+@pytest.mark.long
 def test_a_project_that_includes_kraftsim_builds_only_what_it_links(tmp_path):
     (tmp_path / "main.cpp").write_text('#include "core/raft/replica.hpp"\nint main() {}\n')
     (tmp_path / "CMakeLists.txt").write_text(

@@ -6,9 +6,12 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
+@pytest.mark.long
 def test_a_sample_is_named():
     done = subprocess.run([sys.executable, ROOT / "tools/validation/explained", "--faults", "8", "--settings", "2", "--splits", "2"],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)

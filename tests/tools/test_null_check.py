@@ -6,9 +6,12 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
+@pytest.mark.long
 def test_a_sample_covers_zero():
     done = subprocess.run([sys.executable, str(ROOT / "tools/validation/null_check"), "election_leader_killed", "--runs", "400",
                            "--comparisons", "300"], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)

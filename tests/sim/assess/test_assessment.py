@@ -73,6 +73,7 @@ def test_a_shared_machine_fails_as_a_whole(assess):
     assert (row["failures"][0]["kind"], row["stands_for"]) == ("power_loss", ["controller:1+controller:2"])
 
 
+@pytest.mark.long
 def test_pairs_fail_the_verdict_only_on_request(assess):
     result = assess(zoned(brokers=6), "power_loss", options=["--depth", "2"])
     lasting = {pair for row in result["rows"] if row["worst"]["partitions_lasting"] for pair in row["stands_for"]}

@@ -47,6 +47,7 @@ def test_a_weakness_is_fixed_in_the_terms_of_the_input(assess):
     assert (fix["verdict"], fix["passes"]) == ("inconclusive", False)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("seed", range(6))
 def test_a_suggestion_gives_the_verdict_that_it_states(assess, seed):
     draw = random.Random(seed)

@@ -8,6 +8,8 @@ import shlex
 
 from cli_process import BOTH, GOOD, SMALL, interrupt, kraftsim
 
+import pytest
+
 
 def test_compare_pairs_coordinations_files_and_settings():
     for arguments in ((BOTH,), ("scenarios/thesis_wan_same_f0.json", "scenarios/thesis_wan_same_f1.json"),
@@ -59,6 +61,7 @@ def test_it_compares_until_enough_is_known_and_says_what_else_differs():
     assert re.search(r"Other differences, \S+ vs \S+:\s+- /faults/", other)
 
 
+@pytest.mark.long
 def test_tune_finds_time_outs_that_hold_with_fresh_seeds(write):
     pauses = [{"at": "1s", "every": {"uniform": ["0s", "20s"]}, "until": "1h", "pause": {"node": f"coordinator:{n}", "gc": "g1_128gb"}}
               for n in (1, 2, 3)]

@@ -56,6 +56,7 @@ def test_a_dead_broker_leaves_the_isr_after_its_session_timeout(mode, key):
     assert entries(result, "isr_expanded")[0]["at_ns"] > 40 * SECOND
 
 
+@pytest.mark.long
 def test_a_stall_at_a_preferred_leader_election_is_traced_to_the_restart():
     scenario = THREE_ZONES | {"duration": "330s"}
     options = ("--set", "/faults/0/crash/restart_after=30s", "--set", "/cluster/topics/0/count=1000")
@@ -69,6 +70,7 @@ def test_a_stall_at_a_preferred_leader_election_is_traced_to_the_restart():
     assert found["luck"]["usual"] < 5 * SECOND  # not the 30 s of the first outage
 
 
+@pytest.mark.long
 def test_explain_names_the_slow_disk_of_one_controller():
     disk = {"fsync": {"p50": "40ms", "p95": "200ms", "p99": "900ms", "p99.9": "3s"}}
     scenario = {

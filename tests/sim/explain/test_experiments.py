@@ -87,6 +87,7 @@ def test_a_rolling_restart_that_only_keeps_waiting_is_unknown():
     assert (waits["verdict"], waits["doubt"], waits["fix"]) == ("unknown", "lower_bound", False)
 
 
+@pytest.mark.long
 def test_an_earlier_failover_has_no_effect_and_noise_is_no_finding():
     crash = {"crash": {"node": "coordinator:leader", "restart_after": "5s"}}
     scenario = {
@@ -198,6 +199,7 @@ def test_a_change_that_acts_after_the_end_of_the_run_is_not_without_effect():
     assert session["difference"]["mean"] == pytest.approx(-21 * SECOND, rel=0.1)
 
 
+@pytest.mark.long
 def test_a_rare_violation_is_traced_to_its_operation_and_its_fault(tmp_path):
     scenario = {
         "duration": "4s",
@@ -222,6 +224,7 @@ def test_a_rare_violation_is_traced_to_its_operation_and_its_fault(tmp_path):
     assert "is removed" in next(point["next_events"] for point in found["probability"] if point["jumps"])
 
 
+@pytest.mark.long
 def test_the_probability_rises_at_each_split_vote():
     sweep = json.loads(on_scenario("explain", DISTANT_VOTERS, "--seed", "1922", "--format", "json"))
     splits = [step["at_ns"] for step in sweep["steps"] if step["text"].startswith("split vote")]

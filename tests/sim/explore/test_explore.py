@@ -124,6 +124,7 @@ def test_a_migration_without_an_active_controller_is_not_live():
     assert failure["invariant"] == "Expectation" and "no active controller until the end" in timeline
 
 
+@pytest.mark.long
 def test_a_failure_replays_shrinks_and_explains():
     [failure] = explore(REMOVE_LEADER, *REMOVAL, code=1)["failures"]
     assert json.loads(Path(failure["file"]).read_text()) == failure["scenario"]
@@ -231,6 +232,7 @@ def test_an_exhausted_budget_is_inconclusive():
     assert "budget" in ET.parse("report.xml").find(".//error").get("message")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("seed", range(1, 5))
 def test_the_result_does_not_depend_on_jobs_or_shards(seed):
     rng = random.Random(seed)
@@ -255,6 +257,7 @@ def test_a_missing_shard_is_inconclusive_and_another_search_is_refused():
     assert other.returncode == 74 and "another exploration" in other.stderr and Path("1.runs").read_text() == saved
 
 
+@pytest.mark.long
 def test_an_interrupted_search_resumes(tmp_path):
     scenario = str(tmp_path / file_of(QUORUM))
     options = ["--seeds", "1-3", "--out", str(tmp_path / "out")]

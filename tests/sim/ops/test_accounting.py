@@ -196,6 +196,7 @@ def wrapped(draw, command):
 FORMATS = [Manifests, Compose, Values]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("form", FORMATS)
 def test_a_command_that_touches_storage_or_runs_a_tool_is_never_passed_in_silence(form, facts):
     assert not withholds(facts(form()))
@@ -485,6 +486,7 @@ def test_replicas_on_a_broker_id_that_no_longer_exists(cli, write):
         assert "broker 1001" in problem["message"]
 
 
+@pytest.mark.long
 def test_a_report_names_real_partitions_and_not_a_simulated_topic(cli, write):
     write("topics.txt", partitions("orders", (0, "0,1,2"), (1, "1,2,0"), (2, "2")))
     done = cli("assess", write("compose.yaml", Compose().text()), "topics.txt", "--seeds", 1, "--only", "crash")

@@ -4,8 +4,8 @@ import os
 import random
 from statistics import median
 
+import kraftsim
 import pytest
-from scenario_cli import run, table
 
 SEEDS = int(os.environ.get("KRAFTSIM_PROPERTY_SEEDS", "40"))
 FAULTS_BEGIN_S = 20
@@ -66,24 +66,25 @@ def generate(seed, mode):
 def test_a_fault_that_ends_leaves_no_trace(mode, seed):
     scenario = generate(seed, mode)
     scenario["expect"] = [{"metric": "voters_behind", "most": 0}] if mode == "kraft" else []
-    result = run(scenario, "--seed", str(seed))
+    run = kraftsim.run(kraftsim.Scenario(**scenario), seed=seed)
+    [result] = run.to_dict()["runs"]
     assert result["verdict"] == "held", result["detail"]
     # A process that is down, a broker that is not registered and a client that waits are open entries.
     assert [entry["text"] for entry in result["story"] if entry["open"]] == []
     assert [row for row in result["timeline"]["processes"] if row["to_ns"] is None] == []
-    assert [row for row in table(scenario, "fencings", "--seed", str(seed)) if not row["to_ns"]] == []
+    assert [row for row in run.timeline["fencings"].to_dicts() if not row["to_ns"]] == []
     under_replicated = [
         row["value"]
-        for row in table(scenario, "jmx", "--seed", str(seed))
-        if int(row["at_ns"]) == SETTLED_S * SECOND and row["metric"].endswith("UnderReplicatedPartitions")
+        for row in run.timeline["jmx"].to_dicts()
+        if row["at_ns"] == SETTLED_S * SECOND and row["metric"].endswith("UnderReplicatedPartitions")
     ]
-    assert under_replicated == ["0"] * scenario["cluster"]["brokers"]["count"]
+    assert under_replicated == [0] * scenario["cluster"]["brokers"]["count"]
 
-    operations = table(scenario, "operations", "--seed", str(seed))
-    before = [row for row in operations if int(row["asked_at_ns"]) < FAULTS_BEGIN_S * SECOND]
-    after = [row for row in operations if SETTLED_S < int(row["asked_at_ns"]) / SECOND < DURATION_S - 1]
+    operations = run.timeline["operations"].to_dicts()
+    before = [row for row in operations if row["asked_at_ns"] < FAULTS_BEGIN_S * SECOND]
+    after = [row for row in operations if SETTLED_S < row["asked_at_ns"] / SECOND < DURATION_S - 1]
     assert len(after) >= len(before) > 0
     assert [row for row in after if row["error"] or not row["took_ns"]] == []
-    normal = max(int(row["took_ns"]) for row in before)
-    assert median(int(row["took_ns"]) for row in after) <= 1.25 * normal
-    assert max(int(row["took_ns"]) for row in after) < normal + SECOND / 10
+    normal = max(row["took_ns"] for row in before)
+    assert median(row["took_ns"] for row in after) <= 1.25 * normal
+    assert max(row["took_ns"] for row in after) < normal + SECOND / 10

@@ -69,6 +69,7 @@ def single_fault_scenario(rng, mode):
     return scenario, fault, 0 if last_step == "controllers" else 35_000
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + SCENARIOS))
 def test_moving_a_fault_does_not_change_the_distribution_of_its_outage(mode, seed):

@@ -141,6 +141,7 @@ def test_a_run_that_never_injects_its_fault_does_not_win_a_comparison(tmp_path):
     assert done.returncode == INCONCLUSIVE and "better" not in done.stdout, done.stderr
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "faults",
     [[], [{"at": "1s", "every": "30s", "until": "60s", "pause": {"node": "broker:1", "for": "100ms"}}]],

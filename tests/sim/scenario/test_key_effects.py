@@ -294,6 +294,7 @@ def attempt(mode: str, role: str, key: str, value: int | str, situation: str) ->
     return results(json.dumps(scenario)) != before, "has no effect" in warnings(scenario).get(pointer, "")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("role, key", sorted({(each["of"], each["key"]) for each in KEYS}))
 def test_a_key_has_an_effect_or_is_reported(mode, role, key):

@@ -3,6 +3,7 @@
 import json
 from statistics import median
 
+import pytest
 from scenario_cli import ROOT, samples
 
 SEEDS = 40
@@ -35,6 +36,7 @@ def test_brokers_with_pending_requests_return_before_the_new_controller_lists_th
     assert ACTIVE_TO_LAST_BROKER_S / FACTOR < notification < ACTIVE_TO_LAST_BROKER_S * FACTOR
 
 
+@pytest.mark.long
 def test_idle_brokers_return_later_so_the_new_controller_first_handles_their_failure() -> None:
     # In data/kafka_ensemble_pause.json, idle brokers also register up to 0.9 s apart.
     activation, _ = failover_steps(workload=[])
