@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import inspect
 import json
-import os
 import pickle
-import re
-import subprocess
-from collections.abc import Iterator
+import runpy
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import kraftsim
@@ -17,24 +14,15 @@ import numpy
 import pytest
 
 HERE = Path(__file__).resolve().parent
-BIN = os.environ.get("KRAFTSIM_BIN", str(HERE.parents[1] / "build/release/sim/cli/kraftsim"))
 RELEASES = json.loads((HERE / "released_interfaces.json").read_text())
 each_release = pytest.mark.parametrize("release", RELEASES.values(), ids=RELEASES)
+build = SimpleNamespace(**runpy.run_path(str(HERE / "interfaces.py")))
+output = build.output
 
 
-def output(*arguments: str) -> str:
-    return subprocess.run([BIN, *arguments], check=False, capture_output=True, text=True, timeout=300).stdout
-
-
-def keys(value: Any, prefix: str = "") -> Iterator[str]:
-    """JSON pointers without list indices."""
-    if isinstance(value, dict):
-        for key, inner in value.items():
-            yield f"{prefix}/{key}"
-            yield from keys(inner, f"{prefix}/{key}")
-    elif isinstance(value, list):
-        for inner in value:
-            yield from keys(inner, prefix)
+def recorded(section: str) -> list[tuple[str, list[str]]]:
+    """The entries of all releases that have this section."""
+    return [entry for release in RELEASES.values() for entry in release.get(section, {}).items()]
 
 
 @pytest.fixture(scope="module")
@@ -45,20 +33,29 @@ def sweep() -> kraftsim.Sweep:
 @each_release
 def test_commands_and_flags(release: dict[str, Any]) -> None:
     for command, flags in release["commands"].items():
-        usage, options = output("help", command).split("\nOptions:")
-        assert usage.startswith(f"usage: kraftsim {command}")
-        declared = re.findall(r"^  (-\S+)(?: \[ (--\S+))?", options, re.MULTILINE)
-        assert set(flags) <= {flag for pair in declared for flag in pair}, command
+        assert set(flags) <= build.flags(command), command
 
 
-@each_release
-@pytest.mark.parametrize("command", ["run", "sweep", "compare"])
-def test_json_keys(release: dict[str, Any], command: str) -> None:
-    failing = '/expect=[{"metric": "unavailable_controller", "max": {"below": "1ms"}}]'
-    options = [] if command == "run" else ["--seeds", "1-2", "--samples"]
-    found = set(keys(json.loads(output(command, "demo", "--format", "json", "--set", failing, *options))))
-    # The keys of "errors" are the error codes that occurred.
-    assert [key for key in release["json_keys"][command] if key not in found and "/errors/" not in key] == []
+@pytest.mark.parametrize("command", dict(recorded("json_keys")))
+def test_json_keys(command: str) -> None:
+    released = {key for name, keys in recorded("json_keys") if name == command for key in keys}
+    # In a run, the keys of "errors" are the error codes that occurred.
+    assert released and [key for key in released - build.json_keys(command) if "/errors/" not in key[1:]] == []
+
+
+def test_tables_keep_their_columns() -> None:
+    tables = build.tables()
+    for name, columns in recorded("tables"):
+        assert set(columns) <= set(tables[name]), name
+
+
+def test_no_new_column_is_named_like_a_released_scenario_key() -> None:
+    """It would rename or duplicate the column of a grid over that key. Give the new column another name."""
+    current = build.pointer_columns()
+    for naming, keys in recorded("pointer_columns"):
+        assert set(keys) - set(current[naming]) == set(), naming
+    added = set(build.csv_rows("sweep")[0]) - set(RELEASES["b9e999cf"]["csv_header"]["sweep"])
+    assert added & build.scenario_keys() == set()
 
 
 def test_both_modes_have_every_metric_of_the_first_release() -> None:
@@ -69,8 +66,7 @@ def test_both_modes_have_every_metric_of_the_first_release() -> None:
 @each_release
 @pytest.mark.parametrize("command", ["sweep", "compare"])
 def test_csv_columns_keep_their_places_and_metrics_their_rows(release: dict[str, Any], command: str) -> None:
-    text = output(command, "demo", "--seeds", "1", "--format", "csv")
-    header, *rows = (line.split(",") for line in text.splitlines())
+    header, *rows = build.csv_rows(command)
     assert header[: len(release["csv_header"][command])] == release["csv_header"][command]
     migration_only = {"zookeeper_behind", "topics_lost"}
     assert set(release["metrics"]) - migration_only <= {row[header.index("metric")] for row in rows}
@@ -81,12 +77,15 @@ def test_csv_columns_keep_their_places_and_metrics_their_rows(release: dict[str,
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
 def test_python_names_and_arguments(release: dict[str, Any]) -> None:
     for name, members in release["python"].items():
-        found = getattr(kraftsim, name)
-        if inspect.isfunction(found):
-            assert set(members) <= set(inspect.signature(found).parameters), name
-        else:
-            known = kraftsim.run("demo") if name == "Run" else found
-            assert set(members) <= {*dir(known), *getattr(known, "__annotations__", ())}, name
+        assert set(members) <= set(build.python_members(name)), name
+    for name, arguments in release.get("positional", {}).items():
+        assert build.positional_arguments(name)[: len(arguments)] == arguments, name
+
+
+def test_a_released_pickle_of_a_sweep_is_read() -> None:
+    old = pickle.loads((build.inputs() / "sweep.pickle").read_bytes())
+    assert list(old.runs["count"]) == [3, 5] and old.verdict == "held"
+    assert [old.interval("active", count=count).value for count in (3, 5)] == list(old.failovers["active"])
 
 
 def test_unavailable_commits_is_unavailable_controller(sweep: kraftsim.Sweep) -> None:

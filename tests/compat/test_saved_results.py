@@ -159,9 +159,52 @@ def test_released_shards_are_merged_with_the_events_of_their_timelines(released:
     assert Counter(row["text"] for row in rows("merge", *shards, "--table", "story")) == texts
 
 
-@pytest.mark.parametrize("name", ["73101d0/saved/assessed", "c5849e73/saved/assessed", "c5849e73/saved/incident"])
-def test_scenarios_that_released_commands_wrote_run(released: Path, name: str) -> None:
-    assert kraftsim("run", released / f"{name}.json").returncode == 0
+def assert_includes(found: Any, stored: Any, path: str = "") -> None:
+    """A later release may add keys and reword sentences."""
+    if isinstance(stored, dict):
+        for key, value in stored.items():
+            assert_includes(found[key], value, f"{path}/{key}")
+    elif isinstance(stored, list):
+        for pair in zip(found, stored, strict=True):
+            assert_includes(*pair, path)
+    elif not path.startswith(("/kraftsim/", "/recorded_by")) and " " not in str(stored):
+        assert found == stored, path
+
+
+@pytest.mark.parametrize("kind", ["part", "swarm", "explore"])
+def test_released_shards_are_merged_as_their_release_did(released: Path, tmp_path: Path, kind: str) -> None:
+    saved = released / "b9e999cf/saved"
+    shards = [Path(shutil.copy(saved / f"{kind}{part}.runs", tmp_path)) for part in (1, 2)]
+    for shard in shards:
+        edit_header(shard, simulator="other")  # whether or not the simulator has changed since
+    done = kraftsim("merge", *shards, "--format", "json")
+    assert done.returncode == 0
+    assert_includes(json.loads(done.stdout), json.loads((saved / f"{kind}.merged").read_text()))
+
+
+def changed_files(released: Path, pattern: str) -> list[Path]:
+    """The files of b9e999cf that differ from those of the release before it."""
+    earlier = {path.read_bytes() for path in (released / "c5849e73").glob(pattern)}
+    paths = [path for path in sorted((released / "b9e999cf").glob(pattern)) if path.read_bytes() not in earlier]
+    assert paths
+    return paths
+
+
+def test_changed_scenarios_and_profiles_are_accepted(released: Path) -> None:
+    paths = changed_files(released, "**/*.json")
+    done = kraftsim("check", *paths, "--format", "json")
+    assert done.returncode == 0 and {each["severity"] for each in json.loads(done.stdout)} <= {"warning"}
+
+
+def test_changed_replay_files_run(released: Path) -> None:
+    paths = [*changed_files(released, "tests/corpus/*.json"), released / "b9e999cf/saved/materialised.json"]
+    assert kraftsim("replay", *paths).returncode == 0
+
+
+@pytest.mark.parametrize(("name", "releases"), [("assessed", 3), ("incident", 2)])
+def test_scenarios_that_released_commands_wrote_run(released: Path, name: str, releases: int) -> None:
+    paths = sorted(released.glob(f"*/saved/{name}.json"))
+    assert [kraftsim("run", path).returncode for path in paths] == [0] * releases
 
 
 def test_a_released_replay_file_keeps_its_timer_phase(released: Path) -> None:
