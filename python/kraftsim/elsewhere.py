@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 import queue
 import time
+import uuid
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
@@ -30,8 +31,12 @@ class ExecutorError(RuntimeError):
     """The executor failed, and goes on failing."""
 
 
-def work(version: str, function: Callable[..., Any], arguments: tuple[Any, ...]) -> tuple[Any, int]:
-    """One unit, in a worker. Returns its result and the nanoseconds that it took."""
+def work(version: str, function: Callable[..., Any], arguments: tuple[Any, ...], call_id: str = "") -> tuple[Any, int]:
+    """One unit, in a worker. Returns its result and the nanoseconds that it took.
+
+    `call_id` only makes each call unique. Dask takes equal calls for one task, so a retry would get the stored error,
+    and cancelling a sweep would cancel the units of an equal one.
+    """
     if version != _BUILD:
         raise RuntimeError(f"expected kraftsim {version} on the worker, got {_BUILD}; install the same build there")
     began = time.monotonic_ns()
@@ -55,7 +60,7 @@ def fill(executor: Executor, gaps: list[Gap], function: Callable[..., Any],
 
     def submit(unit: Gap, attempt: int) -> None:
         try:
-            future = executor.submit(work, _BUILD, function, arguments_of(unit))
+            future = executor.submit(work, _BUILD, function, arguments_of(unit), uuid.uuid4().hex)
         except Exception as error:
             raise ExecutorError(f"the executor rejected a task: {error!r}") from error
         under_way[future] = unit, attempt
