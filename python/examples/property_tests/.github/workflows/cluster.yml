@@ -1,15 +1,56 @@
 # Simulates the cluster. Each commit is tested with 1,000 seeds derived from its hash, sharded across four jobs.
 name: cluster
-on: [push, pull_request]
+on:
+  push:
+    branches: [main, master]  # must include the default branch, whose cache all pull requests can read
+  pull_request:
 
 # kraftsim is not on PyPI. Pin its source, because results for a seed differ between versions:
-# git+https://HOST/PATH@COMMIT, or the URL of a wheel, which needs no compiler.
+# git+https://HOST/PATH@COMMIT, or the URL of a wheel. The wheel is cached by this URL, so do not name a branch.
 env:
   KRAFTSIM_SOURCE: ""
+  # Needed to build kraftsim and to run it. Unlike the run-time packages, these keep their names between releases.
+  KRAFTSIM_LIBRARIES: >-
+    libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
+    libyaml-cpp-dev zlib1g-dev libarchive-dev libmbedtls-dev libmimalloc-dev
 
 jobs:
+  # Compiles kraftsim only if its wheel is not cached. Both jobs need the same system and Python version.
+  wheel:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/setup-python@v7.0.0
+        with:
+          python-version: "3.12"
+      - name: Compute the cache key
+        id: wheel
+        run: |
+          : "${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
+          system=$(grep -E '^(ID|VERSION_ID)=' /etc/os-release)
+          abi=$(python -c 'import sysconfig; print(sysconfig.get_config_var("SOABI"))')
+          key=$(echo "$KRAFTSIM_SOURCE $system $abi" | sha256sum | cut -c 1-32)
+          echo "key=kraftsim-wheel-$key" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v5  # saves when this job ends, before any test can fail
+        id: cache
+        with:
+          path: kraftsim-wheel
+          key: ${{ steps.wheel.outputs.key }}
+      - name: Build kraftsim
+        if: steps.cache.outputs.cache-hit != 'true'
+        run: |
+          sudo apt-get update
+          echo "$KRAFTSIM_LIBRARIES" | xargs sudo apt-get install -y g++
+          pip wheel --no-deps --wheel-dir kraftsim-wheel "kraftsim @ $KRAFTSIM_SOURCE"
+      - uses: actions/upload-artifact@v7.0.1
+        with:
+          name: kraftsim-wheel
+          path: kraftsim-wheel
+          retention-days: 3
+          overwrite: true
+
   simulate:
-    runs-on: ubuntu-latest
+    needs: wheel
+    runs-on: ubuntu-24.04
     strategy:
       fail-fast: false
       matrix:
@@ -19,11 +60,15 @@ jobs:
       - uses: actions/setup-python@v7.0.0
         with:
           python-version: "3.12"
-      - run: >-
-          sudo apt-get update && sudo apt-get install -y
-          g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
-          libyaml-cpp-dev zlib1g-dev libarchive-dev libmbedtls-dev libmimalloc-dev
-      - run: pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
+      - uses: actions/download-artifact@v8.0.1
+        with:
+          name: kraftsim-wheel
+          path: kraftsim-wheel
+      - name: Install kraftsim
+        run: |
+          sudo apt-get update
+          echo "$KRAFTSIM_LIBRARIES" | xargs sudo apt-get install -y
+          pip install "$(echo kraftsim-wheel/*.whl)[test]"
       - uses: actions/cache/restore@v5  # lets Hypothesis retry earlier failures first
         with:
           path: .hypothesis
