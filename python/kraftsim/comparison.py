@@ -128,7 +128,8 @@ class Comparison:
             self._differences[name] = _core.mean_differences(self._summaries, self._number(name), self._error)
         pairs, mean, low, high, bounded, reason = self._differences[name][known_metric(metric)]
         [unit] = [unit for one, unit, *_ in _core.metrics() if one == metric]
-        a, b = (side.timeline.table_of(metric)[metric].drop_missing() for side in (self.a, self.designs[name]))
+        a, b = (side.timeline.table_of(metric)._results[metric].drop_missing()
+                for side in (self.a, self.designs[name]))
         fields = (metric, unit, pairs, mean, low, high, _core.ks_distance([*a], [*b]))
         if not bounded and not reason:
             return Difference(*fields)
@@ -177,8 +178,8 @@ class Comparison:
         return _core.comparison_notes(self._summaries, self._analysis)
 
     def _samples(self, side: int, metric: str) -> list[Observed]:
-        table = [*self.designs.values()][side].timeline.table_of(metric)
-        compared = table.get("compared", [1] * table.rows)
+        table = [*self.designs.values()][side].timeline.table_of(metric)._results
+        compared = table.get("compared", [1] * len(table[metric]))
         return [sample for sample, counts in zip(observed(table, metric), compared) if sample and counts]
 
     @cached_property
@@ -351,6 +352,8 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
     planned = [(name, one, mode) for name, one in zip(given, chosen) for mode in all_modes(one, coordination).modes]
     names = [name if coordination or len(one.coordination) == 1 else label
              for (name, one, _), label in zip(planned, labels)]
+    if repeated := [name for name in names if names.count(name) > 1]:
+        raise ValueError(f"b: expected other names than '{repeated[0]}', which names a metadata mode of a configuration")
     deprecated.warn_of_seed_pair(seeds)
     stated = seeds if seeds is None or isinstance(seeds, str) else list(seeds)
     most = _core.MOST_COMPARED_SEEDS if stated is None else sum(last - first + 1 for first, last in seed_ranges(stated))

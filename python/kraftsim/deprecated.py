@@ -42,7 +42,7 @@ def column(timeline: Timeline, metric: str) -> Column:
     """`Run.column` and `Sweep.column`: a metric of failovers has one row for each, with MISSING for a missing value."""
     _warn("column()", "samples()")
     if metric in _metrics_per("failover"):
-        return _core.with_missing_marker(timeline.failovers[metric])
+        return _core.with_missing_marker(timeline.failovers._results[metric])
     return timeline.samples(metric)
 
 
@@ -61,7 +61,7 @@ def batches(sweep: SweepView) -> Table:
     """`Sweep.batches`."""
     _warn("Sweep.batches", "Sweep.timeline.commits")
     table = sweep.timeline.commits
-    metrics = [table[name] for name in _metrics_per("batch")]
+    metrics = [table._results[name] for name in _metrics_per("batch")]
     return Table("batches", table.what, [_run_column(_run_numbers(sweep, table)), *metrics])
 
 
@@ -69,7 +69,8 @@ def operations(sweep: SweepView) -> Table:
     """`Sweep.operations`."""
     _warn("Sweep.operations", "Sweep.timeline.operations")
     table = sweep.timeline.operations
-    return Table("operations", table.what, [_run_column(_run_numbers(sweep, table)), table["operation_latency"]])
+    latencies = table._results["operation_latency"]
+    return Table("operations", table.what, [_run_column(_run_numbers(sweep, table)), latencies])
 
 
 def failover_runs(sweep: SweepView) -> Column:

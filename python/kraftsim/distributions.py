@@ -119,15 +119,16 @@ def lines_of(sweep: SweepView, metric: str, where: dict[str, Any]) -> tuple[list
     ZooKeeper has no pre-votes."""
     import numpy
     scale = 1e9 if unit_of(metric)[0].endswith("ns") else 1
-    table = next(table for table in sweep.timeline.values() if metric in table)
-    sides = [name for name in sweep.runs if name != "seed" and all(name in other for other in sweep.timeline.values())]
+    table = sweep.timeline.table_of(metric)
+    sides = [*sweep.plan.points[0].labels, "coordination"]
     for name in where:
         if name not in sides:
             raise KeyError(f"expected a filter on {' or '.join(sides)}, got '{name}'")
     values: dict[tuple[Any, ...], list[float]] = {}
     seeds: dict[tuple[Any, ...], set[int]] = {}
     bounds: dict[tuple[Any, ...], list[float]] = {}
-    for side, seed, sample in zip(zip(*(table[name] for name in sides)), table["seed"], observed(table, metric)):
+    samples = observed(table._results, metric)
+    for side, seed, sample in zip(zip(*(table[name] for name in sides)), table["seed"], samples):
         if all(side[sides.index(name)] == wanted for name, wanted in where.items()):
             values.setdefault(side, []).append(math.inf if sample is None or sample.open else sample.value / scale)
             if sample is not None and sample.open:
@@ -155,8 +156,7 @@ def styles_of(lines: list[Line]) -> list[Any]:
 
 
 def example(sweep: SweepView) -> str:
-    name = next(name for name in reversed([*sweep.runs]) if name != "seed" and name in sweep.failovers)
-    return f"{name}={sweep.runs[name][0]!r}"
+    return f"coordination={sweep.runs['coordination'][0]!r}"
 
 
 def draw_line(axes: Any, line: Line, colour: str, dashes: Any) -> None:

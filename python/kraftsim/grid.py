@@ -6,6 +6,7 @@ from typing import Any
 
 from . import _core
 from .bounds import at_least_name
+from .tables import result_name
 from .views import SweepView
 
 
@@ -46,17 +47,23 @@ def to_xarray(sweep: SweepView) -> Any:
     verdicts[rows(sweep.runs)] = list(sweep.runs["verdict"])
     variables["verdict"] = (names, verdicts, {"long_name": "held (passed), violated or inconclusive; empty if not run"})
     for name, unit, _, what, _ in _core.metrics():
-        table = next(table for table in sweep.timeline.values() if name in table)
-        column = numpy.asarray(table[name], dtype=float)
-        variables[name] = (names, means(table, column), {"units": unit, "long_name": what})
-        bounds = numpy.asarray(table.get(at_least_name(name), []), dtype=float)
+        table = sweep.timeline.table_of(name)
+        results = table._results
+        column = numpy.asarray(results[name], dtype=float)
+        variables[result_name(table.name, name, names)] = (names, means(table, column),
+                                                           {"units": unit, "long_name": what})
+        bounds = numpy.asarray(results.get(at_least_name(name), []), dtype=float)
         if not numpy.isnan(bounds).all():
             lowest = means(table, numpy.where(numpy.isnan(bounds), column, bounds))
-            variables[at_least_name(name)] = (names, numpy.where(numpy.isnan(means(table, bounds)), numpy.nan, lowest),
-                                              {"units": unit, "long_name": table[at_least_name(name)].what})
-    return xarray.Dataset(variables, coords={name: list(of_name) for name, of_name in
+            variables[result_name(table.name, at_least_name(name), names)] = (
+                names, numpy.where(numpy.isnan(means(table, bounds)), numpy.nan, lowest),
+                {"units": unit, "long_name": results[at_least_name(name)].what})
+    data = xarray.Dataset(variables, coords={name: list(of_name) for name, of_name in
                                              zip(names, (*values, sides, numpy.array(seeds, dtype=numpy.uint64)))},
                           attrs={"scenario": sweep.scenario.name, "digest": sweep.digest})
+    for alias, name in plan.aliases().items():
+        data = data.assign_coords({alias: (name, data[name].values)}).set_xindex(alias)
+    return data
 
 
 def _shown(value: Any) -> str:

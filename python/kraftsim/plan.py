@@ -11,10 +11,14 @@ from typing import Any, NamedTuple
 from . import _core
 from .arguments import plain
 from .scenarios import Scenario
-from .tables import Table
+from .tables import Table, beside_parameters
 
 Grid = Mapping[str, Iterable[Any]]
 Stretch = tuple[int, int]  # of consecutive seeds, both included
+
+# Neither list may grow: that would take a name from programs that use it.
+_RESERVED = ("coordination", "seed", "verdict", "digest")  # not available to a function's arguments
+_FORMER_NAMES = ("rack", "partition")  # last segments that named a pointer's column up to release 0.4.0
 
 
 class Point(NamedTuple):
@@ -80,8 +84,14 @@ class Plan:
     def filters(self, where: Mapping[str, Any]) -> dict[str, Any]:
         """Keyword arguments as values of columns: `for_` names the column "for", and a timedelta is its text."""
         labels = self.points[0].labels
-        return {name if name in labels or name[:-1] not in labels else name.removesuffix("_"): plain(value)
-                for name, value in where.items()}
+        columns = {f"{name}_": name for name in labels} | self.aliases() | {name: name for name in labels}
+        return {columns.get(name, name): plain(value) for name, value in where.items()}
+
+    def aliases(self) -> dict[str, str]:
+        """The columns of grid parameters, by the other name that an earlier release gave them."""
+        labels = self.points[0].labels
+        ending = {name: [label for label in labels if label.rpartition("/")[2] == name] for name in _FORMER_NAMES}
+        return {name: found[0] for name, found in ending.items() if len(found) == 1 and name not in labels}
 
     def gaps(self) -> list[Gap]:
         """Everything."""
@@ -106,7 +116,7 @@ class Plan:
         return _core.seeds_of(gap, self.stretches)
 
     def labelled(self, point: int, frames: list[tuple[str, str, list[_core.Column]]]) -> list[Table]:
-        """Tables in which every row says to which point it belongs."""
+        """The frames as tables. The public ones start with the values of the grid point."""
         def label(pointer: str, name: str, rows: int) -> _core.Column:
             values = self.grid[pointer]
             value = self.points[point].settings[pointer]
@@ -116,9 +126,9 @@ class Plan:
 
         tables = []
         for name, what, columns in frames:
-            labels = [label(pointer, column, len(columns[0])) for pointer, column in
-                      zip(self.grid, self.points[point].labels)]
-            tables.append(Table(name, what, labels + columns))
+            parameters = [] if name.startswith("_") else list(self.points[point].labels)
+            labels = [label(pointer, column, len(columns[0])) for pointer, column in zip(self.grid, parameters)]
+            tables.append(Table(name, what, labels + beside_parameters(name, columns, parameters)))
         return tables
 
     def __eq__(self, other: object) -> bool:
@@ -155,9 +165,9 @@ def expect_grid_replaces_nothing(grid: Grid, settings: list[str]) -> None:
 
 
 def _argument_columns(names: list[str]) -> list[str]:
-    for name, column in zip(names, _core.column_names([f"/{name}" for name in names])):
-        if column != name:
-            raise ValueError(f"grid {name}: expected an argument name that no result table uses as a column")
+    for name in names:
+        if name in _RESERVED:
+            raise ValueError(f"grid {name}: expected an argument name other than {', '.join(_RESERVED)}")
     return names
 
 

@@ -80,8 +80,9 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
       tuple of two means two seeds, not a range, and causes a warning.
     - grid: lists of values by Kafka configuration key or JSON pointer, or by the function's keyword argument. Every
       combination runs with the same seeds. The tables get a column for each parameter. That of a pointer is named after
-      its last segment, or after the whole pointer if that name is taken. A parameter that `with_` or another argument
-      has set is an error.
+      its last segment, or after the whole pointer if that name is taken. That of a function's argument always has the
+      argument's name (see `Table`), which cannot be coordination, seed, verdict or digest. A parameter that `with_` or
+      another argument has set is an error.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
     - engine, kafka_home: as for `run`. Each job runs its own JVM. The workers of an executor need the same installation.
     - until: stop when quantiles reach a target precision in every mode and at every grid point.

@@ -16,7 +16,7 @@ from .precision import Interval
 from .results import Shown
 from .scenarios import Scenario
 from .sides import Expectation
-from .tables import Column, Table, Timeline, together
+from .tables import Column, Table, Timeline, beside_parameters, renamed, together
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
@@ -68,10 +68,14 @@ class Sweep:
             parts = [self.plan.labelled(0, _core.empty_tables(self.scenario._checked))]
         by_name = {tables[0].name: tables for tables in zip(*parts)}
         public = {name: together(tables) for name, tables in by_name.items() if not name.startswith("_")}
-        if any(point.scenario.engine != "native" for point in self.plan.points):
-            public["runs"] = _with_engine_columns(public["runs"], together(by_name["_engines"]))
-        for table in public.values():
-            table._parameters = list(self.plan.points[0].labels)
+        parameters = list(self.plan.points[0].labels)
+        for name, table in public.items():
+            added = [renamed(table[label], alias) for alias, label in self.plan.aliases().items() if alias not in table]
+            aliases = [column.name for column in added]
+            if name == "runs" and any(point.scenario.engine != "native" for point in self.plan.points):
+                added = beside_parameters(name, _engine_columns(together(by_name["_engines"])), parameters) + added
+            public[name] = Table(name, table.what, [*table.values(), *added])
+            public[name]._parameters = parameters + aliases
         timeline = Timeline(public.values())
         if "run" not in timeline.failovers:
             timeline.failovers._deprecated = {"run": partial(deprecated.failover_runs, self)}
@@ -103,7 +107,7 @@ class Sweep:
         table = self.timeline.table_of(metric)
         rows = [row for run in self._by_run(table, range(table.rows), where).values() for row in run]
         chosen = {name: _core.column(name, column.unit, column.what, [column[row] for row in rows])
-                  for name, column in table.items() if name in (metric, at_least_name(metric))}
+                  for name, column in table._results.items() if name in (metric, at_least_name(metric))}
         warn_of_lower_bounds(chosen, metric, stacklevel=2)
         return chosen[metric].drop_missing()
 
@@ -197,7 +201,8 @@ class Sweep:
         """Returns a quantile of a metric with its 95 % confidence interval.
 
         `where` filters the runs by metadata mode (`coordination="kraft"`) or by grid column (`count=5`, `for_="8s"`).
-        By default all runs are used.
+        A trailing underscore also selects a parameter that is named like an argument (`quantile_=3`). By default all
+        runs are used.
 
         The interval accounts for correlation between values of the same run. A bound is None if there are too few runs.
         If unfinished outages could raise the quantile, the result's `lower_bound` is True and its `high` is None.
@@ -233,14 +238,14 @@ class Sweep:
         value have an empty list.
         """
         table = self.timeline.table_of(metric)
-        return self._by_run(table, table[metric], where)
+        return self._by_run(table, table._results[metric], where)
 
     def observed_by_run(self, metric: str, where: Mapping[str, Any] = {}) -> dict[tuple[Any, ...], list[Observed]]:
         """Like `by_run`, but includes unfinished intervals. Each item is a pair (value, open); if `open` is true, the
         value is a lower bound.
         """
         table = self.timeline.table_of(metric)
-        return self._by_run(table, observed(table, metric), where)
+        return self._by_run(table, observed(table._results, metric), where)
 
     def _by_run(self, table: Table, values: Iterable[Any], where: Mapping[str, Any]) -> dict[tuple[Any, ...], list[Any]]:
         names = [*self.plan.points[0].labels, "coordination", "seed"]
@@ -317,6 +322,7 @@ class Sweep:
 
         The variables are the verdict and the metrics. A metric with several values per run is averaged. A metric that
         is only a lower bound in some runs also has the variable `NAME_at_least`, which is NaN for the other runs.
+        A metric with the name of a grid parameter is called `TABLE.NAME`, as in its table.
         Raises ImportError if xarray is not installed.
         """
         return grid.to_xarray(self)
@@ -343,13 +349,11 @@ class Sweep:
         return f"<p><b>{html.escape(summary[1:-1])}</b></p>{texts}{overview.table_html(self)}"
 
 
-def _with_engine_columns(runs: Table, engines: Table) -> Table:
-    """A grid over "/engine" already has a column of that name, which is kept."""
+def _engine_columns(engines: Table) -> list[Column]:
     columns = [("engine", "native, kafka, kafka-raft or mixed", [name or "native" for name in engines["_engine"]]),
                ("engine_release", "the release of the Kafka jars; empty for the native engine", [*engines["_release"]]),
                ("known_bugs", "the known Kafka bugs of the run, separated by spaces", [*engines["_known_bugs"]])]
-    added = [_core.column(name, "", what, values) for name, what, values in columns if name not in runs]
-    return Table(runs.name, runs.what, [*runs.values(), *added])
+    return [_core.column(name, "", what, values) for name, what, values in columns]
 
 
 def _by_side(runs: Mapping[tuple[Any, ...], list[Any]]) -> list[list[list[Any]]]:

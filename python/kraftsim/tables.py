@@ -2,8 +2,9 @@
 from __future__ import annotations
 
 import html
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from . import _core
@@ -25,6 +26,9 @@ class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping
 
     Times are nanoseconds since the scenario's time 0. If an outage had not ended when its run did, the metric is only a
     lower bound. The column `NAME_at_least` holds that bound, and is missing in all other rows.
+
+    The tables of a sweep start with the grid parameters. If a result has the name of a parameter, the parameter keeps
+    that name and the result's column is called `TABLE.NAME`, such as "clients.rack".
     """
 
     def __init__(self, name: str, what: str, columns: Iterable[Column]) -> None:
@@ -33,6 +37,14 @@ class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping
 
     _deprecated: Mapping[str, Callable[[], Column]] = {}  # columns that are computed on request, and not listed
     _parameters: Sequence[str] = ()  # the columns of a sweep's grid
+
+    @cached_property
+    def _results(self) -> dict[str, Column]:
+        """The columns other than grid parameters, under the names that they have without a grid."""
+        displaced = {result_name(self.name, name, self._parameters): name
+                     for name in sorted(self._parameters, key=len, reverse=True)}  # the shortest is the original
+        columns = (renamed(self[name], displaced.get(name, name)) for name in self if name not in self._parameters)
+        return {column.name: column for column in columns}
 
     def __missing__(self, name: str) -> Column:
         return self._deprecated[name]()
@@ -78,7 +90,8 @@ class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping
         return f"<table {self.name}[{self.rows}]: {' '.join(self)}>"
 
     def _cell(self, column: Column, row: int) -> str:
-        bounds = self.get(at_least_name(column.name))
+        is_result = column.name not in self._parameters
+        bounds = self._results.get(at_least_name(column.name.rpartition(".")[2])) if is_result else None
         if bounds is not None and bounds[row] is not None:
             return f"> {_shown(bounds[row], column.unit)}"
         return _shown(column[row], column.unit)
@@ -147,14 +160,14 @@ class Timeline(Mapping[str, Table]):
         """Returns every value of a metric in order, omitting missing values. Warns if some values are only lower
         bounds. Raises KeyError for an unknown metric.
         """
-        table = self.table_of(metric)
+        table = self.table_of(metric)._results
         warn_of_lower_bounds(table, metric, stacklevel=3)
         return table[metric].drop_missing()
 
     def table_of(self, metric: str) -> Table:
         """Returns the table that contains a metric. Raises KeyError for an unknown metric."""
         known_metric(metric)
-        return next(table for table in self.values() if metric in table)
+        return next(table for table in self.values() if metric in table._results)
 
 
 def known_metric(metric: str) -> str:
@@ -165,6 +178,27 @@ def known_metric(metric: str) -> str:
         hint = f"did you mean {' or '.join(like[:3])}?" if like else "kraftsim.metrics() lists them"
         raise KeyError(f"unknown metric '{metric}'; {hint}")
     return metric
+
+
+def result_name(table: str, name: str, parameters: Collection[str]) -> str:
+    """The name of a table's result column in a sweep with these grid parameters."""
+    while name in parameters:
+        name = f"{table}.{name}"
+    return name
+
+
+def beside_parameters(table: str, results: Iterable[Column], parameters: Collection[str]) -> list[Column]:
+    """The result columns, each under its `result_name`."""
+    return [renamed(column, result_name(table, column.name, parameters)) for column in results]
+
+
+def renamed(column: Column, name: str) -> Column:
+    """The same texts or signed integers under this name."""
+    if name == column.name:
+        return column
+    if column.dtype == "str" and not len(column):  # the first value determines the type
+        return _core.column(name, column.unit, column.what, [""], 0)
+    return _core.column(name, column.unit, column.what, list(column))
 
 
 def together(tables: Sequence[Table]) -> Table:

@@ -166,7 +166,9 @@ def test_lines_of_a_grid_are_named_by_its_values():
         runs = {"time.out": [point for point in range(points) for _ in range(3)],
                 "coordination": ["kraft"] * 3 * points, "seed": [1, 2, 3] * points}
         failovers = runs | {"elected": [(row + 1) * 10**9 for row in range(3 * points)]}
-        return SimpleNamespace(runs=runs, failovers=failovers, timeline={"runs": runs, "failovers": failovers})
+        columns = [kraftsim._core.column(name, "", "", values) for name, values in failovers.items()]
+        return SimpleNamespace(runs=runs, timeline=kraftsim.Timeline([kraftsim.Table("failovers", "", columns)]),
+                               plan=SimpleNamespace(points=[SimpleNamespace(labels={"time.out": 0})]))
 
     axes = plot_sweep(sweep(4), "elected", None, {})
     assert axes.get_title(loc="left") == "by time.out"
