@@ -36,6 +36,7 @@ dependencies:
   - pybind11
   - pytest
   - pytest-xdist
+  - pyyaml
   - rapidcheck
   - scipy
   - xarray
