@@ -1,36 +1,58 @@
-"""Interleavings that once broke something: on the code as it is, each of them holds.
+"""The regression cases pass and have mutants. tools/validation/corpus checks that they reach their races."""
 
-They are scenarios that planted bugs were shrunk to (tools/validation/mutants --corpus), or that found a real one. A file's "replay"
-says with which seed it is run and what it broke then.
-"""
-from __future__ import annotations
-
-import json
-import os
-import subprocess
+import runpy
+import shutil
 from pathlib import Path
 
 import pytest
+from scenario_cli import BIN, ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
-BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
+TOOL = runpy.run_path(str(ROOT / "tools/validation/corpus"))
 FILES = sorted(Path(__file__).parent.glob("*.json"))
 
-
-def test_every_scenario_of_the_corpus_holds():
-    done = subprocess.run([BIN, "replay", "--quiet", *FILES], cwd=ROOT, capture_output=True, text=True, timeout=300)
-    assert FILES and done.returncode == 0, done.stdout + done.stderr
-    assert done.stdout == ""
+PASSED = {"seed": "1", "verdict": "held", "invariant": "", "detail": "", "digest": "a"}
+DETECTED = PASSED | {"verdict": "violated", "invariant": "CheckQuorum"}
 
 
-@pytest.mark.parametrize("name", ["downgraded_controller_after_finalization", "stray_replica_of_an_empty_broker"])
-def test_a_race_has_no_violation_with_other_seeds(name):
-    command = [BIN, "sweep", f"tests/corpus/{name}.json", "--seeds", "1-60", "--quiet"]
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=300)
-    assert done.returncode in (0, 4), done.stdout + done.stderr  # 4: some runs are inconclusive
+@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+def test_a_case_has_a_mutant_and_no_violation(path):
+    runs = TOOL["Case"](path).sweep(Path(BIN), range(1, 4), jobs=1)
+    assert [TOOL["describe"](run) for run in runs if run["verdict"] == "violated"] == []
 
 
-def test_every_scenario_of_the_corpus_says_what_it_broke():
-    for path in FILES:
-        replay = json.loads(path.read_text())["replay"]
-        assert replay["seed"].isdigit() and replay["invariant"] and len(replay["digest"]) == 16, path.name
+def test_every_corpus_mutant_has_a_case():
+    assert {path.stem for path in (ROOT / "tests/mutants/corpus").glob("*.patch")} <= {path.stem for path in FILES}
+
+
+def test_a_case_without_a_guarded_mutant_is_rejected():
+    with pytest.raises(SystemExit, match="found 0"):
+        TOOL["Case"](Path("no_mutant.json"))
+    with pytest.raises(SystemExit, match="must guard"):
+        TOOL["Case"](Path("15_votes_twice.json"))
+
+
+def test_the_mutants_apply_together(tmp_path):
+    for name in {name for case in TOOL["cases"]() for name in case.mutant.files()}:
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(ROOT / name, tmp_path / name)
+    TOOL["apply_mutants"](tmp_path)
+    with pytest.raises(SystemExit, match="does not apply"):
+        TOOL["apply_mutants"](tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("unmodified", "inactive", "active", "error"),
+    [
+        (PASSED, PASSED, DETECTED, None),
+        (PASSED, PASSED, PASSED, "STALE: 2 of 3"),
+        (PASSED, PASSED, DETECTED | {"invariant": "VoteOnce"}, "with the mutant, seed 1 violates VoteOnce"),
+        (PASSED | {"verdict": "inconclusive"}, PASSED, DETECTED, "inconclusive"),
+        (DETECTED, PASSED, DETECTED, "FAILED on the unmodified code"),
+        (PASSED, PASSED | {"digest": "b"}, DETECTED, "lacks a MUTANT guard"),
+    ],
+)
+def test_a_case_needs_three_detections_that_only_its_mutant_explains(unmodified, inactive, active, error):
+    case = TOOL["Case"](ROOT / "tests/corpus/40_no_check_quorum.json")
+    passed, message = TOOL["evaluate"](case, [PASSED, PASSED, unmodified], inactive, [DETECTED, DETECTED, active])
+    assert passed == (error is None)
+    assert (error or "3 of 3") in message

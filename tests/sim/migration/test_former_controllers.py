@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 from scenario_cli import ROOT, on_scenario, run, table
 
-DEPROVISIONED_NS = 21e9
 RETRYING = Path(__file__).with_name("former_controller_reaches_restarted_broker.json")
 OVERWRITTEN = ROOT / "scenarios/migration_znode_overwritten.json"
 
@@ -20,13 +19,15 @@ def load(path):
 @pytest.mark.parametrize("case", range(6))
 def test_deprovisioned_controllers_do_not_return(case):
     rng = random.Random(case)
-    scenario, seed = load(ROOT / "tests/corpus/deprovisioned_controllers_restart.json")
-    for fault in scenario["faults"]:
-        fault["crash"]["restart_after"] = f"{rng.randint(11, 25)}s"
+    scenario = json.loads((ROOT / "tests/corpus/deprovisioned_controllers_restart.json").read_text())
+    scenario["faults"][0]["crash"]["restart_after"] = f"{rng.randint(7, 25)}s"
+    seed = str(case + 1)
     result = run(scenario | {"duration": "1m"}, "--seed", seed)
     assert result["verdict"] == "held", result["detail"]
+    assert any("exits: deprovisioned" in entry["text"] for entry in result["story"])
+    (deprovisioned,) = [entry for entry in result["story"] if "controllers are deprovisioned" in entry["text"]]
     states = table(scenario | {"duration": "1m"}, "migration", "--seed", seed)
-    assert max(int(row["from_ns"]) for row in states) < DEPROVISIONED_NS
+    assert max(int(row["from_ns"]) for row in states) < deprovisioned["at_ns"]
 
 
 def test_a_registered_broker_rejects_a_request_for_its_earlier_registration():

@@ -10,7 +10,6 @@ from scenario_cli import ROOT, on_scenario, run
 @pytest.mark.parametrize("seed", range(1, 5))
 def test_a_broker_crashes_at_the_instant_of_an_append(seed):
     scenario = json.loads((ROOT / "tests/corpus/broker_crashes_as_leader_appends.json").read_text())
-    del scenario["replay"]
     scenario |= {"faults": [], "duration": "13s"}
     trace = on_scenario("run", scenario, "--seed", str(seed), "--trace", "-")
     appends = re.findall(r"(?m)^([\d.]+s) .* n\d note appended .*->10\d FetchResponse", trace)
