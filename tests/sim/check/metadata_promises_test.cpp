@@ -260,6 +260,34 @@ TEST_CASE("a registration may drop the log directory of a leader, which stays un
   CHECK(not_moved->invariant == "FailedDirectoryLeadsNothing");
 }
 
+TEST_CASE("a replica may join the ISR and become leader at once only if the leader's log directory is unregistered") {
+  const Uuid topic{7, 7}, first{8, 1}, second{8, 2}, other{8, 3};
+  const NodeId leader(101), follower(102);
+  const auto violation_with = [&](Array<Uuid> log_dirs) {
+    const MetadataRecords created{
+        RegisterBrokerRecord{
+            .broker_id = leader, .broker_epoch = BrokerEpoch(1), .fenced = false, .log_dirs = std::move(log_dirs)},
+        RegisterBrokerRecord{
+            .broker_id = follower, .broker_epoch = BrokerEpoch(2), .fenced = false, .log_dirs = {other}},
+        TopicRecord{"t", topic},
+        PartitionRecord{.partition_id = PartitionId(0),
+                        .topic_id = topic,
+                        .replicas = {leader, follower},
+                        .isr = {leader},
+                        .leader = leader,
+                        .directories = {second, other}}};
+    const Ref<Image> before = metadata::apply(share<Image>(), created, Epoch(1));
+    PartitionChangeRecord change{.partition_id = PartitionId(0), .topic_id = topic, .leader = follower};
+    change.isr = decltype(PartitionRecord::isr){leader, follower};
+    const MetadataRecords elected{change};
+    return judge_metadata(*before, {elected}, *metadata::apply(before, elected, Epoch(1)));
+  };
+  CHECK_FALSE(violation_with({first}));
+  const auto violation = violation_with({first, second});
+  REQUIRE(violation);
+  CHECK(violation->invariant == "LeaderHasEverything");
+}
+
 TEST_CASE("before Kafka 4.3, a reassignment also waits for the replicas that it keeps") {
   const Uuid topic{7, 7};
   const NodeId kept(101), removed(102), added(103);
