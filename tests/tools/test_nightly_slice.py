@@ -28,8 +28,9 @@ def test_the_parts_are_complete_balanced_and_independent_of_the_order():
 
 def test_each_mutant_is_in_one_slice():
     commands = [command for each in tool.all_slices([]).values() for command in each]
-    names = [name for command in commands if command[0] == "tools/validation/mutants" for name in command[2:]]
-    assert names and sorted(names) == sorted(path.stem for path in ROOT.glob("tests/mutants/**/*.patch"))
+    names = [name for command in commands if command[0] == "tools/validation/mutants" for name in command[3:]]
+    patches = [path for path in ROOT.glob("tests/mutants/**/*.patch") if path.parent.name != "corpus"]
+    assert names and sorted(names) == sorted(path.stem for path in patches)
 
 
 @pytest.mark.parametrize(("name", "status"), [("good", 0), ("bad", 1)])
