@@ -11,6 +11,7 @@
 #include "sim/check/controller/sessions.hpp"
 #include "sim/check/metadata/metadata_promises.hpp"
 #include "sim/differential/reference_model.hpp"
+#include "sim/differential/requests.hpp"
 #include "tests/core/metadata/fixtures.hpp"
 
 namespace kraftsim::check::controller_checks_test {
@@ -168,6 +169,82 @@ TEST_CASE("DecisionsMatchModel reports a missing record of a request and of a pe
   const records::MetadataRecords fencing = api::fence(*image, kFirst, kraft::node::rules_in_force(config, *image));
   CHECK_FALSE(model.task_difference(*image, {}, fencing));
   CHECK(model.task_difference(*image, {}, {fencing.back()}));
+}
+
+TEST_CASE("DecisionsMatchModel accepts UNKNOWN_TOPIC_ID for a name only if the topic no longer exists") {
+  const auto differs = [](const ImageRef& image) {
+    kraft::differential::ReferenceModel model({}, NodeId(1), 404, *image, Time{});
+    const Body request = records::DeleteTopicsRequest{.topics = {{.name = "only"}}};
+    const Body response = records::DeleteTopicsResponse{
+        .responses = {
+            {.name = "only", .topic_id = fixtures::kOnly.topic_id, .error_code = kraft::Error::kUnknownTopicId}}};
+    const auto native = model.predict(request, *image, {}, Time{}).value_or(kraft::differential::Outcome{});
+    return model.difference(request, *image, {}, native, {.response = response}).has_value();
+  };
+  CHECK_FALSE(differs(fixtures::cluster(2)));
+  CHECK(differs(led_by(kFirst)));
+}
+
+TEST_CASE("a request with a number at its limit never disables ELR") {
+  const ImageRef image = led_by(kFirst);
+  kraft::Rng rng(1);
+  int at_limit = 0;
+  for (int i = 0; i < 100'000 && at_limit < 5; ++i) {
+    const Body request = kraft::differential::request_at_limits(*image, rng);
+    const auto* features = get_if<records::UpdateFeaturesRequest>(&request);
+    if (features == nullptr) continue;
+    for (const auto& update : features->feature_updates) {
+      if (update.feature != "eligible.leader.replicas.version") continue;
+      CHECK(update.max_version_level >= 1);
+      if (update.max_version_level > 30'000) ++at_limit;
+    }
+  }
+  CHECK(at_limit >= 5);
+}
+
+TEST_CASE("the stale ELR index can list partition 0 in place of the partition whose ELR was cleared") {
+  records::PartitionRecord second{.partition_id = kraft::PartitionId(1),
+                                  .topic_id = fixtures::kOnly.topic_id,
+                                  .replicas = {kFirst, kSecond},
+                                  .isr = {kFirst},
+                                  .leader = kFirst};
+  second.eligible_leader_replicas.emplace(1, kSecond);
+  kraft::differential::StaleIndexes stale;
+  stale.update(*fixtures::after(led_by(kFirst), {second}), {records::ClearElrRecord{}});
+  CHECK(stale.elr_members.contains({kSecond, fixtures::kOnly}));
+  CHECK_FALSE(stale.elr_members.contains({kFirst, fixtures::kOnly}));
+}
+
+TEST_CASE("failed_directory_leads covers an election by AssignReplicasToDirs, and a leader outside the ISR") {
+  const auto is_explained = [](const records::MetadataRecords& written) {
+    const ImageRef before = led_by(kFirst);
+    bool explained = false;
+    CHECK(judge_metadata(*before, {written}, *fixtures::after(before, written), Awaited::kAddedReplicas,
+                         [&](KnownBugId bug, Violation& /*violation*/) {
+                           explained = bug == KnownBugId::kFailedDirectoryLeads;
+                           return false;
+                         }));
+    return explained;
+  };
+  const records::PartitionChangeRecord no_change{.partition_id = fixtures::kOnly.partition_id,
+                                                 .topic_id = fixtures::kOnly.topic_id};
+  auto election = no_change;
+  election.leader = kSecond;
+  auto assignment = no_change;
+  assignment.directories.emplace(2, api::kLost);
+  CHECK_FALSE(is_explained({assignment, election}));
+  assignment.leader = kSecond;
+  CHECK(is_explained({assignment}));
+
+  auto shrink = no_change;
+  shrink.isr.emplace(1, kFirst);
+  records::BrokerRegistrationChangeRecord unfencing{.broker_id = kSecond,
+                                                    .broker_epoch = led_by(kFirst)->brokers.find(kSecond)->epoch};
+  auto directory_failure = unfencing;
+  unfencing.fenced = records::kUnfence;
+  directory_failure.log_dirs = {kraft::DirectoryId{9, 9}};
+  CHECK_FALSE(is_explained({election, unfencing, shrink}));
+  CHECK(is_explained({election, unfencing, shrink, directory_failure}));
 }
 
 TEST_CASE("unclean_cancellation explains a fenced ISR member only at the cancellation of a reassignment") {

@@ -185,6 +185,24 @@ TEST_CASE("ActiveControllerLeads lets Kafka's controller be ahead only while the
   CHECK(fires(Engine::kKafkaRaft, 6, 0ms));
 }
 
+TEST_CASE("ActiveControllerLeads lets Kafka's controller lag only behind control records") {
+  const auto fires = [](Engine engine, const auto& records) {
+    History<ActiveControllerLeads> h;
+    h.lead(1, 1);
+    for (const int offset : {0, 1}) h.store(1, kraft::records::make_batch(Offset(offset), Epoch(1), Time{}, records));
+    NodeView& view = h[1].view;
+    view.engine = engine;
+    view.active = true;
+    view.image_end = view.ahead_end = Offset(1);
+    view.next_append = Offset(2);
+    return h.broken(1);
+  };
+  const kraft::records::ControlRecords voter_change{kraft::records::VotersRecord{}};
+  CHECK_FALSE(fires(Engine::kKafka, voter_change));
+  CHECK(fires(Engine::kKafkaRaft, voter_change));
+  CHECK(fires(Engine::kKafka, kraft::records::MetadataRecords{kraft::records::NoOpRecord{}}));
+}
+
 TEST_CASE("VoteNotForgotten lets Kafka forget a leader only if it keeps its vote for itself") {
   const auto fires = [](Engine engine, int voted) {
     History<VoteNotForgotten> h;

@@ -67,6 +67,15 @@ TEST_CASE("lost_scram_credentials needs a delta that removes all other credentia
   CHECK_FALSE(finding_of(with_survivor, {credential("bob")}, {Offset(0), Offset(1)}).signature);
 }
 
+TEST_CASE("lost_scram_credentials covers a credential that is removed and set again before a snapshot is fetched") {
+  const auto deletion = [](const std::string& user) {
+    return records::RemoveUserScramCredentialRecord{.name = user, .mechanism = 1};
+  };
+  const MetadataRecords log{credential("bob"), credential("carol"), deletion("bob"), deletion("carol"),
+                            credential("bob")};
+  CHECK(finding_of(log, {}, {Offset(0), Offset(2)}).signature == KnownBugId::kLostScramCredentials);
+}
+
 TEST_CASE("unknown_type_in_snapshot needs a group's configuration that has an unknown type in the snapshot") {
   const auto of_type = [](std::int8_t type) {
     return records::ConfigRecord{.resource_type = type, .resource_name = "g", .name = "a", .value = "1"};

@@ -9,6 +9,9 @@ from typing import Any
 
 import pytest
 from cli_process import ROOT, kraftsim
+from kraftsim import Run, load
+from kraftsim import run as simulate
+from seed_search import first_run
 
 Json = dict[str, Any]
 
@@ -20,6 +23,7 @@ class Case:
     unaffected: tuple[str, ...] = ()
     ends_run: bool = False
     also_needs: tuple[str, ...] = ()  # the other releases of an upgrade
+    trace: str = ""  # a pattern for a part of the trigger that only the trace or Kafka's log shows
 
 
 ALL = ("4.4.0", "4.1.1", "3.9.0")
@@ -46,7 +50,7 @@ CASES = {
             "controller 3 is killed",
             *(f"controller {node}.* is removed from the voter set" for node in (3, 1, 2)),
             "controller 3 is started",
-            "controllers 3 to 5 are healed",
+            "controllers 3 to 6 are healed",
         ),
         unaffected=("3.9.2",),
     ),
@@ -55,8 +59,13 @@ CASES = {
         (ADDED, "controller 4 becomes the active controller", "controller 5 is isolated"),
         unaffected=("4.2.0",),
     ),
-    "KAFKA-19522": Case(("4.0.1",), ("broker 1 is killed", "broker 1 .*fenced"), unaffected=("4.1.1",), ends_run=True),
-    "KAFKA-19605": Case(("4.1.1",), (), unaffected=("4.2.0",)),  # every election in a static quorum triggers it
+    "KAFKA-19522": Case(
+        ("4.0.1",),
+        ("broker 1 is killed", "broker 1 is fenced", "broker 1 restarts"),
+        unaffected=("4.1.1",),
+        ends_run=True,
+    ),
+    "KAFKA-19605": Case(("4.1.1",), (), unaffected=("4.2.0",), trace="UpdateRaftVoterResponse"),
     "stale_elr_index": Case(("4.4.0",), (), ends_run=True),
     "stale_directory_index": Case(("4.4.0",), (), ends_run=True),
     "removed_replica_in_elr": Case(("4.4.0",), (), ends_run=True),
@@ -64,21 +73,62 @@ CASES = {
     "lost_scram_credentials": Case(("4.4.0",), (), ends_run=True),
     "failed_directory_leads": Case(("4.4.0",), (), ends_run=True),
     "voter_set_pruned": Case(("4.4.0",), (), ends_run=True),
-    "KAFKA-19383": Case(("4.0.0",), (), unaffected=("4.0.1",), ends_run=True),
+    "KAFKA-19383": Case(
+        ("4.0.0",),
+        (),
+        unaffected=("4.0.1",),
+        ends_run=True,
+        # The observer replays both records at one instant.
+        trace=r"(?m)^(\d+ controller 4) .*Replayed RemoveTopicRecord.*\n(?:\1 .*\n)*\1 .*Removed ELRs .* all topics",
+    ),
     "KAFKA-19497": Case(("4.1.1",), (), ends_run=True),
     "unclean_cancellation": Case(("4.4.0",), ()),
-    "second_fetch_in_flight": Case(("4.0.0",), (), unaffected=("4.1.1",)),
+    "second_fetch_in_flight": Case(
+        ("4.0.0",),
+        ("controller 1, the active controller, is killed",),
+        unaffected=("4.1.1",),
+        trace=r"(?m)^\d+ controller . (2->3|3->2) Fetch e1 ",
+    ),
     "snapshot_fetch_stalls": Case(("4.4.0",), ()),
     "auto_join_stalls": Case(("4.4.0",), ()),
     "two_voter_deadlock": Case(("4.4.0",), (), ends_run=True),
-    "new_voter_rejects_pre_votes": Case(("4.4.0", "4.1.1"), (), unaffected=("3.9.0",), ends_run=True),
-    "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True),
+    "new_voter_rejects_pre_votes": Case(
+        ("4.4.0", "4.1.1"),
+        (ADDED, "the active controller, is killed"),
+        unaffected=("3.9.0",),
+        ends_run=True,
+        trace=r"(?m)^\d+ controller 4 .*4->\d VoteResponse",
+    ),
+    "KAFKA-18106": Case(
+        ("3.9.0",),
+        ("broker 1 is killed", "is isolated", "becomes the active controller"),
+        unaffected=("4.0.0",),
+        ends_run=True,
+    ),
     "deleted_topic_keeps_config": Case(("4.4.0",), (), ends_run=True),
-    "lost_bootstrap_records": Case(("3.9.0", "4.0.0"), (), unaffected=("4.1.1",), ends_run=True),
-    "unbounded_partition_count": Case(("4.1.1",), (), unaffected=("4.3.2",), ends_run=True),
+    "lost_bootstrap_records": Case(
+        ("3.9.0", "4.0.0"),
+        (),
+        unaffected=("4.1.1",),
+        ends_run=True,
+        trace=r"(?s)id=1\] Becoming the active controller at epoch 1,"
+        r".*id=1\] Becoming the active controller at epoch \d+, next write offset [1-3]\.",
+    ),
+    "unbounded_partition_count": Case(
+        ("4.1.1",),
+        (),
+        unaffected=("4.3.2",),
+        ends_run=True,
+        trace=r"controller 1 .*CreatePartitions\(topics=\[.*\{name=[a-f] count=214748364\d\}",
+    ),
     "partition_count_overflow": Case(("3.9.0",), (), ends_run=True),
     "unknown_type_in_snapshot": Case(("3.9.2",), (), ends_run=True, also_needs=("4.1.1",)),
-    "KAFKA-20247": Case(("4.1.1",), ("controller 3 is isolated",), unaffected=("4.2.1",)),
+    "KAFKA-20247": Case(
+        ("4.1.1",),
+        ("controller 3 is isolated",),
+        unaffected=("4.2.1",),
+        trace="controller 3 .*channel manager timed out",
+    ),
 }
 # The Kafka engine does not run the code of these bugs. tests/sim/migration has their cases.
 NATIVE_SCENARIOS = {"migration_znode_overwritten": "migration_znode_overwritten"}
@@ -88,24 +138,44 @@ def scenario_of(bug: str) -> str:
     return "kafka_bug_" + bug.removeprefix("KAFKA-")
 
 
-def documented_options(bug: str) -> list[str]:
-    """The seed and the settings in the manual's command for the bug."""
+def documented_seeds(bug: str) -> int:
+    """The number of seeds in the manual's command for the bug."""
     page = (ROOT / "docs/kafka_bugs.md").read_text()
-    return re.search(rf"kraftsim run {scenario_of(bug)} --engine kafka([^#\n]*)", page)[1].split()
+    return int(re.search(rf"kraftsim sweep {scenario_of(bug)} --engine kafka --seeds 1-(\d+)", page)[1])
 
 
-def run(bug: str, *options: str) -> tuple[int, Json]:
-    """Runs the bug's scenario, and checks that its set-up took place."""
-    done = kraftsim("run", f"scenarios/{scenario_of(bug)}.json", *options, "--format", "json")
-    assert done.returncode in (0, 1), done.stderr + done.stdout[:2000]
-    (result,) = json.loads(done.stdout)["runs"]
-    timeline = [entry["text"] for entry in result["story"]]
-    remaining = iter(timeline)
-    for pattern in CASES[bug].setup:
-        assert any(re.search(pattern, text) for text in remaining), (pattern, timeline)
-    # This bug ends the run before the first commit.
-    assert result["commit_latency_ns"]["count"] > 0 or "lost_bootstrap_records" in hits(result)
-    return done.returncode, result
+def run(bug: str, seed: int, release: str | None = None, changes: Json | None = None) -> Run:
+    """Runs the bug's scenario on a release of Kafka, where only a known bug may end it, or on the native engine."""
+    scenario = load(ROOT / f"scenarios/{scenario_of(bug)}.json").with_(changes or {})
+    if release is None:
+        return simulate(scenario, seed)
+    tracing = {"trace": True, "engine_log": "info"} if CASES[bug].trace else {}
+    result = simulate(scenario.with_engine("kafka", kafka=release), seed, **tracing)
+    assert result.passed or any(hit.affects_safety for hit in result.known_bugs), (seed, result.detail)
+    return result
+
+
+def has_setup(bug: str, result: Run) -> bool:
+    remaining = (entry["text"] for entry in result.narrative)
+    return all(any(re.search(pattern, text) for text in remaining) for pattern in CASES[bug].setup)
+
+
+def has_trigger(bug: str, result: Run) -> bool:
+    if pattern := CASES[bug].trace:
+        events = zip(result.trace["at_ns"], result.trace["node"], result.trace["text"], strict=True)
+        if not re.search(pattern, "\n".join(f"{at} {node} {text}" for at, node, text in events)):
+            return False
+    return has_setup(bug, result)
+
+
+def occurrences(bug: str, result: Run) -> int:
+    return sum(hit.occurrences for hit in result.known_bugs if hit.name == bug)
+
+
+def first_hit(bug: str, release: str, changes: Json | None = None) -> Run:
+    return first_run(
+        lambda seed: run(bug, seed, release, changes), lambda result: occurrences(bug, result), documented_seeds(bug)
+    )
 
 
 def hits(result: Json) -> dict[str, Json]:
@@ -117,7 +187,10 @@ def test_every_known_bug_has_a_case_and_documentation() -> None:
     scenarios = {bug: scenario_of(bug) for bug in CASES} | NATIVE_SCENARIOS
     assert {row["name"]: row["scenario"] for row in table} == scenarios
     page = (ROOT / "docs/kafka_bugs.md").read_text()
-    assert [bug for bug, scenario in scenarios.items() if f"kraftsim run {scenario} " not in page] == []
+    assert [
+        bug for bug, scenario in scenarios.items() if not re.search(f"kraftsim (run|sweep) {scenario} ", page)
+    ] == []
+    assert [bug for bug, case in CASES.items() if case.unaffected and not (case.setup or case.trace)] == []
 
 
 def test_the_table_for_operators_lists_the_tested_releases() -> None:
@@ -129,9 +202,11 @@ def test_the_table_for_operators_lists_the_tested_releases() -> None:
 
 @pytest.mark.parametrize("bug", CASES)
 def test_the_native_engine_has_only_the_bug_of_the_protocol(bug: str) -> None:
-    status, result = run(bug)
-    assert (status, hits(result)) == (int(bug == "two_voter_deadlock"), {})
-    assert status == 0 or result["detail"].endswith(f"(known Kafka bug {bug})")
+    result = first_run(lambda seed: run(bug, seed), lambda each: has_setup(bug, each) or not each.passed, 10)
+    expected = (False, [bug]) if bug == "two_voter_deadlock" else (True, [])
+    assert (result.passed, [hit.name for hit in result.known_bugs]) == expected
+    assert result.passed or result.detail.endswith(f"(known Kafka bug {bug})")
+    assert result.to_dict()["runs"][0]["commit_latency_ns"]["count"] > 0
 
 
 @pytest.mark.engine
@@ -150,9 +225,9 @@ def test_the_stale_voter_set_occurs_for_every_seed(kafka_engine: Any) -> None:
 def test_an_affected_release_shows_the_bug(kafka_engine: Any, bug: str, release: str) -> None:
     for needed in (release, *CASES[bug].also_needs):
         kafka_engine(needed)
-    status, result = run(bug, "--engine", "kafka", "--kafka", release, *documented_options(bug))
-    assert bug in hits(result), result["detail"]
-    assert (status, hits(result)[bug]["affects_safety"]) == (int(CASES[bug].ends_run), CASES[bug].ends_run)
+    result = first_hit(bug, release)
+    assert has_trigger(bug, result)
+    assert (bug in [hit.name for hit in result.known_bugs if hit.affects_safety]) == CASES[bug].ends_run
 
 
 @pytest.mark.nightly
@@ -160,30 +235,38 @@ def test_an_affected_release_shows_the_bug(kafka_engine: Any, bug: str, release:
 def test_an_unaffected_release_passes(kafka_engine: Any, bug: str, release: str) -> None:
     """On such a release no signature applies, so the same behaviour would be a violation."""
     kafka_engine(release)
-    status, result = run(bug, "--engine", "kafka", "--kafka", release, *documented_options(bug))
-    assert status == 0 and bug not in hits(result), result["detail"]
+    result = first_run(
+        lambda seed: run(bug, seed, release),
+        lambda each: occurrences(bug, each) or (each.passed and has_trigger(bug, each)),
+        3 * documented_seeds(bug),  # other bugs end some runs after the trigger
+    )
+    assert not occurrences(bug, result), result.detail
 
 
 @pytest.mark.engine
 def test_the_liveness_check_ends_although_a_node_halts_at_every_start(kafka_engine: Any) -> None:
     kafka_engine("4.4.0")
-    status, result = run("removed_voter_cannot_start", "--engine", "kafka", "--set", '/liveness={"core": "all"}')
-    assert status == 0 and hits(result)["removed_voter_cannot_start"]["count"] > 1
+    result = first_hit("removed_voter_cannot_start", "4.4.0", {"/liveness": {"core": "all"}})
+    assert result.passed and occurrences("removed_voter_cannot_start", result) > 1
 
 
 @pytest.mark.nightly
 def test_a_halt_is_reported_with_its_exception(kafka_engine: Any) -> None:
     kafka_engine("4.4.0")
-    _, result = run("removed_voter_ack_halts", "--engine", "kafka")
-    assert any(entry["text"].endswith("exits: IllegalArgumentException") for entry in result["story"])
+    result = first_hit("removed_voter_ack_halts", "4.4.0")
+    assert any(entry["text"].endswith("exits: IllegalArgumentException") for entry in result.narrative)
 
 
 @pytest.mark.nightly
 def test_a_swarm_finds_and_shrinks_the_stale_voter_set(kafka_engine: Any, tmp_path: Any) -> None:
     kafka_engine("4.4.0")
-    options = ("--engine", "kafka", "--seeds", "1-60", "--no-shrink", "--out", tmp_path, "--format", "json")
-    failures = json.loads(kraftsim("swarm", *options).stdout)["failures"]
-    found = next(failure for failure in failures if failure["known_bug"] == "stale_voter_set")
+
+    def search(batch: int) -> list[Json]:
+        options = ("--seeds", f"{20 * batch - 19}-{20 * batch}", "--jobs", "1", "--no-shrink", "--out", tmp_path)
+        failures = json.loads(kraftsim("swarm", "--engine", "kafka", *options, "--format", "json").stdout)["failures"]
+        return [failure for failure in failures if failure["known_bug"] == "stale_voter_set"]
+
+    found = first_run(search, bool, 15)[0]
 
     small = tmp_path / "small.json"
     assert kraftsim("shrink", found["scenario"], "--out", small, "--for", "2m").returncode == 1
@@ -208,36 +291,3 @@ def test_shrinking_keeps_a_quorum_mixed(kafka_engine: Any, tmp_path: Any) -> Non
     shrunk = json.loads(small.read_text())
     assert (shrunk["engine"], shrunk["kafka"]) == ("kafka-raft", "4.4.0")
     assert {"engine": "native"} in shrunk["cluster"]["nodes"].values()
-
-
-@pytest.mark.nightly
-@pytest.mark.parametrize(
-    ("seed", "bug"),
-    [
-        (702252, "stale_elr_index"),
-        (705204, None),  # the Raft client appends a voter change that the controller does not know of yet
-        (706346, None),  # a ClearElrRecord clears a last known leader of -1
-        (707955, "failed_directory_leads"),
-        (900327, None),  # a topic is deleted between the lookup of its name and a second deletion
-    ],
-)
-def test_a_rare_run_is_classified(kafka_engine: Any, tmp_path: Any, seed: int, bug: str | None) -> None:
-    kafka_engine("4.4.0")
-    options = ("--engine", "kafka", "--seeds", str(seed), "--no-shrink", "--out", tmp_path, "--format", "json")
-    failures = json.loads(kraftsim("swarm", *options).stdout)["failures"]
-    assert [failure["known_bug"] for failure in failures] == ([bug] if bug else [])
-
-
-@pytest.mark.nightly
-@pytest.mark.parametrize(
-    ("generated_by", "seed", "bug"),
-    [(701770, 74, "new_voter_rejects_pre_votes"), (702932, 1, "lost_scram_credentials")],
-)
-def test_a_rare_run_of_a_generated_scenario_is_classified(
-    kafka_engine: Any, tmp_path: Any, generated_by: int, seed: int, bug: str
-) -> None:
-    kafka_engine("4.4.0")
-    scenario = tmp_path / "generated.json"
-    scenario.write_text(kraftsim("swarm", "--engine", "kafka", "--seeds", str(generated_by), "--print").stdout)
-    [run] = json.loads(kraftsim("run", scenario, "--seed", str(seed), "--format", "json").stdout)["runs"]
-    assert run["verdict"] == "violated" and f"known Kafka bug {bug}" in run["detail"]

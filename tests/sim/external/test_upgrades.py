@@ -7,7 +7,10 @@ import re
 
 import pytest
 from cli_process import ROOT, kraftsim
+from kraftsim import run as simulate
+from seed_search import first_run
 
+NO_LINGER = {"controller.quorum.append.linger.ms": 0}
 SMALL = {
     "version": 1,
     "description": "Test.",
@@ -23,6 +26,12 @@ def run(scenario, *options):
     done = kraftsim("run", scenario, "--engine", "kafka", *options, "--format", "json")
     assert done.returncode == 0, done.stderr + done.stdout[:2000]
     (result,) = json.loads(done.stdout)["runs"]
+    return result
+
+
+def run_without_unexplained_violation(scenario, seed):
+    result = simulate(scenario, seed, engine="kafka", trace=True, engine_log="info")
+    assert result.passed or any(bug.affects_safety for bug in result.known_bugs), (seed, result.detail)
     return result
 
 
@@ -139,21 +148,51 @@ def test_python_generates_the_same_upgrade_as_the_command(kafka_engine, tmp_path
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize(
-    ("older", "newer", "seed"),
-    [
-        ("3.9.0", "4.0.0", 50133),  # a node wins an epoch twice, because its first victory did not reach the disk
-        ("3.9.0", "4.0.0", 60629),  # a heartbeat makes Kafka 3.9 fence other brokers in the same step
-        ("3.9.0", "4.0.0", 60631),  # a broker is rolled back after group.version was finalized
-        ("3.9.2,4.1.1", "4.4.0", 60527),  # the same with streams.version, while the model follows the controller
-        ("4.2.0,4.3.2", "4.4.0", 70271),  # a number at its limit would disable ELR
-        ("3.9.2,4.0.0,4.1.1", "4.3.2", 70404),  # the first leader loses its bootstrap records
-        ("3.9.2,4.0.0,4.1.1", "4.3.2", 80412),  # a restarted node resumes a candidacy in an epoch that has a leader
-    ],
-)
-def test_a_rare_upgrade_has_no_unexplained_violation(kafka_engine, tmp_path, older, newer, seed):
-    for release in (*older.split(","), newer):
-        kafka_engine(release)
-    options = ("--engine", "kafka", "--kafka", newer, "--upgrade-from", older, "--allow-known-bugs", "--no-shrink")
-    done = kraftsim("swarm", "--seeds", str(seed), *options, "--out", tmp_path)
-    assert done.returncode in (0, 4), done.stdout
+@pytest.mark.parametrize("release", ["4.0.0", "4.4.0"])
+def test_a_broker_that_is_rolled_back_after_a_feature_upgrade_need_not_register(kafka_engine, release):
+    kafka_engine(release)
+    scenario = SMALL | {
+        "kafka": release,
+        "duration": "10s",
+        "cluster": {
+            "controllers": {"count": 1, "config": NO_LINGER},
+            "brokers": {"count": 2},
+            "metadata_version": "3.9",
+        },
+        "workload": [{"administration": {"every": "25ms", "requests": "fuzz"}}],
+        "faults": [{"at": "5s", "restart": {"node": "broker:1", "kafka": "3.9.2", "restart_after": "3s"}}],
+        "liveness": {"core": "all"},
+    }
+
+    def is_refused_for_another_feature(result):
+        log = "\n".join(line.text for line in result.engine_log)
+        has_kept_its_level = not re.search(r"setting metadata.version to 4", log)
+        is_refused = re.search(
+            r"broker 1 .*UNSUPPORTED_VERSION", "\n".join(entry["text"] for entry in result.narrative)
+        )
+        return result.passed and has_kept_its_level and is_refused
+
+    first_run(lambda seed: run_without_unexplained_violation(scenario, seed), is_refused_for_another_feature, 60)
+
+
+@pytest.mark.nightly
+def test_a_heartbeat_can_make_kafka_3_9_fence_another_broker(kafka_engine):
+    """A new controller schedules no fencing until the first heartbeat, by which time the other session has expired."""
+    kafka_engine("3.9.0")
+    scenario = SMALL | {
+        "kafka": "3.9.0",
+        "cluster": {"controllers": {"count": 1}, "brokers": {"count": 2}},
+        "faults": [
+            {"at": "1s", "crash": {"node": "broker:2"}},
+            {"at": "1s", "crash": {"node": "controller:1", "unsynced": "kept", "restart_after": "1s"}},
+            {"at": "1s", "pause": {"node": "broker:1", "for": "10200ms"}},
+        ],
+    }
+
+    def fences_at_a_heartbeat(result):
+        events = zip(result.trace["at_ns"], result.trace["text"], strict=True)
+        heartbeats = {at for at, text in events if "101->1 BrokerHeartbeat(" in text}
+        fencings = {line.at_ns for line in result.engine_log if "Fencing broker 102" in line.text}
+        return result.passed and heartbeats & fencings
+
+    first_run(lambda seed: run_without_unexplained_violation(scenario, seed), fences_at_a_heartbeat, 20)
