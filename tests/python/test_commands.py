@@ -26,6 +26,7 @@ IDLE = {
     "brokers": {"count": 1},
 }
 QUIET = SMALL | {"duration": "1h", "cluster": IDLE, "faults": []}
+PAUSING = QUIET | {"faults": [{"at": "1s", "every": "1m", "pause": {"node": "active_controller", "for": "10ms"}}]}
 
 
 @pytest.fixture
@@ -133,7 +134,7 @@ def test_plan_migration_with_runs(cli: Cli) -> None:
 
 @pytest.mark.nightly
 def test_tune(cli: Cli) -> None:
-    Path("quiet.json").write_text(json.dumps(QUIET))
+    Path("quiet.json").write_text(json.dumps(PAUSING))
     tuning = kraftsim.tune("quiet.json", "60/hour")
     expected = json.loads(cli("tune", "quiet.json", "--false-failovers", "60/hour", "--format", "json"))
     assert tuning.to_dict() == expected and tuning.settings == expected["fresh"]["settings"]
@@ -144,8 +145,7 @@ def test_tune_checks_its_arguments_and_can_be_interrupted() -> None:
         kraftsim.tune(QUIET, "1/year")
     with pytest.raises(ValueError, match="<dict>: "):
         kraftsim.tune(SMALL)
-    pausing = QUIET | {"faults": [{"at": "1s", "every": "1m", "pause": {"node": "active_controller", "for": "10ms"}}]}
-    tuning = interrupt_until_partial_result(lambda: kraftsim.tune(pausing, "1/week")).result
+    tuning = interrupt_until_partial_result(lambda: kraftsim.tune(PAUSING, "1/week")).result
     assert tuning.to_dict()["interrupted"] and tuning.settings is None
 
 

@@ -17,9 +17,12 @@ def oracle(first: int, clusters: int, program: str | Path = BIN) -> subprocess.C
     return subprocess.run([*command, "--jobs=1"], env=environment, capture_output=True, text=True, timeout=3600)
 
 
-@pytest.mark.parametrize("clusters", [4, pytest.param(200, marks=pytest.mark.nightly)])
-def test_assess_agrees_with_the_calculation(clusters: int) -> None:
-    done = oracle(1, clusters)
+@pytest.mark.parametrize(
+    ("first", "clusters"),
+    [(1, 4), *(pytest.param(first, 50, marks=pytest.mark.nightly) for first in range(1, 201, 50))],
+)
+def test_assess_agrees_with_the_calculation(first: int, clusters: int) -> None:
+    done = oracle(first, clusters)
     assert done.returncode == 0, done.stdout + done.stderr
     assert f"{clusters} of {clusters} clusters agree" in done.stdout
     assert "losses with a lasting outage" in done.stdout and "losses without a lasting outage" in done.stdout

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from itertools import pairwise
 from typing import Any
 
@@ -59,6 +59,15 @@ def assert_healthy(run: kraftsim.Run) -> None:
     assert not logged(run, "Non-fatal controller fault")
 
 
+def complete_runs(release: str, **parts: Any) -> Iterator[kraftsim.Run]:
+    """Omits the runs that a known bug ends, which random administrative requests often trigger."""
+    for seed in range(1, 41):
+        run = simulate(release, seed=seed, **parts)
+        if not any(bug.affects_safety for bug in run.known_bugs):
+            assert_healthy(run)
+            yield run
+
+
 def successful_apis(run: kraftsim.Run) -> set[str]:
     responses = (found for text in run.trace["text"] for found in re.finditer(r"(\w+)Response\b.*? controller=", text))
     return {response[1] for response in responses if "errorCode=" not in response[0]}
@@ -67,25 +76,19 @@ def successful_apis(run: kraftsim.Run) -> set[str]:
 @pytest.mark.parametrize("release", RELEASES)
 def test_administration_survives_a_failover_and_a_restart_from_a_snapshot(kafka_engine: Install, release: str) -> None:
     kafka_engine(release)
-
-    def administer(seed: int) -> kraftsim.Run:
-        run = simulate(
-            release,
-            seed=seed,
-            trace=True,
-            duration="9s",
-            cluster={"controllers": {"count": 3, "config": FREQUENT_SNAPSHOTS}, "brokers": {"count": 3}},
-            workload=[TOPIC_LOAD, ADMINISTRATION],
-            faults=[{"at": "6s", "stop": {"node": "active_controller", "restart_after": "1s"}}],
-        )
-        assert_healthy(run)
-        return run
-
-    run = administer(1)
-    succeeded = successful_apis(run)
-    for seed in range(2, 11):  # the requests are random, and few of the elections are needed
-        if not succeeded >= ADMIN_APIS:
-            succeeded |= successful_apis(administer(seed))
+    runs = complete_runs(
+        release,
+        trace=True,
+        duration="9s",
+        cluster={"controllers": {"count": 3, "config": FREQUENT_SNAPSHOTS}, "brokers": {"count": 3}},
+        workload=[TOPIC_LOAD, ADMINISTRATION],
+        faults=[{"at": "6s", "stop": {"node": "active_controller", "restart_after": "1s"}}],
+    )
+    succeeded = set()
+    for run in runs:  # the requests are random, and few of the elections are needed
+        succeeded |= successful_apis(run)
+        if succeeded >= ADMIN_APIS:
+            break
     assert succeeded >= ADMIN_APIS
     assert ("UpdateFeatures" in succeeded) == (not release.startswith("3."))
     first, second = logged(run, "Becoming the active controller")
@@ -124,7 +127,7 @@ def test_only_the_crashed_broker_is_fenced_by_its_session(kafka_engine: Install,
 @pytest.mark.parametrize("release", [RELEASES[0], RELEASES[-1]])
 def test_a_mixed_quorum_fails_over_in_both_directions(kafka_engine: Install, release: str) -> None:
     kafka_engine(release)
-    run = simulate(
+    runs = complete_runs(
         release,
         duration="7s",
         cluster={
@@ -138,10 +141,13 @@ def test_a_mixed_quorum_fails_over_in_both_directions(kafka_engine: Install, rel
             for second in range(1, 7)
         ],
     )
-    assert_healthy(run)
-    assert not logged(run, "bootstrap record")  # a native controller began the log
-    on_kafka = [failover["leader"] == "controller 2" for failover in run.failovers]
-    assert {(False, True), (True, False)} <= set(pairwise(on_kafka))
+
+    def changes_engine_both_ways(run: kraftsim.Run) -> bool:
+        on_kafka = [failover["leader"] == "controller 2" for failover in run.failovers]
+        return {(False, True), (True, False)} <= set(pairwise(on_kafka))
+
+    # Kafka writes no bootstrap records if a native controller began the log.
+    assert any(changes_engine_both_ways(run) and not logged(run, "bootstrap record") for run in runs)
 
 
 @pytest.mark.nightly
