@@ -8,8 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 import kraftsim
 import pytest
 from interrupts import interrupt_until_partial_result
+from seed_search import first_seed
 
-DEADLOCK = {"start": 5, "end": "5020ms", "faults": ["crash"], "seeds": "6-7"}
+DEADLOCK = {"start": 5, "end": "5020ms", "faults": ["crash"]}
 QUORUM = {
     "version": 1,
     "description": "Three voters.",
@@ -27,8 +28,19 @@ def comparable(exploration):
 
 
 @pytest.fixture(scope="module")
-def deadlock():
-    return kraftsim.explore("operation_remove_voter", **DEADLOCK)
+def options():
+    """One seed in which the second removal is that of the leader, and one in which it is not."""
+
+    def removes_leader(seed):
+        failovers = kraftsim.run("operation_remove_voter", seed).failovers
+        return any(failover["previous_leader"] == "controller 2" for failover in failovers)
+
+    return DEADLOCK | {"seeds": [first_seed(removes_leader, 30), first_seed(lambda seed: not removes_leader(seed), 30)]}
+
+
+@pytest.fixture(scope="module")
+def deadlock(options):
+    return kraftsim.explore("operation_remove_voter", **options)
 
 
 @pytest.mark.long
@@ -51,15 +63,15 @@ def test_a_failure_carries_its_scenario(deadlock):
 
 
 @pytest.mark.long
-def test_shards_an_executor_and_a_pickle_change_nothing(deadlock):
-    shards = [kraftsim.explore("operation_remove_voter", **DEADLOCK, shard=(number, 3)) for number in (3, 1, 2)]
+def test_shards_an_executor_and_a_pickle_change_nothing(deadlock, options):
+    shards = [kraftsim.explore("operation_remove_voter", **options, shard=(number, 3)) for number in (3, 1, 2)]
     assert not any(shard.complete for shard in shards)
     assert comparable(kraftsim.merge(pickle.loads(pickle.dumps(shards)))) == comparable(deadlock)
     with ThreadPoolExecutor(2) as executor:
-        resumed = kraftsim.explore("operation_remove_voter", **DEADLOCK, executor=executor, resume=shards[0])
+        resumed = kraftsim.explore("operation_remove_voter", **options, executor=executor, resume=shards[0])
     assert comparable(resumed) == comparable(deadlock)
     with pytest.raises(ValueError, match="expected parts of one exploration"):
-        kraftsim.explore("operation_remove_voter", **DEADLOCK, length=3, resume=deadlock)
+        kraftsim.explore("operation_remove_voter", **options, length=3, resume=deadlock)
 
 
 def test_depth_2_is_the_same_on_an_executor():

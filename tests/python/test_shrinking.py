@@ -7,11 +7,12 @@ import _thread
 
 import pytest
 from interrupts import interrupt_until_partial_result
+from seed_search import first_run
 
 import kraftsim
 
 SPLIT = {
-    "version": 1, "name": "split", "description": "Votes are split with seed 38.", "duration": "60s",
+    "version": 1, "name": "split", "description": "Votes are split with some seeds.", "duration": "60s",
     "cluster": {"controllers": {"count": 3}, "brokers": {"count": 3},
                 "topics": [{"count": 5, "partitions": 2, "replication": 3}]},
     "faults": [{"at": "5s", "pause": {"node": "broker:1", "for": "100ms"}},
@@ -22,7 +23,8 @@ SPLIT = {
 
 @pytest.fixture(scope="module")
 def shrunk() -> kraftsim.Shrunk:
-    return kraftsim.shrink(SPLIT, seed=38)
+    split = first_run(lambda seed: kraftsim.run(SPLIT, seed), lambda run: not run.passed, 400)
+    return kraftsim.shrink(SPLIT, seed=split.seed)
 
 
 def test_the_cause_of_a_missed_expectation_stays(shrunk):
@@ -43,7 +45,7 @@ def test_the_small_scenario_fails_again(shrunk):
 
 def test_what_holds_cannot_be_shrunk():
     with pytest.raises(ValueError, match="seed 1: nothing to shrink.*passed"):
-        kraftsim.shrink(SPLIT, seed=1)
+        kraftsim.shrink(SPLIT | {"expect": []}, seed=1)
 
 
 def test_too_little_time_for_one_run(endless):
@@ -51,12 +53,12 @@ def test_too_little_time_for_one_run(endless):
         kraftsim.shrink(endless, seconds=0.2)
 
 
-def test_ctrl_c_keeps_the_smallest_so_far(leader_killed):
+def test_ctrl_c_keeps_the_smallest_so_far(leader_killed, shrunk):
     slow = leader_killed | {"duration": "2000h", "coordination": "kraft", "liveness": {"bound": "1ms"}}
     threading.Timer(0.5, _thread.interrupt_main).start()
     with pytest.raises(KeyboardInterrupt):
         kraftsim.shrink(slow)
-    stopped = interrupt_until_partial_result(lambda: kraftsim.shrink(SPLIT, seed=38))
+    stopped = interrupt_until_partial_result(lambda: kraftsim.shrink(SPLIT, seed=shrunk.run.seed))
     assert "shrunk so far" in str(stopped) and stopped.result.run.verdict == "violated"
 
 

@@ -4,7 +4,8 @@ import json
 import re
 
 import pytest
-from scenario_cli import kraftsim, on_scenario, run
+from scenario_cli import entries, kraftsim, on_scenario, run
+from seed_search import first_seed
 
 SECOND = 1_000_000_000
 ISOLATED_LEADER = {
@@ -226,15 +227,16 @@ def test_a_rare_violation_is_traced_to_its_operation_and_its_fault(tmp_path):
 
 @pytest.mark.long
 def test_the_probability_rises_at_each_split_vote():
-    sweep = json.loads(on_scenario("explain", DISTANT_VOTERS, "--seed", "1922", "--format", "json"))
+    seed = first_seed(lambda seed: run(DISTANT_VOTERS, "--seed", str(seed))["failovers"][0]["elections"] == 3, 1000)
+    sweep = explain(DISTANT_VOTERS, "--seed", str(seed))
     splits = [step["at_ns"] for step in sweep["steps"] if step["text"].startswith("split vote")]
     points = sweep["probability"]
-    assert len(splits) == 3 and points[0]["estimate"]["high"] < 0.05 and points[-1]["estimate"]["mean"] == 1
+    assert len(splits) == 2 and points[0]["estimate"]["high"] < 0.05 and points[-1]["estimate"]["mean"] == 1
     for at in splits:
         index = [point["at_ns"] for point in points].index(at)
         assert points[index]["jumps"] and points[index]["next_events"].startswith("split vote")
         assert points[index]["estimate"]["high"] < points[index + 1]["estimate"]["low"]
-    assert f"3 split votes; the symptom is this severe with {points[0]['hits']} of" in sweep["answer"]
+    assert f"2 split votes; the symptom is this severe with {points[0]['hits']} of" in sweep["answer"]
 
 
 def test_a_set_that_removes_a_value_is_applied_as_in_run():
@@ -263,5 +265,12 @@ def test_a_change_that_moves_the_steps_of_a_rolling_restart_does_not_remove_thei
         "faults": [{"at": "5887ms", "rolling_restart": {"node": "brokers", "gate": "port", "grace": "5ms"}}],
         "kafka": "3.9",
     }
-    found = explain(scenario, "--seed", "309", "--reruns", "8", "--forks", "0")
+
+    def second_outage_is_longest(seed):
+        result = run(scenario, "--seed", str(seed))
+        durations = [entry["duration_ns"] for entry in entries(result, "partitions_unserved")]
+        return durations.index(max(durations)) == 1
+
+    seed = first_seed(second_outage_is_longest, 60)
+    found = explain(scenario, "--seed", str(seed), "--reruns", "8", "--forks", "0")
     assert candidate(found, "^broker.session.timeout.ms")["verdict"] == "adds to it"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shutil
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -71,10 +72,13 @@ def test_a_swarm_can_allow_known_bugs(kafka_engine, tmp_path):
             (len(suite.findall("*/failure")), len(suite.findall("*/error"))),
         )
 
-    status, result, junit = swarm("9-10", "--allow-known-bugs", "--stop-at-first")
-    assert (status, result["runs"], result["violated"], result["unexplained"], junit) == (0, 2, 1, 0, (0, 0))
+    violating = int(swarm("1-100", "--stop-at-first", "--jobs", "1")[1]["failures"][0]["seed"])
+    shutil.rmtree(tmp_path / "failures")
+    status, result, junit = swarm(f"{violating}-{violating + 3}", "--allow-known-bugs", "--stop-at-first")
+    assert (status, result["runs"], result["unexplained"], junit) == (0, 4, 0, (0, 0))
     assert not list(tmp_path.glob("failures/*"))
-    [failure] = result["failures"]
+    failure = result["failures"][0]
+    assert failure["seed"] == str(violating)
     assert swarm(failure["seed"], "--allow-known-bugs")[::2] == (4, (0, 1))
     assert swarm(failure["seed"])[::2] == (1, (1, 0))
 

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from scenario_cli import ROOT, on_scenario, run, table
+from seed_search import first_run
 
 RETRYING = Path(__file__).with_name("former_controller_reaches_restarted_broker.json")
 OVERWRITTEN = ROOT / "scenarios/migration_znode_overwritten.json"
@@ -30,16 +31,24 @@ def test_deprovisioned_controllers_do_not_return(case):
     assert max(int(row["from_ns"]) for row in states) < deprovisioned["at_ns"]
 
 
+def first_that_does_not_pass(path):
+    scenario = json.loads(path.read_text())
+    return first_run(lambda seed: run(scenario, "--seed", str(seed)), lambda result: result["verdict"] != "held", 20)
+
+
 def test_a_registered_broker_rejects_a_request_for_its_earlier_registration():
-    scenario, seed = load(RETRYING)
-    scenario["faults"].append({"at": "40300ms", "pause": {"node": "controller:3", "for": "700ms"}})
-    assert run(scenario, "--seed", seed)["verdict"] == "held"
-    assert "STALE_BROKER_EPOCH" in on_scenario("run", scenario, "--seed", seed, "--trace", "-")
+    scenario = json.loads(RETRYING.read_text())
+    scenario["faults"][-1]["bad_link"] = {"from": "controller:3", "to": "broker:1", "latency": "1s"}
+
+    def trace(seed):
+        assert run(scenario, "--seed", str(seed))["verdict"] == "held"
+        return on_scenario("run", scenario, "--seed", str(seed), "--trace", "-")
+
+    first_run(trace, lambda text: "request=LeaderAndIsr error=STALE_BROKER_EPOCH" in text, 10)
 
 
 def test_appends_in_an_outdated_leader_epoch_are_not_modelled():
-    scenario, seed = load(RETRYING)
-    result = run(scenario, "--seed", seed)
+    result = first_that_does_not_pass(RETRYING)
     assert result["verdict"] == "inconclusive"
     assert result["detail"].startswith("not modelled: broker 1 restarted")
 
@@ -55,8 +64,7 @@ def test_a_former_controller_that_overwrites_migration_is_named_as_the_cause(see
 
 
 def test_a_rollback_to_outdated_leader_epochs_is_not_modelled():
-    scenario, seed = load(Path(__file__).with_name("rollback_to_outdated_zookeeper.json"))
-    result = run(scenario, "--seed", seed)
+    result = first_that_does_not_pass(Path(__file__).with_name("rollback_to_outdated_zookeeper.json"))
     assert result["verdict"] == "inconclusive" and "ZooKeeper had missed updates" in result["detail"]
 
 

@@ -130,13 +130,12 @@ void check_outages_stall_producers(const scenario::Run& run, const measure::Meas
   }
 }
 
-void check_observers(Coordination mode, std::uint64_t seed) {
-  const Document document = fully_covered(seed, mode);
+measure::Measures check_observers(const Document& document, Coordination mode, std::uint64_t seed) {
   INFO("seed ", seed, " of ", document.dump());
   const scenario::Scenario scenario = read(document);
   scenario::Run run(scenario, mode, seed, {});
   const auto logs = witness_logs(run, mode);
-  const measure::Measures measures = run.result().measures;
+  measure::Measures measures = run.result().measures;
   check_stalls_are_explained(measures);
   check_outages_stall_producers(run, measures);
   std::int64_t with_loss = 0;
@@ -145,23 +144,72 @@ void check_observers(Coordination mode, std::uint64_t seed) {
     if (witness.is_missing) ++with_loss;
   }
   CHECK(measures.availability->partitions_with_loss() >= with_loss);
+  return measures;
+}
+
+Document with_faults(Coordination mode, int brokers, int replication, const char* faults) {
+  Document document = Document::parse(R"({"version": 1, "description": "d", "duration": "50s",
+    "workload": [{"clients": {"producers": 1, "consumers": 1, "acks": "all"}}]})");
+  document["coordination"] = line(mode);
+  document["cluster"]["brokers"]["count"] = brokers;
+  document["cluster"]["topics"].push_back({{"partitions", kPartitions}, {"replication", replication}});
+  document["faults"] = Document::parse(faults);
+  return document;
+}
+
+/// Checks runs up to the first one in which a broker serves a partition that the controller lists as offline.
+bool reaches_stale_leader(Coordination mode, int brokers, int replication, const char* faults) {
+  const Document document = with_faults(mode, brokers, replication, faults);
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    if (check_observers(document, mode, seed).availability->served_while_offline > 0) return true;
+  }
+  return false;
 }
 
 TEST_CASE("the observers agree on outages and on lost records") {
   for (const Coordination mode : {Coordination::kKraft, Coordination::kZookeeper, Coordination::kMigration}) {
-    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(20); ++seed) check_observers(mode, seed);
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(20); ++seed) {
+      check_observers(fully_covered(seed, mode), mode, seed);
+    }
   }
 }
 
 TEST_CASE("the observers agree when a broker's metadata differ from the controller's") {
-  check_observers(Coordination::kKraft, 32135);      // a controlled shutdown with a stalled metadata disk
-  check_observers(Coordination::kMigration, 10024);  // all ZooKeeper-mode brokers are fenced
-  check_observers(Coordination::kMigration, 20183);  // an old request reaches a fenced broker
-  check_observers(Coordination::kMigration, 20780);  // a broker leads under its previous registration
+  // A controlled shutdown with a stalled metadata disk.
+  CHECK(reaches_stale_leader(Coordination::kKraft, 3, 1, R"([
+    {"at": "5s", "stall_disk": {"node": "broker:1", "for": "27s"}},
+    {"at": "19s", "crash": {"node": "coordinator:leader", "restart_after": "23s", "machine": true}},
+    {"at": "20s", "stop": {"node": "broker:1", "restart_after": "26s"}}])"));
+  // All ZooKeeper-mode brokers are fenced.
+  CHECK(reaches_stale_leader(Coordination::kMigration, 3, 2, R"([
+    {"at": "28782ms", "crash": {"node": "coordinator:leader", "restart_after": "9889ms", "machine": true}}])"));
+  // An old request reaches a fenced broker.
+  CHECK(reaches_stale_leader(Coordination::kMigration, 5, 1, R"([
+    {"at": "20042ms", "stall_disk": {"node": "coordinator:leader", "for": "23308ms"}},
+    {"at": "25080ms", "stall_disk": {"node": "broker:4", "for": "981ms"}},
+    {"at": "33905ms", "crash": {"node": "broker:1", "restart_after": "20480ms", "machine": true}},
+    {"at": "44718ms", "crash": {"node": "broker:5", "restart_after": "1673ms"}}])"));
+  // A broker leads under its previous registration.
+  CHECK(reaches_stale_leader(Coordination::kMigration, 3, 1, R"([
+    {"at": "20969ms", "stop": {"node": "active_controller", "restart_after": "2984ms"}},
+    {"at": "25834ms", "pause": {"node": "broker:3", "for": "5459ms"}},
+    {"at": "44315ms", "cut": {"from": "broker:2", "to": "*", "both": true, "for": "16018ms"}}])"));
 }
 
 TEST_CASE("a fetch that a power loss left unanswered does not stall a partition that moves to that broker later") {
-  check_observers(Coordination::kKraft, 502866);
+  Document document = with_faults(Coordination::kKraft, 3, 3, R"([
+    {"at": "5s", "crash": {"node": "broker:1", "machine": true, "restart_after": "3s"}}])");
+  document["workload"].push_back(Document::parse(R"({"preferred_election": {"at": "22s"}})"));
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+    bool has_moved = false;
+    for (const measure::Entry& entry : check_observers(document, Coordination::kKraft, seed).events) {
+      if (entry.at < Time(22s)) continue;
+      INFO(entry.text);
+      has_moved = has_moved || entry.text.find("back to broker 1") != std::string::npos;
+      if (entry.client) CHECK(entry.duration.value_or(Duration{}) < 2 * kClientDelay);
+    }
+    CHECK(has_moved);
+  }
 }
 
 }  // namespace

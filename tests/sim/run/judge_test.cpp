@@ -30,7 +30,7 @@ TEST_CASE("an exempt violation does not hide an earlier or a later one") {
 
 TEST_CASE("outdated leader epochs do not exempt an assertion in another event") {
   const Scenario scenario = read_file("tests/sim/migration/former_controller_reaches_restarted_broker.json");
-  Run stale(scenario, Coordination::kMigration, 354, {});
+  Run stale(scenario, Coordination::kMigration, 1, {});
   REQUIRE(stale.finish({}).verdict == Verdict::kInconclusive);
   Judge judge(scenario.spec(Coordination::kMigration));
   judge.assertion_failed("elsewhere", stale.plane());

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from scenario_cli import THREE_ZONES, entries, on_scenario, run, small_cluster
+from seed_search import first_run
 
 SECOND = 1_000_000_000
 TWO_BROKERS_DIE = [{"at": "10s", "crash": {"node": ["broker:1", "broker:2"], "machine": True}}]
@@ -72,8 +73,13 @@ def test_a_shutdown_that_has_not_finished_is_a_lower_bound():
 
 def test_each_wave_of_an_outage_has_its_own_count_and_duration():
     scenario = THREE_ZONES | {"timer_phase": "fixed"}
-    result = run(scenario, "--seed", "3", "--set", "/cluster/controllers/config/broker.session.timeout.ms=2500")
-    first, second = entries(result, "partitions_unserved")
+    short_session = ("--set", "/cluster/controllers/config/broker.session.timeout.ms=2500")
+
+    def waves(seed):
+        return entries(run(scenario, "--seed", str(seed), *short_session), "partitions_unserved")
+
+    # The second wave needs a failover, and the times below are those of one without a split vote.
+    first, second = first_run(waves, lambda found: len(found) > 1 and found[1]["at_ns"] < 15 * SECOND, 30)
     assert (first["at_ns"], first["count"], first["total"]) == (10 * SECOND, 20, 60)
     assert first["duration_ns"] == pytest.approx(5 * SECOND, rel=0.05)
     # The other 40, and those of the first 20 that had just been given a new leader.

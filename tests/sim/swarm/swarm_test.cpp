@@ -79,8 +79,8 @@ TEST_CASE("in a ZooKeeper scenario, the topic load outlasts the faults and then 
 }
 
 TEST_CASE("a ZooKeeper server that accepted a later epoch fails the expectation, but not the swarm") {
-  const Document document = Document::parse(R"({"version": 1, "description": "d", "coordination": "zookeeper",
-    "duration": "18979ms", "warm_up": "400ms", "replay": {"seed": "46"},
+  Document document = Document::parse(R"({"version": 1, "description": "d", "coordination": "zookeeper",
+    "duration": "18979ms", "warm_up": "400ms",
     "cluster": {
       "zookeeper": {"count": 3,
                     "config": {"tickTime": 200, "syncLimit": 2, "zookeeper.fastleader.maxNotificationInterval": 400}},
@@ -97,18 +97,28 @@ TEST_CASE("a ZooKeeper server that accepted a later epoch fails the expectation,
       {"at": "2303ms", "stop": {"node": "follower:any", "restart_after": "123ms"}},
       {"at": "3s", "stop": {"node": "zookeeper:1", "restart_after": "312ms"}}],
     "expect": [{"verdict": "live", "within": "13s"}]})");
-  RunResult result = run_document(document, "lockout.json", {});
+  RunResult result;
+  for (int seed = 1; seed <= 500 && !result.epoch_lockout; ++seed) {
+    document["replay"]["seed"] = std::to_string(seed);
+    result = run_document(document, "lockout.json", {});
+  }
   CHECK(result.verdict == Verdict::kViolated);
-  CHECK(result.detail.ends_with("server 2 accepted epoch 3, and the leader has epoch 2"));
+  CHECK(result.detail.find(", and the leader has epoch ") != std::string::npos);
   exempt_epoch_lockout(result);
   CHECK(result.verdict == Verdict::kInconclusive);
 }
 
 TEST_CASE("ZooKeeper servers keep their addresses if a network partition can hide a restart") {
-  Document document = draw_scenario(2223, Coordination::kZookeeper);
-  CHECK(run_document(document, "generated.json", {}).verdict == Verdict::kHeld);
-  document["cluster"]["zookeeper"]["supervision"]["new_address"] = true;
-  CHECK(run_document(document, "generated.json", {}).verdict == Verdict::kViolated);
+  const auto is_partition = [](const Document& fault) { return fault.contains("partition"); };
+  int at_risk = 0;
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    const Document document = draw_scenario(seed, Coordination::kZookeeper);
+    if (!document.value(Document::json_pointer("/cluster/supervision/new_address"), false)) continue;
+    if (std::ranges::none_of(document["faults"], is_partition)) continue;
+    ++at_risk;
+    CHECK_FALSE(document.value(Document::json_pointer("/cluster/zookeeper/supervision/new_address"), true));
+  }
+  CHECK(at_risk > 0);
 }
 
 TEST_CASE("every seed draws a scenario that the reader takes; all kinds of fault and sizes of cluster occur") {

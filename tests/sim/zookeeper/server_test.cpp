@@ -328,6 +328,36 @@ TEST_CASE("a learner ignores the responses to an earlier connection") {
   CHECK(learner.server.is_serving());
 }
 
+TEST_CASE("a learner ignores a proposal that arrives before its synchronization") {
+  const NodeId leader(3);
+  ElectedServer learner(leader);
+  const Proposal proposal{first_transaction()};
+  learner.receive(leader, proposal);
+  learner.receive_and_sync(leader, LeaderInfo{1});
+  learner.receive(leader, proposal);
+  CHECK(learner.server.last_logged() == Zxid{});
+  learner.receive_and_sync(leader, Sync{});
+  learner.receive(leader, proposal);
+  CHECK(learner.server.last_logged() == proposal.txn->zxid);
+}
+
+TEST_CASE("a learner's synchronization can complete the quorum of a pending proposal") {
+  ElectedServer leader(kSelf);
+  leader.receive_and_sync(NodeId(2), FollowerInfo{});
+  leader.receive(NodeId(2), AckEpoch{});
+  leader.receive(NodeId(2), AckNewLeader{});
+  REQUIRE(leader.server.is_serving());
+  leader.receive(kAlice, ConnectRequest{.socket = 1, .timeout = 6s});
+  leader.server.timer(leader.now, leader.fx);
+  leader.server.write_done(leader.now, leader.fx);
+  REQUIRE(leader.server.durable().size() == 1);
+  leader.receive(NodeId(3), FollowerInfo{});
+  leader.receive(NodeId(3), AckEpoch{});
+  CHECK(leader.server.tree().sessions().empty());
+  leader.receive(NodeId(3), AckNewLeader{});
+  CHECK(leader.server.tree().sessions().size() == 1);
+}
+
 TEST_CASE("a learner that is ahead, or that accepted the epoch before, does not establish a leader's epoch") {
   const auto establishes = [](const AckEpoch& ack) {
     ElectedServer leader(kSelf);
