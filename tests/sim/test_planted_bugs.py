@@ -28,7 +28,7 @@ class Hunt:
 
 HUNTS = [Hunt("sim/data", "data", "replication_test.cpp", "trio.lost() == 0"),
          Hunt("core/metadata", "check", "metadata_promises_test.cpp", "")]
-# Each takes 20 s to compile, so only the first of each hunt runs for every change.
+# Each needs a compilation, so only the first of each hunt runs for every change.
 BUGS = [pytest.param(hunt, path, id=path.stem, marks=pytest.mark.nightly if index else pytest.mark.long)
         for hunt in HUNTS for index, path in enumerate(sorted((HERE / hunt.folder / "planted").glob("*.patch")))]
 
@@ -41,17 +41,21 @@ def libraries() -> Path:
 
 @pytest.fixture(scope="module")
 def compiled(tmp_path_factory, libraries):
-    """Compiles a property once."""
+    """Compiles a property and its module once. The module is not optimised, so that no function that a patched file
+    replaces is inlined into another file."""
     folder = tmp_path_factory.mktemp("properties")
 
-    def compile_once(hunt: Hunt) -> Path:
+    def compile_once(hunt: Hunt) -> list[str]:
         target = folder / f"{hunt.folder}.o"
-        if not target.exists():
+        module = folder / f"{hunt.folder}_module.o"
+        if not module.exists():
             source = folder / f"{hunt.folder}.cpp"
             source.write_text(f'#include "{HERE / hunt.folder / hunt.test}"\n'
                               f'#include "{ROOT / "tests/support/doctest_main.cpp"}"\n')
             run_compiler(libraries, ["-O1", "-c", str(source), "-o", str(target)])
-        return target
+            source.write_text("".join(f'#include "{path}"\n' for path in sorted((ROOT / hunt.room).glob("*.cpp"))))
+            run_compiler(libraries, ["-c", str(source), "-o", str(module)])
+        return [str(module), str(target)]
     return compile_once
 
 
@@ -62,14 +66,12 @@ def run_compiler(libraries: Path, arguments: list[str]) -> None:
 @pytest.mark.parametrize(("hunt", "patch"), BUGS)
 def test_the_property_finds(hunt, patch, tmp_path, libraries, compiled):
     head = re.match(r"# what: .+\n# source: .+\n(?:# expect: (\w+)\n)?--- a/(.+)\n", patch.read_text())
-    assert head and head[2].startswith(hunt.room)
+    assert head and head[2].startswith(hunt.room) and head[2].endswith(".cpp")
     shutil.copytree(ROOT / hunt.room, tmp_path / hunt.room)
     subprocess.run(["patch", "-p1", "--fuzz=0", "--batch", "-i", str(patch)], cwd=tmp_path, check=True)
-    everything = tmp_path / "everything.cpp"
-    everything.write_text("".join(f'#include "{path}"\n' for path in sorted((tmp_path / hunt.room).glob("*.cpp"))))
     program = tmp_path / "property"
     # The libraries hold the room, too, without the bug: of two definitions the linker takes the first.
-    run_compiler(libraries, [f"-I{tmp_path}", str(everything), str(compiled(hunt)), "-Wl,--allow-multiple-definition",
+    run_compiler(libraries, [str(tmp_path / head[2]), *compiled(hunt), "-Wl,--allow-multiple-definition",
                              "-Wl,--start-group", *map(str, libraries.glob("libkraftsim_*.a")), "-Wl,--end-group",
                              "-lfmt", "-lmbedcrypto", "-o", str(program)])
     done = subprocess.run([program, "-tc=property: whoever is elected*,property: whatever a controller decides*"],
