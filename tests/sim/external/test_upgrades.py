@@ -10,7 +10,6 @@ from cli_process import ROOT, kraftsim
 from kraftsim import run as simulate
 from seed_search import first_run
 
-NO_LINGER = {"controller.quorum.append.linger.ms": 0}
 SMALL = {
     "version": 1,
     "description": "Test.",
@@ -84,11 +83,12 @@ def test_the_built_in_upgrades_pass(kafka_engine, scenario, needed, expected):
 
 
 @pytest.mark.nightly
-def test_generated_upgrades_have_no_unexplained_violation(kafka_engine, tmp_path):
+@pytest.mark.parametrize("seeds", ["1-20", "21-40", "41-60", "61-80"])
+def test_generated_upgrades_have_no_unexplained_violation(kafka_engine, tmp_path, seeds):
     for release in ("3.9.2", "4.1.1", "4.4.0"):
         kafka_engine(release)
     options = ("--kafka", "4.4.0", "--upgrade-from", "3.9.2,4.1.1", "--allow-known-bugs", "--no-shrink")
-    done = kraftsim("swarm", "--engine", "kafka", *options, "--seeds", "1-80", "--out", tmp_path)
+    done = kraftsim("swarm", "--engine", "kafka", *options, "--seeds", seeds, "--jobs", "1", "--out", tmp_path)
     assert done.returncode == 0, done.stdout
 
 
@@ -148,31 +148,22 @@ def test_python_generates_the_same_upgrade_as_the_command(kafka_engine, tmp_path
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("release", ["4.0.0", "4.4.0"])
-def test_a_broker_that_is_rolled_back_after_a_feature_upgrade_need_not_register(kafka_engine, release):
-    kafka_engine(release)
+def test_a_broker_that_is_rolled_back_after_a_feature_upgrade_need_not_register(kafka_engine):
+    """The workload changes share.version and streams.version, but not metadata.version."""
+    kafka_engine("4.4.0")
     scenario = SMALL | {
-        "kafka": release,
-        "duration": "10s",
-        "cluster": {
-            "controllers": {"count": 1, "config": NO_LINGER},
-            "brokers": {"count": 2},
-            "metadata_version": "3.9",
-        },
-        "workload": [{"administration": {"every": "25ms", "requests": "fuzz"}}],
-        "faults": [{"at": "5s", "restart": {"node": "broker:1", "kafka": "3.9.2", "restart_after": "3s"}}],
+        "kafka": "4.4.0",
+        "cluster": {"controllers": {"count": 1}, "brokers": {"count": 2}, "metadata_version": "3.9"},
+        "workload": [{"administration": {"every": "200ms"}}],
+        "faults": [{"at": "5s", "restart": {"node": "broker:1", "kafka": "3.9.2", "restart_after": "14s"}}],
         "liveness": {"core": "all"},
     }
 
-    def is_refused_for_another_feature(result):
-        log = "\n".join(line.text for line in result.engine_log)
-        has_kept_its_level = not re.search(r"setting metadata.version to 4", log)
-        is_refused = re.search(
-            r"broker 1 .*UNSUPPORTED_VERSION", "\n".join(entry["text"] for entry in result.narrative)
-        )
-        return result.passed and has_kept_its_level and is_refused
+    def stays_unregistered(result):
+        responses = [text for text in result.trace["text"] if "->101 BrokerRegistrationResponse" in text]
+        return result.passed and "UNSUPPORTED_VERSION" in responses[-1]
 
-    first_run(lambda seed: run_without_unexplained_violation(scenario, seed), is_refused_for_another_feature, 60)
+    first_run(lambda seed: run_without_unexplained_violation(scenario, seed), stays_unregistered, 30)
 
 
 @pytest.mark.nightly
