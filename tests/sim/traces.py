@@ -18,6 +18,7 @@ class Trace:
     """Times are in seconds from time 0. Events of the warm-up are left out."""
 
     def __init__(self, text: str) -> None:
+        self.text = text  # with the warm-up
         found = re.findall(r"^([\d.]+)([a-z]+) #\S+ (.*)$", text, re.MULTILINE)
         self.lines = [(float(number) * UNITS[unit], rest) for number, unit, rest in found]
         assert self.lines

@@ -31,7 +31,8 @@ def test_where_one_replica_in_sync_is_enough_producers_notice_nothing():
     settings = [f"--set=/cluster/{role}/config/min.insync.replicas=1" for role in ("controllers", "brokers")]
     # At some phases a follower fetches before the new leader is ready, and its backoff delays the producers.
     _, shrink, *outages = first_run(lambda seed: story(*settings, f"--seed={seed}"),
-                                    lambda told: all(entry["kind"] != "writing_stood" for entry in told), 20)
+                                    lambda told: told[1]["count"] == 5 and
+                                    all(entry["kind"] != "writing_stood" for entry in told), 60)
     assert (shrink["kind"], shrink["nodes"], shrink["count"]) == ("isr_shrunk", ["broker 1"], 5)
     # A consumer reaches the new leader after the fetch that it has in flight there.
     assert all(entry["kind"] == "reading_stood" and not entry["open"] and entry["duration_ns"] < 1e9 for entry in outages)

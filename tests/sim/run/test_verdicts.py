@@ -85,7 +85,7 @@ def test_each_wave_of_an_outage_has_its_own_count_and_duration():
     # The other 40, and those of the first 20 that had just been given a new leader.
     assert 40 <= second["count"] <= 60
     assert second["at_ns"] == pytest.approx(14.4 * SECOND, rel=0.05)
-    assert second["duration_ns"] == pytest.approx(0.6 * SECOND, rel=0.05)
+    assert second["at_ns"] + second["duration_ns"] == first["at_ns"] + first["duration_ns"]
 
 
 def test_topics_created_during_an_outage_count_in_its_total():

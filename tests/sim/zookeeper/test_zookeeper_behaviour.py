@@ -9,18 +9,34 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parents[1]))
 sys.path.insert(0, str(Path(__file__).parents[1] / "scenario"))
 from scenario_cli import on_scenario
+from seed_search import first_run
 from traces import fault
 
 INTERVAL = "leader.imbalance.check.interval.seconds"
 UNCLEAN = "unclean.leader.election.enable"
 PREFERRED = r"preferred election partitions=(\d+)"
-# With seed 1, broker 2 is the controller.
 RESTART = fault(1, "stop", "broker:1", restart_after="3s")
 LAST_REPLICA = [
     fault(1, "stop", "broker:1", restart_after="14s"),
     fault(5, "stop", "broker:3"),
     fault(10, "crash", "broker:2"),
 ]
+
+
+@pytest.fixture
+def run(run):
+    """Uses the first seed with which broker 2 is the initial controller, as these tests assume."""
+
+    def simulate(*arguments, **options):
+        if "seed" in options:
+            return run(*arguments, **options)
+        return first_run(lambda seed: run(*arguments, seed=seed, **options), starts_with_broker_2, 30)
+
+    return simulate
+
+
+def starts_with_broker_2(seen):
+    return re.search(r"active_controller n(\d+)", seen.text)[1] == "102"
 
 
 def test_preferred_leaders_are_elected_at_the_check_interval(run):
