@@ -570,7 +570,12 @@ void KraftCluster::stop_cleanly(NodeId id) {
   if (host == nullptr || host->replica() == nullptr) return;
   // Of two in one process the broker goes first (KafkaRaftServer.shutdown).
   const auto partner = cluster::partner_of(*spec_, id);
-  if (partner && cluster::is_broker(*partner) && find(*partner)->replica() != nullptr) host = find(*partner);
+  if (partner && cluster::is_broker(*partner)) {
+    Host* const broker = find(*partner);
+    // The roles start in separate events. Between them the process does not run yet, as before the first.
+    if (broker->replica() == nullptr && broker->incarnation < host->incarnation) return;
+    if (broker->replica() != nullptr) host = broker;
+  }
   ask_to_stop(*host, world_->at_its_pace(host->id, host->service.sample(Service::kShutdown)));
 }
 
