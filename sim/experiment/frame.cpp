@@ -166,7 +166,10 @@ Frame frame(const measure::TableCard& table, std::span<const RunResult> runs) {
 }
 
 std::vector<std::string> names_of(const std::vector<std::string>& pointers) {
-  std::multiset<std::string> taken;
+  // The scenario keys that named a result column in release 0.5.0. Adding one would rename a column in users' programs.
+  std::multiset<std::string> taken{
+      "broker", "controller", "coordination", "digest", "error", "invariant", "library", "log_recovery", "metric",
+      "node", "nodes", "partition", "partitions", "pre_vote", "rack", "seed", "state", "text", "verdict"};
   std::vector<std::string> names;
   for (const std::string& pointer : pointers) {
     std::string name = pointer.substr(pointer.rfind('/') + 1);
@@ -175,9 +178,6 @@ std::vector<std::string> names_of(const std::vector<std::string>& pointers) {
     }
     taken.insert(name);
     names.push_back(std::move(name));
-  }
-  for (const measure::TableCard& table : measure::tables()) {
-    for (const Column& column : frame(table, std::span<const RunResult>()).columns) taken.insert(column.name);
   }
   for (std::size_t i = 0; i < names.size(); ++i) {
     if (taken.count(names[i]) > 1) names[i] = pointers[i];

@@ -52,7 +52,7 @@ struct Frame {
 [[nodiscard]] Frame frame(const measure::TableCard& table, const scenario::RunResult& run);
 /// Those of many runs, in their order, behind two columns that tell the runs apart: coordination and seed.
 [[nodiscard]] Frame frame(const measure::TableCard& table, std::span<const scenario::RunResult> runs);
-/// What the columns of a grid are called: each pointer's last part, or all of it where another column has that name.
+/// What the columns of a grid are called: each pointer's last part, or all of it if that part is shared or reserved.
 [[nodiscard]] std::vector<std::string> names_of(const std::vector<std::string>& pointers);
 /// Samples the table `jmx` every second, unless the scenario states an interval.
 void sample_jmx(scenario::Scenario& scenario);

@@ -1,5 +1,6 @@
 """A grid parameter keeps its name, whichever columns and metrics exist, and no result is lost to it."""
 
+import csv
 import inspect
 import pickle
 
@@ -7,6 +8,7 @@ import kraftsim
 import pytest
 from kraftsim import _core
 from kraftsim.distributions import lines_of
+from scenario_cli import on_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore:.*(only lower bounds|identical runs|is deprecated; use)")
 SCENARIO = kraftsim.load(
@@ -107,3 +109,14 @@ def test_a_variant_cannot_replace_the_baseline():
     [baseline, *_] = kraftsim.compare(both, {"other": SCENARIO}, "1").designs
     with pytest.raises(ValueError, match=f"expected other names than '{baseline}'"):
         kraftsim.compare(both, {baseline: SCENARIO}, "1")
+
+
+def test_a_csv_column_yields_to_a_parameter():
+    options = ("--seeds", "1-2", "--grid", "/cluster/brokers/count=5", "--metric", "failovers", "--format", "csv")
+    [row] = csv.DictReader(on_scenario("sweep", {"duration": "1s"}, *options).splitlines())
+    assert (row["count"], row["metrics.count"]) == ("5", "2")
+
+
+def test_a_result_column_does_not_rename_a_pointer():
+    assert "failovers" in COLUMNS
+    assert _core.column_names(["/cluster/failovers"]) == ["failovers"]

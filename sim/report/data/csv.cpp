@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/experiment/missing_metrics.hpp"
@@ -37,6 +39,20 @@ std::string qualifiers(const Samples& samples, const Side& side) {
   }
   for (const AtLeast& one : lower_bounds_of(samples.observed)) fields += "," + (one.bound ? mean_data(*one.bound) : "");
   return fields;
+}
+
+/// The grid parameters, then the comma-separated `results`. A result that has a parameter's name becomes metrics.NAME.
+std::string header_with_parameters(const std::vector<PointValue>& parameters, std::string_view results) {
+  std::string header;
+  for (const PointValue& parameter : parameters) header += csv_field(parameter.name) + ",";
+  for (;;) {
+    const std::string_view name = results.substr(0, results.find(','));
+    if (std::ranges::count(parameters, name, &PointValue::name) > 0) header += "metrics.";
+    header += name;
+    if (name.size() == results.size()) return header + "\n";
+    header += ",";
+    results.remove_prefix(name.size() + 1);
+  }
 }
 
 /// Whether a spreadsheet would evaluate the cell. A signed number is harmless.
@@ -78,9 +94,8 @@ std::string samples_csv(const std::vector<Side>& sides, const SweepFacts& facts)
 }
 
 std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts) {
-  std::string csv;
-  for (const PointValue& value : sides.front().side->point) csv += csv_field(value.name) + ",";
-  csv += "side,coordination,metric,unit,per,count,mean,min,p50,p90,p99,max" + qualifier_names("") + "\n";
+  const std::string results = "side,coordination,metric,unit,per,count,mean,min,p50,p90,p99,max" + qualifier_names("");
+  std::string csv = header_with_parameters(sides.front().side->point, results);
   for (const Summary& summary : sides) {
     std::string point;
     for (const PointValue& value : summary.side->point) point += csv_field(value.value) + ",";
