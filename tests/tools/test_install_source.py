@@ -52,6 +52,14 @@ def test_ci_names_the_pinned_source_and_the_libraries(tmp_path, name):
     assert set(libraries.split()) <= set(text.split())
 
 
+@pytest.mark.parametrize("name", CI_FILES)
+def test_init_reports_a_source_that_it_did_not_apply(tmp_path, name):
+    command = (BIN, "init", tmp_path, *CI_FILES[name], "--source")
+    assert "not applied" not in output(*command, "https://example.invalid/first.whl")
+    assert "--source was not applied" in output(*command, "https://example.invalid/second.whl")
+    assert "first.whl" in (tmp_path / name).read_text()
+
+
 def test_init_pins_its_own_source_or_says_what_to_fill_in(tmp_path):
     printed = output(BIN, "init", tmp_path, "--gitlab")
     source = re.search(r'KRAFTSIM_SOURCE: "(|git\+\S+@[0-9a-f]{40,})"', (tmp_path / ".gitlab-ci.yml").read_text())[1]

@@ -52,6 +52,9 @@ int init_main(const Arguments& arguments) {
     const fs::path path = (folder / file.name).lexically_normal();
     if (fs::exists(fs::symlink_status(path, error))) {
       print(fmt::format("kept   {}: file already exists\n", path.string()));
+      if (arguments.count("source") > 0 && (file.name == kGithub || file.name == kGitlab)) {
+        print("       --source was not applied. Edit KRAFTSIM_SOURCE there, or delete the file and run init again.\n");
+      }
       continue;
     }
     constexpr std::string_view kSourceVariable = "KRAFTSIM_SOURCE: \"";
