@@ -1,6 +1,9 @@
 """SIGTERM never stops the controller of a combined node without its broker."""
 
-from scenario_cli import run
+import re
+
+from scenario_cli import on_scenario, run
+from seed_search import first_seed
 
 
 def test_a_signal_at_the_instant_of_a_start_does_not_stop_only_the_controller():
@@ -14,6 +17,11 @@ def test_a_signal_at_the_instant_of_a_start_does_not_stop_only_the_controller():
         ],
         "liveness": {"core": "all"},
     }
-    for seed in range(1, 81):  # shuffled ties put the signal between the starts of the two roles in some seeds
-        result = run(scenario, "--seed", str(seed), "--shuffle-ties")
-        assert result["verdict"] == "held", (seed, result["detail"])
+
+    def signals_between_the_starts(seed):
+        trace = on_scenario("run", scenario, "--seed", str(seed), "--shuffle-ties", "--trace", "-")
+        order = re.findall(r"^2\.0+s \S+ (\S+) (?:process started|note stop controller:1)$", trace, re.MULTILINE)
+        return order == ["n1", "-", "n101"]
+
+    result = run(scenario, "--seed", str(first_seed(signals_between_the_starts, 200)), "--shuffle-ties")
+    assert result["verdict"] == "held", result["detail"]

@@ -4,6 +4,7 @@ The tests read the trace, so they do not depend on the wording of reports.
 """
 
 import pytest
+from seed_search import first_run
 from traces import fault, trace
 
 CREATE_TOPICS = [{"create_topics": {"every": "1s", "replication": 3}}]
@@ -41,9 +42,15 @@ def test_with_elr_the_min_isr_of_the_controller_overrides_the_brokers(run, kafka
 
 @pytest.mark.parametrize("seconds", [3, 20])
 def test_controller_socket_timeout_limits_a_forwarded_request(run, seconds):
-    crash = fault(5, "crash", "active_controller", machine=True)  # the brokers have connected to it by then
-    trace = run(35, crash, brokers={"controller.socket.timeout.ms": seconds * 1000}, workload=CREATE_TOPICS)
-    assert seconds < trace.first("timeout request=CreateTopics key=controller.socket.timeout.ms") - 5 < seconds + 3
+    crash = fault(5, "crash", "active_controller", machine=True)
+    brokers = {"controller.socket.timeout.ms": seconds * 1000}
+    timeout = "timeout request=CreateTopics key=controller.socket.timeout.ms"
+    trace = first_run(  # the forwarding broker must have connected to the controller before the crash
+        lambda seed: run(35, crash, brokers=brokers, workload=CREATE_TOPICS, seed=seed),
+        lambda trace: trace.times(timeout),
+        seeds=20,
+    )
+    assert seconds < trace.first(timeout) - 5 < seconds + 3
 
 
 def test_a_replica_that_missed_an_unclean_leader_is_not_elected_cleanly(run):
@@ -61,7 +68,8 @@ def test_a_replica_that_missed_an_unclean_leader_is_not_elected_cleanly(run):
 @pytest.mark.parametrize(("kafka", "earliest", "latest"), [("3.9", 50, 51), ("4.0", 30, 40)])
 def test_preferred_leader_election_is_periodic_since_4_0(run, kafka, earliest, latest):
     interval = {"leader.imbalance.check.interval.seconds": 40}
-    trace = run(52, fault(10, "stop", "broker:1", restart_after="2s"), kafka=kafka, controllers=interval)
+    restart = fault(10, "stop", "broker:1", restart_after="2s")
+    trace = run(52, restart, kafka=kafka, controllers=interval, warm_up="5s")  # a constant fixes the timer's phase
     assert earliest < trace.first("preferred election partitions=1") < latest
 
 

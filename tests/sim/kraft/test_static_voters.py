@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from seed_search import first_run
 
 TWO = "1@a:9093,2@b:9093"
 THREE = TWO + ",3@c:9093"
@@ -70,11 +71,11 @@ def test_a_node_that_started_with_a_wrong_list_needs_its_file_deleted(simulate):
 @pytest.mark.parametrize(("kafka", "effect"), [("3.7", "halts"), ("3.8", "cannot fetch metadata"), ("3.9", None)])
 def test_a_broker_with_an_old_list_follows_an_unlisted_leader_only_from_3_9_on(simulate, kafka, effect):
     faults = [rewrite(1, "broker:1", TWO, delete_quorum_state=True)]
-    faults += [  # until controller 3 has led
-        {"at": f"{at}s", "restart": {"node": "active_controller", "restart_after": "2s"}} for at in range(10, 40, 5)
-    ]
-    outcome = simulate(kafka=kafka, faults=faults)
-    assert "controller 3" in {term["controller"] for term in outcome.result["timeline"]["controllers"]}
+    outcome = first_run(
+        lambda seed: simulate("--seed", str(seed), kafka=kafka, faults=faults),
+        lambda run: "controller 3" in {term["controller"] for term in run.result["timeline"]["controllers"]},
+        seeds=30,
+    )
     effects = [text.split(":")[0] for text in outcome.entries("incompatible_node")]
     assert effects == ([f"broker 1 {effect}"] if effect else [])
 

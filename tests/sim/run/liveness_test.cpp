@@ -112,9 +112,10 @@ TEST_CASE("a cluster that does not come back within the bound is reported by wha
   // With a leader that stays, commits come every 500 ms and brokers restart in seconds.
   const RunResult silent = result(with("[]", R"({"bound": "1ms"})"));
   CHECK(silent.invariant == "CommitsResume");
+  // The bound is long enough for a commit, but not for the sessions of the crashed brokers to expire.
   const RunResult unserved =
-      result(with(R"([{"at": "1s", "crash": {"node": "brokers"}}])", R"({"bound": "40ms", "core": "all"})"));
-  CHECK((unserved.invariant == "BrokersServed" || unserved.invariant == "Converges"));
+      result(with(R"([{"at": "7s", "crash": {"node": "brokers"}}])", R"({"bound": "1s", "core": "all"})"));
+  CHECK(unserved.invariant == "BrokersServed");
 }
 
 TEST_CASE("a copy of a run in its liveness phase ends as its original does") {

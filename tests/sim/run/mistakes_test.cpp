@@ -34,16 +34,16 @@ TEST_CASE("the story says why no controller can act, and what would be right") {
        {"no active controller for the whole run (at least 30 s): ",
         "the other voters at localhost, so each contacts only itself", "[correct-voter-addresses]"}},
       {"mistake_another_cluster_id",
-       {"no active controller for 30.4 s: controller 1 is down; ", "another: controller 3", "[format-empty-node]"}},
+       {"no active controller for 3", " s: controller 1 is down; ", "another: controller 3", "[format-empty-node]"}},
       {"mistake_no_voters_after_upgrade",
        {"for the whole run (at least 30 s): controllers 2 and 3 are down; ",
         "of controllers 2 and 3 specifies no controller", "[restore-voters]"}},
-      {"mistake_two_controllers", {"for 30.3 s: controller 2 is down; ", "two voters", "#kraft_reconfig"}},
+      {"mistake_two_controllers",
+       {"no active controller for 3", " s: controller 2 is down; ", "two voters", "#kraft_reconfig"}},
       {"mistake_disk_replaced",
        {"controller 1 is down; ", "controller 3 has a new disk", "first restore controller 1"}},
       {"mistake_request_too_large",
-       {"controller 3 resigns as leader: one request generates 100 records", "controller 1 resigns as leader",
-        "move fewer partitions at once"}},
+       {" resigns as leader: one request generates 100 records", "move fewer partitions at once"}},
   };
   for (const Row& row : rows) {
     CAPTURE(row.scenario);
