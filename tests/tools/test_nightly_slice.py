@@ -1,6 +1,7 @@
 """Every nightly test and mutant is in exactly one of CI's slices, and a failure in a slice fails CI."""
 
 import random
+import re
 import subprocess
 import sys
 from importlib.machinery import SourceFileLoader
@@ -24,6 +25,14 @@ def test_the_parts_are_complete_balanced_and_independent_of_the_order():
         assert parts == tool.divide_tests(rng.sample(tests, len(tests)), durations)
         for part in parts:
             assert sum(durations.get(test, tool.SECONDS_OF_A_NEW_TEST) for test in part[:-1]) <= tool.SECONDS_PER_SLICE
+
+
+def test_no_mutant_patches_a_header_that_other_headers_include():
+    """Such a mutant can recompile the whole program, which takes longer than a slice."""
+    headers = "".join(path.read_text() for top in ("core", "sim") for path in (ROOT / top).rglob("*.hpp"))
+    patches = "".join(path.read_text() for path in ROOT.glob("tests/mutants/**/[0-9]*.patch"))
+    patched = set(re.findall(r"^\+\+\+ b/(\S+)", patches, re.MULTILINE))
+    assert patched and not patched & set(re.findall(r'^#include "(.+)"', headers, re.MULTILINE))
 
 
 def test_each_mutant_is_in_one_slice():
