@@ -6,7 +6,11 @@ if(sources)
   pybind11_add_module(_core MODULE NO_EXTRAS ${sources})
   kraftsim_together(_core 0)
   target_link_libraries(_core PRIVATE kraftsim_ops kraftsim_hot_objects kraftsim_module_allocator)
-  target_compile_options(_core PRIVATE $<$<CONFIG:Release>:-O1>)
+  if(DEFINED SKBUILD)
+    target_compile_options(_core PRIVATE $<$<CONFIG:Release>:-O1>)
+  else()
+    target_compile_options(_core PRIVATE ${kraftsim_cold_options})  # rebuilt after most edits
+  endif()
   # Nothing but the module's init function leaves the shared object, whatever the modules' libraries export.
   if(NOT APPLE)
     target_link_options(_core PRIVATE -Wl,--version-script=${CMAKE_CURRENT_LIST_DIR}/python_module.map)

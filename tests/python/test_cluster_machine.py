@@ -21,6 +21,7 @@ def run_example(repository: Path, module: Path) -> subprocess.CompletedProcess[s
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
 
+@pytest.mark.long
 def test_it_holds(repository):
     done = run_example(repository, Path(kraftsim.__file__).parent.parent)
     assert done.returncode == 0, done.stdout

@@ -106,6 +106,7 @@ def test_a_run_in_which_nothing_happened(leader_killed):
     ("demo", "kraft"), ("demo", "zookeeper"), ("zookeeper_session_storm", "zookeeper"),
     ("election_split_vote_r5", "kraft"), ("controller_rolling_restart", "kraft"), ("partition_half_healed_r5", "kraft"),
     ("gc_mixture", "kraft")])
+@pytest.mark.long
 def test_every_text_can_be_read(repository, name, coordination, width):
     run = kraftsim.run(repository / f"scenarios/{name}.json", seed=7, coordination=coordination)
     axes = run.plot(width=width)

@@ -19,7 +19,10 @@ def oracle(first: int, clusters: int, program: str | Path = BIN) -> subprocess.C
 
 @pytest.mark.parametrize(
     ("first", "clusters"),
-    [(1, 4), *(pytest.param(first, 50, marks=pytest.mark.nightly) for first in range(1, 201, 50))],
+    [
+        pytest.param(1, 4, marks=pytest.mark.long),
+        *(pytest.param(first, 50, marks=pytest.mark.nightly) for first in range(1, 201, 50)),
+    ],
 )
 def test_assess_agrees_with_the_calculation(first: int, clusters: int) -> None:
     done = oracle(first, clusters)

@@ -166,6 +166,7 @@ def test_commands_that_rewrite_a_scenario_accept_every_built_in_one(command, tmp
         assert done.returncode in (0, 1, 2, 4) and not re.search(unexpected, done.stderr), (name, done.stderr)
 
 
+@pytest.mark.long
 def test_an_event_kind_has_a_standard_alias():
     def explained(kind):
         return kraftsim("explain", "clients_broker_paused", "--reruns", "1", "--event", kind, "--format", "json").stdout

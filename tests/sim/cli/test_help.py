@@ -95,6 +95,7 @@ def test_examples_work_outside_a_checkout(name: str, tmp_path: Path) -> None:
         ("compare election_leader_killed --seeds 1-2 --set /duration=30s", "--effect-size", "--find", "50%"),
     ],
 )
+@pytest.mark.long
 def test_an_alias_gives_the_same_result(arguments: str, name: str, alias: str, value: str) -> None:
     words = [*arguments.split(), "--coordination", "kraft"]
     assert result(*words, name, value) == result(*words, alias, value)
