@@ -93,7 +93,7 @@ constexpr PlantedBug kPlantedBugs[] = {
     {"92_replaced_in_one_step", "VotersChangeOneByOne"},
     {"93_voters_outlive_truncation", "VotersMatchLog"},
     {"94_voters_after_truncation_missed", "VotersMatchLog"},
-    {"95_directory_ignored", "CommittedIsDurable"},
+    {"95_directory_ignored", "LeaderHasMajority"},
     {"97_add_voter_waits_for_itself", "JoinsWithoutWaiting"},
     {"98_two_steps_refused", "Assertion"},
     {"99_voters_missing_from_snapshot", "SnapshotTellsVoters"},
