@@ -128,7 +128,7 @@ py::tuple compared_verdict(const Sides& sides, const Analysis& analysis) {
   py::list limits;
   for (const report::LimitKept& kept : comparison.limits)
     limits.append(py::make_tuple(kept.side, kept.limit, kept.held));
-  return py::make_tuple(line(comparison_verdict(sides.summaries(), comparison)), limits);
+  return py::make_tuple(line(comparison_conclusion(sides.summaries(), comparison, {}).verdict), limits);
 }
 
 py::tuple compare_sides(const Sides& sides, const Analysis& analysis) {

@@ -110,7 +110,7 @@ class PartialExploration {
                                  bool is_timed) const {
     using report::exploration::Ending;
     const Ending early = interrupted ? Ending::kInterrupted : is_timed ? Ending::kBudget : Ending::kPartsMissing;
-    auto summed = report_of(plan_, parts_, {0, size()}, early);
+    auto summed = report::exploration::report_of(plan_, parts_, {0, size()}, early);
     summed.result.append(unfinished_);
     summed.command = command;
     summed.wall_ns = wall_ns;

@@ -16,7 +16,8 @@
 
 namespace kraftsim::python {
 
-/// A property's name, and a function from a scenario's text and path and the data of its run to a description or None.
+/// A property's name, and a function from a scenario's text and path and the data of its run to whether it passed
+/// (None: inconclusive) and a description.
 using PropertyArguments = std::optional<std::pair<std::string, pybind11::object>>;
 
 class PythonProperty {
@@ -24,11 +25,11 @@ class PythonProperty {
   /// `arguments` must outlive this object.
   PythonProperty(const PropertyArguments& arguments, const std::string& path) {
     if (!arguments) return;
-    const auto failure = [this, &function = arguments->second, path](const scenario::Document& document,
-                                                                     const scenario::RunResult& run) {
+    const auto evaluate = [this, &function = arguments->second, path](const scenario::Document& document,
+                                                                      const scenario::RunResult& run) {
       return call(function, scenario::text_of(document), path, run);
     };
-    property_ = scenario::UserProperty{.name = arguments->first, .failure = failure};
+    property_ = scenario::UserProperty{.name = arguments->first, .evaluate = evaluate};
   }
   PythonProperty(const PythonProperty&) = delete;
   PythonProperty& operator=(const PythonProperty&) = delete;
@@ -43,16 +44,19 @@ class PythonProperty {
   }
 
  private:
-  std::optional<std::string> call(const pybind11::object& function, const std::string& text, const std::string& path,
-                                  const scenario::RunResult& run) {
+  scenario::PropertyResult call(const pybind11::object& function, const std::string& text, const std::string& path,
+                                const scenario::RunResult& run) {
     scenario::Scenario subject = scenario::read_text(text, path);
     if (subject.replay.shuffle_ties) subject.arguments += " --shuffle-ties";
     const pybind11::gil_scoped_acquire held;
     try {
-      return function(text, path, shown(subject, run)).cast<std::optional<std::string>>();
+      using enum scenario::Verdict;
+      auto [passed, detail] =
+          function(text, path, shown(subject, run)).cast<std::pair<std::optional<bool>, std::string>>();
+      return {!passed ? kInconclusive : *passed ? kHeld : kViolated, std::move(detail)};
     } catch (const pybind11::error_already_set&) {
       if (!raised_.exchange(true)) error_ = std::current_exception();
-      return std::nullopt;
+      return {};
     }
   }
 

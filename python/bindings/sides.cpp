@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "core/base/digest.hpp"
-#include "sim/experiment/sweep_runner.hpp"
+#include "sim/experiment/compared_metrics.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/run/expect.hpp"
@@ -125,6 +125,7 @@ void read_verdicts(const py::handle& side, report::Summary& summary) {
     summary.verdicts.violated += verdict == line(scenario::Verdict::kViolated) ? 1U : 0U;
   }
   summary.verdicts.inconclusive = digests.size() - summary.verdicts.held - summary.verdicts.violated;
+  if (summary.verdicts.inconclusive > 0) summary.verdicts.reasons[{}] = summary.verdicts.inconclusive;
   summary.digest = report::digest_of(digests);
 }
 
@@ -189,6 +190,12 @@ std::vector<std::string> side_digests(const std::vector<report::Summary>& summar
   digests.reserve(summaries.size());
   for (const report::Summary& summary : summaries) digests.push_back(kraft::hex(summary.digest));
   return digests;
+}
+
+std::vector<std::string_view> default_metric_names(const std::vector<report::Summary>& summaries) {
+  std::vector<std::string_view> names;
+  for (const measure::Metric* metric : report::default_metrics(summaries)) names.push_back(metric->name);
+  return names;
 }
 
 /// A getter that applies `function` to the summaries.
@@ -257,11 +264,14 @@ void bind_sides(py::module_& module) {
       .def("expectations", &expectations_of, "Of one side: held, observed_ns, lower_bound and a sentence for each.")
       .def_property_readonly("caveats", of_summaries(&report::caveat_sentences))
       .def_property_readonly("different_roles", of_summaries(&report::role_sentences))
+      .def_property_readonly("default_metrics", of_summaries(&default_metric_names))
+      .def_property_readonly("varying_metric", of_summaries([](auto& all) { return report::varying_metric(all).name; }))
       .def_property_readonly("unmet_markers", of_summaries(&unmet_names))
       .def_property_readonly("side_digests", of_summaries(&side_digests))
       .def_property_readonly("passes_with_loss", of_summaries([](auto& all) { return report::passes_with_loss(all); }))
       .def_property_readonly("digest", of_summaries([](auto& all) { return kraft::hex(report::digest_of(all)); }))
-      .def_property_readonly("verdict", of_summaries([](auto& all) { return line(report::sweep_verdict(all)); }));
+      .def_property_readonly("verdict",
+                             of_summaries([](auto& all) { return line(report::sweep_conclusion(all, {}).verdict); }));
   module.def(
       "has_sweep_expectations",
       [](const ScenarioPtr& scenario, const std::string& coordination) {

@@ -106,8 +106,8 @@ class PartialSwarm {
   [[nodiscard]] py::tuple report(std::int64_t wall_ns, bool interrupted, bool is_timed, const std::string& settings,
                                  const std::string& home, const std::optional<std::string>& jars) const {
     scenario::SwarmResult result = parts_.sum();
-    result.interrupted = interrupted;
     report::SwarmFacts facts;
+    if (interrupted) facts.rule.ending = scenario::Ending::kInterrupted;
     facts.seeds = parts_.seeds();
     if (is_timed && facts.seeds.gaps.empty()) facts.seeds.last = std::max(facts.seeds.first, result.last);
     facts.wall_ns = wall_ns;
@@ -123,7 +123,7 @@ class PartialSwarm {
     for (const auto& [name, bug] : result.known_bugs) runs_by_bug[name] = bug.runs;
     std::vector<std::uint64_t> fatal_seeds;
     for (const auto* failure : report::unexplained_first(result)) fatal_seeds.push_back(failure->seed);
-    return py::make_tuple(report::swarm_json(report::this_build(), facts, result), line(result.verdict()), runs_by_bug,
+    return py::make_tuple(report::swarm_json(report::this_build(), facts, result), line(result.conclusion(facts.rule).verdict), runs_by_bug,
                           fatal_seeds);
   }
 

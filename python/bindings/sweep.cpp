@@ -85,6 +85,12 @@ py::list metrics() {
   return out;
 }
 
+py::tuple metric_meaning(const std::string& name) {
+  const measure::Metric& metric = metric_named(name);
+  return py::make_tuple(metric.title, line(metric.role), line(metric.subject),
+                        metric.event ? std::optional(line(*metric.event)) : std::nullopt);
+}
+
 }  // namespace
 
 scenario::Scenario only(const scenario::Scenario& scenario, scenario::Coordination coordination) {
@@ -131,6 +137,7 @@ void bind_sweep(py::module_& module) {
   module.def("seeds_of", &seeds_of_gap, py::arg("gap"), py::arg("seeds"), "The ranges of seeds in a gap.");
   module.def("column_names", &report::names_of, py::arg("pointers"), "What the columns of a grid's values are called.");
   module.def("metrics", &metrics, "Name, unit, per, what, kafka: of each metric.");
+  module.def("metric_meaning", &metric_meaning, py::arg("name"), "The title, role, subject and event of a metric.");
 }
 
 }  // namespace kraftsim::python

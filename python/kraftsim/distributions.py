@@ -20,9 +20,6 @@ STYLES = (  # as many as can be told apart
     ("#0072b2", "-"), ("#d55e00", "--"), ("#009e73", "-."), ("#cc79a7", ":"), ("#555555", (0, (6, 1, 1, 1, 1, 1))),
     ("#e69f00", (0, (8, 2))), ("#56b4e9", (0, (3, 1, 1, 1))), ("black", (0, (1, 3))))
 LEAST_RUNS_FOR_BAND = 50  # with fewer, a band covers over 40 % of the height and hides other lines
-METRIC_LABELS = {  # other metrics are labelled with their names
-    "unavailable_controller": "controller unavailability", "unavailable_changes": "metadata write unavailability",
-    "unavailable_partitions_longest": "longest partition outage", "operation_latency": "metadata operation latency"}
 
 
 class Line(NamedTuple):
@@ -74,6 +71,11 @@ def unit_of(metric: str) -> tuple[str, str]:
     return {name: (unit, per) for name, unit, per, *_ in _core.metrics()}[known_metric(metric)]
 
 
+def title_of(metric: str) -> str:
+    """What reports call the metric."""
+    return _core.metric_meaning(metric)[0]
+
+
 def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, fewer: str) -> Any:
     """`fewer`: a call that draws fewer lines."""
     import numpy
@@ -99,7 +101,7 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
         if in_ms:
             axes.xaxis.set_major_formatter(lambda value, _: f"{1000 * value:g}")
         shown_unit = {"ns": " (ms)" if in_ms else " (s)", "partition ns": " (partition s)"}.get(unit, "")
-        axes.set(ylim=(0, 1.02), xlabel=METRIC_LABELS.get(metric, metric.replace("_", " ")) + shown_unit,
+        axes.set(ylim=(0, 1.02), xlabel=title_of(metric) + shown_unit,
                  ylabel=f"fraction of {'batche' if per == 'batch' else per}s{runs}")
         if varied:
             axes.set_title(f"by {', '.join(varied)}", loc="left", fontsize=TEXT)

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from .bounds import Observed
-from .distributions import METRIC_LABELS, unit_of
+from .distributions import title_of, unit_of
 from .frames import sorted_labels
 from .plots import TEXT, duration, pyplot
 from .precision import Interval, observed_interval
@@ -16,15 +16,14 @@ from .sides import TITLES
 from .views import SweepView
 
 Key = tuple[Any, ...]  # the grid's values and the metadata mode
-_TABLE_METRICS = ("controller_failover", "unavailable_controller", "unavailable_partitions_longest")
 _MOST_ROWS = 40
 
 
-def _quantiles(sweep: SweepView, metric: str, quantile: float, where: Mapping[str, Any]) -> dict[Key, Interval]:
+def _by_side(sweep: SweepView, metric: str, where: Mapping[str, Any]) -> dict[Key, list[list[Observed]]]:
     runs: dict[Key, list[list[Observed]]] = {}
     for key, values in sweep.observed_by_run(metric, where).items():
         runs.setdefault(key[:-1], []).append(values)
-    return {key: observed_interval(values, quantile) for key, values in runs.items()}
+    return runs
 
 
 def _verdicts(sweep: SweepView) -> dict[Key, list[str]]:
@@ -42,10 +41,6 @@ def _text(found: Interval | None, unit: str) -> str:
     return "> " * found.lower_bound + value
 
 
-def _label(metric: str) -> str:
-    return METRIC_LABELS.get(metric, metric.replace("_", " "))
-
-
 def heat_map(sweep: SweepView, metric: str, quantile: float, axes: Any, where: Mapping[str, Any]) -> Any:
     """See `Sweep.heatmap`."""
     plt = pyplot()
@@ -53,7 +48,7 @@ def heat_map(sweep: SweepView, metric: str, quantile: float, axes: Any, where: M
     free = [index for index, name in enumerate(names) if name not in where]
     if len(free) != 2:
         raise ValueError(f"expected two grid parameters that no filter fixes, got {[names[index] for index in free]}")
-    found = _quantiles(sweep, metric, quantile, where)
+    found = {key: observed_interval(runs, quantile) for key, runs in _by_side(sweep, metric, where).items()}
     if all(interval.value is None for interval in found.values()):
         raise ValueError(f"this sweep has no values of {metric}")
     modes = list(dict.fromkeys(key[-1] for key in found))
@@ -90,7 +85,7 @@ def heat_map(sweep: SweepView, metric: str, quantile: float, axes: Any, where: M
         images = [draw(panel, mode) for panel, mode in zip(panels, modes, strict=True)]
         statistic = "median" if quantile == 0.5 else f"p{100 * quantile:g}"
         suffix = {"ns": " (s)", "partition ns": " (partition s)"}.get(unit, "")
-        panels[0].figure.colorbar(images[0], ax=panels, label=f"{statistic} {_label(metric)}{suffix}")
+        panels[0].figure.colorbar(images[0], ax=panels, label=f"{statistic} {title_of(metric)}{suffix}")
     return panels[0]
 
 
@@ -98,14 +93,24 @@ def _row_html(tag: str, cells: Iterable[object]) -> str:
     return "<tr>" + "".join(f"<{tag}>{html.escape(str(cell))}</{tag}>" for cell in cells) + "</tr>"
 
 
-def table_html(sweep: SweepView) -> str:
-    """For each grid point and metadata mode: the runs that passed, and the medians of the main metrics."""
-    medians = {metric: _quantiles(sweep, metric, 0.5, {}) for metric in _TABLE_METRICS}
-    head = [*sweep.plan.points[0].labels, "metadata mode", "passed", *(f"median {_label(name)}" for name in medians)]
+def _cell(runs: list[list[Observed]], unit: str) -> str:
+    """The median, and the maximum if it differs, because a median hides a loss that most runs do not have."""
+    median = _text(observed_interval(runs, 0.5), unit)
+    samples = [sample for run in runs for sample in run]
+    if not samples:
+        return median
+    maximum = "> " * any(sample.open for sample in samples) + _text(Interval(max(samples).value, None, None), unit)
+    return median if median == maximum else f"{median} (max {maximum})"
+
+
+def table_html(sweep: SweepView, metrics: list[str]) -> str:
+    """For each grid point and metadata mode: the runs that passed, and the medians of these metrics."""
+    sides = {metric: _by_side(sweep, metric, {}) for metric in metrics}
+    head = [*sweep.plan.points[0].labels, "metadata mode", "passed", *(f"median {title_of(name)}" for name in metrics)]
     verdicts = _verdicts(sweep)
     rows = [_row_html("th", head)]
     for key, found in list(verdicts.items())[:_MOST_ROWS]:
-        figures = [_text(by_key[key], "ns") for by_key in medians.values()]
+        figures = [_cell(by_key[key], unit_of(metric)[0]) for metric, by_key in sides.items()]
         rows.append(_row_html("td", [*key[:-1], TITLES[key[-1]], f"{found.count('held')} of {len(found)}", *figures]))
     more = f"<p>{len(verdicts) - _MOST_ROWS:,} more rows</p>" if len(verdicts) > _MOST_ROWS else ""
     return f"<table>{''.join(rows)}</table>{more}"

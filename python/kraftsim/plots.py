@@ -227,7 +227,7 @@ def lanes_of(run: RunView, start: float, end: float) -> dict[str, list[Bar]]:
 def missed_by_clients(run: RunView, start: float, end: float) -> dict[str, list[Bar]]:
     """What clients could not have, and when."""
     names = {"controller": "controller unavailable", "changes": "no metadata writes", "partitions": "offline partitions",
-             "writing": "not writable", "reading": "not readable"}
+             "acks_all": "no acks=all writes", "writing": "not writable", "reading": "not readable"}
     lanes: dict[str, list[Bar]] = {name: [] for name in names.values()}
     for row in sorted(run.timeline.unavailable.to_dicts(), key=lambda row: row["partitions"] or 0):  # the most on top
         began, ended = seconds(row["from_ns"], 0), seconds(row["to_ns"], end_of(run))

@@ -63,9 +63,10 @@ class Property:
     def for_core(self, home: KafkaHome | None) -> _core.Property:
         """As the compiled module calls it."""
 
-        def failure(text: str, path: str, data: _core.RunData) -> str | None:
+        def failure(text: str, path: str, data: _core.RunData) -> tuple[bool | None, str]:
             scenario = Scenario(text, path, home=home)
-            return self.failure(Run(scenario, *data, shuffle_ties=scenario._checked.replay_shuffles_ties))
+            detail = self.failure(Run(scenario, *data, shuffle_ties=scenario._checked.replay_shuffles_ties))
+            return detail is None, detail or ""
 
         return self.name, failure
 

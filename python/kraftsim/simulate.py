@@ -30,6 +30,26 @@ class Metric(NamedTuple):
     what: str   #: a one-sentence description
     kafka: str  #: the name of the corresponding Kafka metric, or ""
 
+    @property
+    def title(self) -> str:
+        """What reports and plots call it."""
+        return _core.metric_meaning(self.name)[0]
+
+    @property
+    def role(self) -> str:
+        """One of "loss", "outage", "recovery", "latency" and "diagnostic". Reports show the first four by default."""
+        return _core.metric_meaning(self.name)[1]
+
+    @property
+    def subject(self) -> str:
+        """The part of the cluster that it measures, which decides the gaps of the model that make it a lower bound."""
+        return _core.metric_meaning(self.name)[2]
+
+    @property
+    def event(self) -> str | None:
+        """The kind of timeline entry that it measures, if there is one."""
+        return _core.metric_meaning(self.name)[3]
+
 
 def metrics() -> list[Metric]:
     """Returns all metrics, as `kraftsim list metrics` does."""

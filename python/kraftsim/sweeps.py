@@ -346,7 +346,8 @@ class Sweep:
     def _repr_html_(self) -> str:
         *notes, summary = repr(self).splitlines()
         texts = "".join(f"<p>{html.escape(note)}</p>" for note in [*notes, *self.warnings])
-        return f"<p><b>{html.escape(summary[1:-1])}</b></p>{texts}{overview.table_html(self)}"
+        table = overview.table_html(self, self._summaries.default_metrics)
+        return f"<p><b>{html.escape(summary[1:-1])}</b></p>{texts}{table}"
 
 
 def _engine_columns(engines: Table) -> list[Column]:

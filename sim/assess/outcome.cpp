@@ -188,11 +188,11 @@ std::vector<std::string> notes_of(const Evidence& evidence) {
 }
 
 /// Any other gap in the model withholds a pass.
-constexpr std::array<std::string_view, 4> kHarmlessGaps{
-    "isr_written_by_leader",  // the simulated leader needs more to change the ISR than the real one
-    "alter_configs",          // an assessment changes no configuration
-    "zookeeper_disk_size",    // no assessed failure fills a disk
-    "file_system_stall",      // the run shrinks the page cache until appends block
+constexpr std::array kHarmlessGaps{
+    measure::GapId::kIsrWrittenByLeader,  // the simulated leader needs more to change the ISR than the real one
+    measure::GapId::kAlterConfigs,        // an assessment changes no configuration
+    measure::GapId::kZookeeperDiskSize,   // no assessed failure fills a disk
+    measure::GapId::kFileSystemStall,     // the run shrinks the page cache until appends block
 };
 
 std::string unmodelled_in(const measure::Measures& measures) {

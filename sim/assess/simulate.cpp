@@ -19,8 +19,7 @@ constexpr Duration kSettlingTime = std::chrono::seconds(10);
 constexpr std::uint64_t kStepsPerCancellationCheck = 4096;
 
 bool has_open_outage(const measure::Measures& measures) {
-  return std::ranges::any_of(measures.missed, [](const measure::Missed& missed) { return !missed.to; }) ||
-         (measures.availability && measures.availability->is_open());
+  return std::ranges::any_of(measures.missed, [](const measure::Missed& missed) { return !missed.to; });
 }
 
 class WatchedRun {

@@ -26,6 +26,7 @@ std::optional<Exemption> exemption(Assumptions needed, std::span<const BrokenAss
   if (first == nullptr) return std::nullopt;
   using Effect = Exemption::Effect;
   return Exemption{.effect = kAllowLoss.contains(first->assumption) ? Effect::kDataLoss : Effect::kInconclusive,
+                   .assumption = first->assumption,
                    .message = first->message};
 }
 

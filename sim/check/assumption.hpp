@@ -75,6 +75,7 @@ struct Exemption {
     kInconclusive,  // the violation is not evidence of a bug
   };
   Effect effect;
+  Assumption assumption;
   std::string message;
 };
 

@@ -16,7 +16,6 @@
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/experiment/frame.hpp"
-#include "sim/experiment/sweep_runner.hpp"
 #include "sim/ops/config/detect_format.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/report/data/csv.hpp"
@@ -293,7 +292,7 @@ int exit_code(scenario::Verdict verdict) {
 
 int exit_code(const std::vector<scenario::RunResult>& runs) {
   scenario::Verdict verdict = scenario::Verdict::kHeld;
-  for (const scenario::RunResult& run : runs) verdict = report::worse_of(verdict, run.verdict);
+  for (const scenario::RunResult& run : runs) verdict = worse_of(verdict, run.verdict);
   return exit_code(verdict);
 }
 

@@ -55,7 +55,8 @@ report::exploration::Report merge_exploration_files(const std::vector<std::strin
     expect_same_exploration(path, plan);
     read_results(path, exploration_part_reader(parts));
   }
-  auto merged = report_of(plan, parts, {0, plan.positions()}, report::exploration::Ending::kPartsMissing);
+  auto merged =
+      report::exploration::report_of(plan, parts, {0, plan.positions()}, report::exploration::Ending::kPartsMissing);
   merged.command = command;
   return merged;
 }

@@ -135,7 +135,9 @@ std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides
 }
 
 report::SweepFacts facts(const Arguments& arguments, bool interrupted) {
-  return {.seeds = seed_list(arguments), .interrupted = interrupted, .samples = flag(arguments, "samples")};
+  return {.seeds = seed_list(arguments),
+          .rule = {.ending = interrupted ? scenario::Ending::kInterrupted : scenario::Ending::kComplete},
+          .samples = flag(arguments, "samples")};
 }
 
 }  // namespace kraftsim::cli

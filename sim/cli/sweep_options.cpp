@@ -158,9 +158,9 @@ std::string SweepReport::text(report::SweepFacts facts, const Arguments& argumen
 }
 
 std::string SweepReport::junit(const std::string& incomplete) const {
-  return report::sweep_junit(summaries_, incomplete);
+  return report::sweep_junit(summaries_, {.ending = incomplete.empty() ? scenario::Ending::kComplete : scenario::Ending::kInterrupted});
 }
 
-int SweepReport::exit_code() const { return cli::exit_code(report::sweep_verdict(summaries_)); }
+int SweepReport::exit_code() const { return cli::exit_code(report::sweep_conclusion(summaries_, {}).verdict); }
 
 }  // namespace kraftsim::cli

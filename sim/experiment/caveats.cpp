@@ -4,25 +4,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "sim/experiment/label_list.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {
 
-struct LossMetric {
-  std::string_view metric;
-  std::optional<measure::Kind> entry;
-  std::string_view text;
-};
-constexpr std::array kLossMetrics{
-    LossMetric{"metadata_lost", measure::Kind::kMetadataLost, "committed metadata records were lost"},
-    LossMetric{"topics_lost", std::nullopt, "topics were lost in a rollback"},
-    LossMetric{"records_lost", measure::Kind::kRecordsLost, "acknowledged records were lost"},
-};
+/// The metrics of data that was lost, as opposed to requests that failed.
+bool counts_lost_data(const measure::Metric& metric) {
+  const bool is_of_data = metric.subject == measure::Subject::kRecords || metric.subject == measure::Subject::kMetadata;
+  return metric.role == measure::Role::kLoss && is_of_data;
+}
 
 const std::string& general_text_of(const Caveat& caveat) {
   return caveat.general_text.empty() ? caveat.text : caveat.general_text;
@@ -66,15 +60,17 @@ std::string shared_caveat_text(const SharedCaveat& shared, std::size_t sides) {
 
 std::vector<Caveat> caveats_of(const measure::Measures& measures, std::uint64_t seed) {
   std::vector<Caveat> caveats;
-  for (const LossMetric& loss : kLossMetrics) {
-    const auto sample = measure::find_metric(loss.metric)->sample(measures, 0);
+  for (const measure::Metric& loss : measure::metrics()) {
+    if (!counts_lost_data(loss)) continue;
+    const auto sample = loss.sample(measures, 0);
     const auto amount = sample && sample->value > 0 ? std::optional(sample->value) : std::nullopt;
-    const bool narrated = loss.entry && std::ranges::count(measures.events, *loss.entry, &measure::Entry::kind) > 0;
-    if (amount || narrated) caveats.push_back({true, std::string(loss.metric), std::string(loss.text), amount, seed});
+    const bool narrated = loss.event && std::ranges::count(measures.events, *loss.event, &measure::Entry::kind) > 0;
+    if (amount || narrated) caveats.push_back({true, std::string(loss.name), std::string(loss.title), amount, seed});
   }
   for (const measure::NotModelled& gap : measures.not_modelled) {
-    if (std::ranges::count(caveats, gap.mechanism, &Caveat::name) > 0) continue;
-    caveats.push_back({false, gap.mechanism, gap.text, {}, seed, 1, gap.general_text});
+    const std::string name = line(gap.mechanism);
+    if (std::ranges::count(caveats, name, &Caveat::name) > 0) continue;
+    caveats.push_back({false, name, gap.text, {}, seed, 1, gap.general_text});
   }
   return caveats;
 }

@@ -13,10 +13,6 @@ namespace {
 using measure::Metric;
 using scenario::RunResult;
 
-std::optional<measure::RunValue> value_of(const RunResult& run, const Metric& metric) {
-  return measure::run_value(compared_samples(run.measures, metric));
-}
-
 std::vector<const Metric*> with_stages(const std::vector<const Metric*>& metrics) {
   std::vector<const Metric*> all;
   for (const Metric* metric : metrics) {
@@ -78,6 +74,12 @@ measure::Pairs latency_pairs(const Summary& a, const Summary& b, const Metric& l
     pairs.add(*first, *second);
   });
   return pairs;
+}
+
+scenario::ReasonCode why_undecided(const measure::Pairs& pairs) {
+  if (pairs.baseline.empty()) return scenario::ReasonCode::kNoSample;
+  const bool has_lower_bounds = pairs.baseline_open + pairs.design_open > 0;
+  return has_lower_bounds ? scenario::ReasonCode::kLowerBound : scenario::ReasonCode::kTooFewSeeds;
 }
 
 Outcomes outcomes_of(const Summary& side) {
@@ -142,6 +144,7 @@ Comparison compare(const std::vector<Summary>& sides, const Question& question, 
     const Side& side = *sides[i].side;
     comparison.outcomes.push_back(outcomes_of(sides[i]));
     comparison.also_different.emplace_back();
+    comparison.differing.push_back(differing_metrics(sides.front(), sides[i]));
     if (i == 0) continue;
     comparison.also_different.back() =
         scenario::contrast({baseline.scenario, baseline.coordination}, {side.scenario, side.coordination},
@@ -151,8 +154,7 @@ Comparison compare(const std::vector<Summary>& sides, const Question& question, 
       comparison.limits.push_back({.side = i,
                                    .limit = limit.text,
                                    .held = held(limit, pairs, error_of(comparison)),
-                                   .has_values = !pairs.baseline.empty(),
-                                   .has_lower_bounds = pairs.baseline_open + pairs.design_open > 0});
+                                   .why_undecided = why_undecided(pairs)});
     }
   }
   return comparison;
@@ -167,19 +169,19 @@ const Versus* find_versus(const Comparison& comparison, std::size_t side, const 
 double error_of(const Comparison& comparison) { return measure::error_of_last(comparison.looks, 0.05); }
 
 std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Comparison& comparison) {
-  const Metric& metric = comparison.versus.empty() ? *measure::find_metric("unavailable_controller")
-                                                    : *comparison.versus.front().metric;
+  if (comparison.versus.empty()) return {};
+  const Metric& metric = *comparison.versus.front().metric;
   std::vector<WorstRun> found;
   for (std::size_t i = 0; i < sides.size(); ++i) {
-    const auto badness = [&](const RunResult* run) {
-      const auto value = value_of(*run, metric);
+    const auto badness = [&](const RunValues& run) {
+      const auto& value = run.of(metric).compared;
       return !value ? -INFINITY : metric.more_is_better ? -value->mean : value->mean;
     };
-    const auto& runs = sides[i].side->runs;
+    const std::vector<RunValues>& runs = sides[i].values;
     if (runs.empty()) continue;
     const auto [least, worst] = std::ranges::minmax_element(runs, {}, badness);
     const bool one_stands_out = runs.size() == 1 || badness(*least) < badness(*worst);
-    if (one_stands_out) found.push_back({.side = i, .metric = &metric, .run = *worst});
+    if (one_stands_out) found.push_back({.side = i, .metric = &metric, .seed = worst->seed});
   }
   return found;
 }

@@ -38,7 +38,7 @@ struct Question {
 struct WorstRun {
   std::size_t side = 0;
   const measure::Metric* metric = nullptr;
-  const scenario::RunResult* run = nullptr;
+  std::uint64_t seed = 0;
 };
 
 /// How the runs of a side ended for the controller.
@@ -58,9 +58,8 @@ struct Versus {
 struct LimitKept {
   std::size_t side = 0;
   std::string limit;
-  std::optional<bool> held;  // none: the interval holds the limit, and more seeds would tell
-  bool has_values = true;    // false: no run of both designs has any, and no number of seeds would tell
-  bool has_lower_bounds = false;
+  std::optional<bool> held;
+  scenario::ReasonCode why_undecided{};  // only if `held` is none
 };
 
 [[nodiscard]] measure::Pairs pairs_of(const Summary& a, const Summary& b, const measure::Metric& metric);
@@ -86,6 +85,7 @@ struct Comparison {
   std::vector<Versus> versus;      // by metric, then by side; the baseline has none
   std::vector<LimitKept> limits;
   std::vector<std::vector<scenario::Contrast>> also_different;  // by side
+  std::vector<measure::Metrics> differing;                      // by side: all that differ from the baseline in any run
   std::vector<measure::Look> looks;
   bool enough = false;
 };

@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "sim/experiment/sweep_runner.hpp"
 #include "sim/support/duration_text.hpp"
 
 namespace kraftsim::report {
@@ -97,14 +96,16 @@ Comparison run_comparison(const Question& question, std::uint64_t most, bool sto
   }
 }
 
-scenario::Verdict comparison_verdict(const std::vector<Summary>& sides, const Comparison& comparison) {
-  using enum scenario::Verdict;
-  scenario::Verdict verdict = kHeld;
-  for (const Summary& side : sides) verdict = worse_of(verdict, side.verdict());
+scenario::Conclusion comparison_conclusion(const std::vector<Summary>& sides, const Comparison& comparison,
+                                           const scenario::PassRule& rule) {
+  scenario::Evidence of_limits;
   for (const LimitKept& limit : comparison.limits) {
-    if (limit.held != true) verdict = worse_of(verdict, limit.held ? kViolated : kInconclusive);
+    if (limit.held == false) ++of_limits.failed;
+    if (!limit.held) of_limits.doubts[{limit.why_undecided, "limit " + limit.limit}];
   }
-  return verdict;
+  scenario::Conclusion conclusion = conclude(of_limits, rule);
+  for (const Summary& side : sides) conclusion.add(conclude(side.evidence(), rule));
+  return conclusion;
 }
 
 }  // namespace kraftsim::report

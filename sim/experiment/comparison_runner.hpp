@@ -39,6 +39,7 @@ using RunSeeds = std::function<const std::vector<Summary>&(std::uint64_t seeds)>
                                         const RunSeeds& run_seeds, const SampleLookup& samples = {});
 
 /// Of all runs, expectations and limits.
-[[nodiscard]] scenario::Verdict comparison_verdict(const std::vector<Summary>& sides, const Comparison& comparison);
+[[nodiscard]] scenario::Conclusion comparison_conclusion(const std::vector<Summary>& sides,
+                                                         const Comparison& comparison, const scenario::PassRule& rule);
 
 }  // namespace kraftsim::report

@@ -1,4 +1,4 @@
-// Frame: the rows of a table (sim/measure/tables.hpp), of one run or of many, as columns in memory. They are laid out
+// Frame: the rows of a table (sim/measure/catalogue/tables.hpp), of one run or of many, as columns in memory. They are laid out
 // as Arrow wants them, so that data frames can take them without a copy.
 #pragma once
 
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/variant.hpp"
-#include "sim/measure/tables.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 #include "sim/run/run.hpp"
 
 namespace kraftsim::report {

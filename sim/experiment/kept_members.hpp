@@ -78,11 +78,12 @@ KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cu
               voters_behind, shutdown_ns, terms, roles, processes, faults, rolls, fencings, missed, disks, jmx,
               migration, zookeeper_behind, topics_lost, metadata_lost, supervisor_restarts, probe_kills, summary,
               events, story, availability, ids);
-KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
+KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound, why_undecided);
+KRAFTSIM_KEPT(scenario::InconclusiveReason, code, subject);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults,
-              armed_faults, digest, events, simulated, wall, measures, expect, only_lacks_samples, liveness, markers,
-              trace, log_dirs, engine_release, known_bugs, engine_log, engine_steps, epoch_lockout, engine_builds);
+              armed_faults, digest, events, simulated, wall, measures, expect, reason, liveness, markers, trace,
+              log_dirs, engine_release, known_bugs, engine_log, engine_steps, epoch_lockout, engine_builds);
 
 #undef KRAFTSIM_KEPT
 #undef KRAFTSIM_VISIT_MEMBER

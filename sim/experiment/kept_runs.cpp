@@ -14,6 +14,7 @@
 #include "sim/experiment/kept_format1.hpp"
 #include "sim/experiment/kept_members.hpp"
 #include "sim/measure/jmx.hpp"
+#include "sim/measure/outages.hpp"
 #include "sim/narrative/timeline.hpp"
 #include "sim/support/document.hpp"
 
@@ -180,6 +181,11 @@ RunResult kept_run(std::string_view text, int format) {
   if (!json.at("measures").contains("events")) run.measures.events = run.measures.story;
   run.measures.story = measure::timeline(run.measures.events);
   if (!json.at("measures").contains("admin_changes_failed")) derive_typed_members(run.measures);
+  if (!json.contains("reason") && run.verdict == scenario::Verdict::kInconclusive) run.reason.subject = run.detail;
+  // Releases up to 0.5.0 saved the acks=all outages only in the availability.
+  if (std::ranges::count(run.measures.missed, measure::Missed::What::kAcksAll, &measure::Missed::what) == 0) {
+    add_acks_all_outages(run.measures);
+  }
   return run;
 }
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/measure/catalogue/unknown.hpp"
+
 namespace kraftsim::report {
 namespace {
 
@@ -32,10 +34,7 @@ MetricMeans means_of(const measure::Metric& metric, const measure::Measures& mea
     return {.observed = exact, .compared = exact, .recorded = recorded};
   }
   auto observed = measure::run_value(metric.observed(measures));
-  if (observed && metric.per == "operation" &&
-      std::ranges::count(measures.not_modelled, measure::kAdminCallQueue, &measure::NotModelled::mechanism) > 0) {
-    observed->open = true;
-  }
+  if (observed && metric.per == "operation" && measures.has_gap(measure::GapId::kAdminCallQueue)) observed->open = true;
   return {.observed = observed,
           .compared = compares_all ? observed : measure::run_value(compared_samples(measures, metric)),
           .recorded = recorded};

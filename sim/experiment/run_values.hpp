@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/narrative/impact.hpp"
 #include "sim/run/run.hpp"
 #include "sim/stats/paired.hpp"
@@ -20,6 +20,8 @@ struct MetricMeans {
   std::optional<measure::RunValue> observed;  // Metric::observed
   std::optional<measure::RunValue> compared;  // compared_samples()
   std::optional<double> recorded;             // Metric::compared, which has no lower bounds
+
+  friend bool operator==(const MetricMeans&, const MetricMeans&) = default;
 };
 
 struct RunValues {

@@ -78,18 +78,48 @@ std::string reproduce_line(const scenario::Scenario& scenario, const scenario::R
                      scenario::shell_word(scenario.path), line(run.coordination), run.seed, scenario.arguments);
 }
 
+std::string reproduce_line(const Side& side, std::uint64_t seed) {
+  scenario::RunResult run;
+  run.coordination = side.coordination;
+  run.seed = seed;
+  if (!side.runs.empty()) run.engine_builds = side.runs.front()->engine_builds;
+  return reproduce_line(*side.scenario, run);
+}
+
 const Samples& Summary::of(std::string_view metric) const {
   const auto found = std::ranges::find_if(metrics, [&](const Samples& s) { return s.metric->name == metric; });
   ENSURE(found != metrics.end(), "every metric is summarised");
   return *found;
 }
 
-scenario::Verdict Summary::verdict() const {
-  const auto any = [&](std::optional<bool> held) {
-    return std::ranges::count(expect, held, &scenario::ExpectationResult::held) > 0;
-  };
-  if (verdicts.violated > 0 || any(false)) return scenario::Verdict::kViolated;
-  return verdicts.inconclusive > 0 || any(std::nullopt) ? scenario::Verdict::kInconclusive : scenario::Verdict::kHeld;
+scenario::Evidence Summary::evidence() const {
+  scenario::Evidence found{.passed = verdicts.held, .failed = verdicts.violated, .doubts = verdicts.reasons};
+  for (const scenario::ExpectationResult& result : expect) {
+    if (result.held == false) ++found.failed;
+    if (!result.held) found.doubts[{result.why_undecided, result.text + " over all seeds"}];
+  }
+  return found;
+}
+
+scenario::Conclusion sweep_conclusion(const std::vector<Summary>& sides, const scenario::PassRule& rule) {
+  scenario::Conclusion conclusion;
+  for (const Summary& side : sides) {
+    scenario::Evidence evidence = side.evidence();
+    for (const check::Marker marker : side.unmet) evidence.doubts[{scenario::ReasonCode::kMarkerNotHit, line(marker)}];
+    conclusion.add(conclude(evidence, rule));
+  }
+  return conclusion;
+}
+
+void Verdicts::add(scenario::Verdict verdict, const scenario::InconclusiveReason& reason) {
+  switch (verdict) {
+    case scenario::Verdict::kHeld: ++held; break;
+    case scenario::Verdict::kViolated: ++violated; break;
+    case scenario::Verdict::kInconclusive:
+      ++inconclusive;
+      ++reasons[reason];
+      break;
+  }
 }
 
 namespace {
@@ -171,11 +201,7 @@ Summary summarise(const Side& side) {
     digests.push_back(run->digest);
     summary.events += run->events;
     for (std::size_t i = 0; i < check::kMarkers; ++i) summary.markers[i] += run->markers[i];
-    switch (run->verdict) {
-      case scenario::Verdict::kHeld: ++summary.verdicts.held; break;
-      case scenario::Verdict::kViolated: ++summary.verdicts.violated; break;
-      case scenario::Verdict::kInconclusive: ++summary.verdicts.inconclusive; break;
-    }
+    summary.verdicts.add(run->verdict, run->reason);
   }
   summary.digest = digest_of(digests);
   summary.caveats = summarise_caveats(caveats);
@@ -221,22 +247,6 @@ Difference difference(const Summary& a, const Summary& b, const measure::Metric&
   Difference found = mean_difference(a, b, metric, error);
   found.ks = measure::ks_distance(a[metric.name], b[metric.name]);
   return found;
-}
-
-const measure::Metric& longest_outage(const std::vector<const scenario::RunResult*>& runs) {
-  const measure::Metric* found = nullptr;
-  std::int64_t most = -1;
-  for (const char* name : {"unavailable_controller_longest", "unavailable_partitions_longest",
-                           "unavailable_writing_longest", "unavailable_reading_longest"}) {
-    const measure::Metric* metric = measure::find_metric(name);
-    for (const scenario::RunResult* run : runs) {
-      const std::int64_t value = measure::Sorted(metric->samples(run->measures)).max().value_or(0);
-      if (value <= most) continue;
-      most = value;
-      found = metric;
-    }
-  }
-  return *found;
 }
 
 std::string title(Coordination coordination) {

@@ -15,7 +15,8 @@
 #include "sim/experiment/caveats.hpp"
 #include "sim/experiment/fault_roles.hpp"
 #include "sim/experiment/run_values.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/run/pass_rule.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -52,11 +53,16 @@ struct Side {
 
 /// The one command that does this run again.
 [[nodiscard]] std::string reproduce_line(const scenario::Scenario& scenario, const scenario::RunResult& run);
+/// The same for one seed of a side.
+[[nodiscard]] std::string reproduce_line(const Side& side, std::uint64_t seed);
 
 struct Verdicts {
   std::uint64_t held = 0;
   std::uint64_t violated = 0;
   std::uint64_t inconclusive = 0;
+  scenario::Doubts reasons{};  // of the inconclusive runs
+
+  void add(scenario::Verdict verdict, const scenario::InconclusiveReason& reason);
 };
 
 /// The samples of one metric on one side.
@@ -100,9 +106,11 @@ struct Summary {
   [[nodiscard]] const Samples& of(std::string_view metric) const;
   [[nodiscard]] const measure::Sorted& operator[](std::string_view metric) const { return of(metric).all; }
   /// Of the runs and of the expectations over the sweep.
-  [[nodiscard]] scenario::Verdict verdict() const;
+  [[nodiscard]] scenario::Evidence evidence() const;
 };
 [[nodiscard]] Summary summarise(const Side& side);
+/// Of all runs, expectations and required coverage markers. Each side must pass by itself.
+[[nodiscard]] scenario::Conclusion sweep_conclusion(const std::vector<Summary>& sides, const scenario::PassRule& rule);
 /// Summary::unmet.
 [[nodiscard]] std::vector<check::Marker> unmet_markers(const Side& side, const check::MarkerCounts& hits);
 /// Of runs, a side's; of sides, a sweep's: in order.
@@ -122,9 +130,6 @@ struct Difference {
 /// The same without `ks`. It reads only Summary::values.
 [[nodiscard]] Difference mean_difference(const Summary& a, const Summary& b, const measure::Metric& metric,
                                          double error);
-
-/// The metric of the kind of outage that lasted longest in any of these runs, of which there is at least one.
-[[nodiscard]] const measure::Metric& longest_outage(const std::vector<const scenario::RunResult*>& runs);
 
 /// "KRaft", "ZooKeeper".
 [[nodiscard]] std::string title(cluster::Coordination coordination);

@@ -54,17 +54,4 @@ Stop run_pieces(const std::vector<const scenario::Scenario*>& scenarios, std::sp
   return {};
 }
 
-scenario::Verdict worse_of(scenario::Verdict a, scenario::Verdict b) {
-  return a == scenario::Verdict::kViolated || b == scenario::Verdict::kHeld ? a : b;
-}
-
-scenario::Verdict sweep_verdict(const std::vector<Summary>& sides) {
-  scenario::Verdict verdict = scenario::Verdict::kHeld;
-  for (const Summary& side : sides) {
-    verdict = worse_of(verdict, side.verdict());
-    if (!side.unmet.empty()) verdict = worse_of(verdict, scenario::Verdict::kInconclusive);
-  }
-  return verdict;
-}
-
 }  // namespace kraftsim::report

@@ -1,4 +1,4 @@
-// Makes the runs of a sweep or a comparison on this machine's threads, and gives the verdict over all of them.
+// Makes the runs of a sweep or a comparison on this machine's threads.
 // The command and Python differ only in what they keep of each batch of runs.
 #pragma once
 
@@ -32,10 +32,5 @@ struct Stop {
 [[nodiscard]] Stop run_pieces(const std::vector<const scenario::Scenario*>& scenarios,
                               std::span<const scenario::SeedRange> seeds, const std::vector<Piece>& pieces,
                               const SweepRunner& runner);
-
-/// Violated before inconclusive before held.
-[[nodiscard]] scenario::Verdict worse_of(scenario::Verdict a, scenario::Verdict b);
-/// Of all runs and expectations. Also inconclusive if no run hit a coverage marker that the scenario requires.
-[[nodiscard]] scenario::Verdict sweep_verdict(const std::vector<Summary>& sides);
 
 }  // namespace kraftsim::report

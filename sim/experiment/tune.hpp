@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "sim/experiment/missing_metrics.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/stats/paired.hpp"

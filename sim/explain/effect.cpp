@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "sim/explain/chain.hpp"
+#include "sim/measure/catalogue/queries.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -50,17 +51,9 @@ std::vector<Entry> by_start(std::vector<Entry> events) {
 }
 
 /// The metric that equals the quantity of this kind of event in a whole run; null if there is none.
-const measure::Metric* metric_of(measure::Kind kind) {
-  using enum measure::Kind;
-  constexpr std::array kMetrics{std::pair(kControllerLost, "unavailable_controller_longest"),
-                                std::pair(kPartitionsUnserved, "unavailable_partitions_longest"),
-                                std::pair(kWritingStood, "unavailable_writing_longest"),
-                                std::pair(kReadingStood, "unavailable_reading_longest"),
-                                std::pair(kChangesStood, "unavailable_changes_longest"),
-                                std::pair(kRecordsLost, "records_lost"),
-                                std::pair(kMetadataLost, "metadata_lost")};
-  const auto row = std::ranges::find(kMetrics, kind, [](const auto& each) { return each.first; });
-  return row == kMetrics.end() ? nullptr : measure::find_metric(row->second);
+const measure::Metric* quantity_metric(measure::Kind kind) {
+  const measure::Metric* const metric = measure::metric_of(kind);
+  return metric != nullptr && (metric->role == measure::Role::kLoss || metric->is_outage_duration()) ? metric : nullptr;
 }
 
 bool has_fixed_times(const cluster::Fault& fault) {
@@ -169,7 +162,7 @@ Effect of_metric(const Scenario& scenario, const RunResult& run, const std::vect
                 .open = largest.open};
   for (const Entry& entry : events) {
     const bool has_the_value = is_time ? entry.duration == Duration(largest.value) : entry.count > 0;
-    if (!effect.entry && has_the_value && metric_of(entry.kind) == &metric) effect.entry = entry;
+    if (!effect.entry && has_the_value && quantity_metric(entry.kind) == &metric) effect.entry = entry;
   }
   for (std::size_t i = 0; metric.per == "failover" && i < run.measures.failovers.size(); ++i) {
     const measure::Failover& failover = run.measures.failovers[i];
@@ -200,7 +193,7 @@ Effect effect_of(const Scenario& scenario, const RunResult& run, const std::vect
   const bool is_loss = entry.kind == kRecordsLost || entry.kind == kMetadataLost;
   effect.is_time = !is_loss && entry.duration > Duration{};
   effect.quantity = is_loss ? Quantity::kTotal : effect.is_time ? Quantity::kLongest : Quantity::kNodes;
-  if (effect.quantity != Quantity::kNodes) effect.metric = metric_of(entry.kind);
+  if (effect.quantity != Quantity::kNodes) effect.metric = quantity_metric(entry.kind);
   if (!is_loss || is_selected_by_time) {
     effect.scope = scope_of(scenario, run.measures, entry);
     exclude_others(scenario, run.measures, events, entry, is_selected_by_time && effect.quantity == Quantity::kNodes,

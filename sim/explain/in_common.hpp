@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/run/run.hpp"
 
 namespace kraftsim::scenario {

@@ -4,6 +4,7 @@
 
 #include "sim/explain/chain.hpp"
 #include "sim/explain/effect.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
 
 namespace kraftsim::scenario {
 namespace measurement {
@@ -30,12 +31,12 @@ Measurement of_verdict(const Effect& effect, const RunResult& run) {
     return {.value = is_inconclusive ? 1 : 0, .is_cut_short = ended_early};
   if (effect.quantity == Quantity::kViolation) {
     if (run.invariant == effect.invariant) return {.value = 1};
-    return {.is_cut_short = ended_early || (is_inconclusive && !run.only_lacks_samples)};
+    return {.is_cut_short = ended_early || (is_inconclusive && !run.only_lacks_samples())};
   }
   const std::optional<bool> held =
       effect.expectation < run.expect.size() ? run.expect[effect.expectation].held : std::nullopt;
   if (held == false) return {.value = 1};
-  return {.is_cut_short = !held && !run.only_lacks_samples};
+  return {.is_cut_short = !held && !run.only_lacks_samples()};
 }
 
 Measurement of_metric(const Effect& effect, const Scenario& scenario, const Measures& measures) {

@@ -3,6 +3,7 @@
 #include "sim/explore/catalog.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -141,6 +142,10 @@ std::vector<std::string_view> default_fault_types() {
   return {kCrash, "pause", "partition", kCut, "stall_disk", kLostMessage, kLateMessage};
 }
 
+std::string fault_types_help() {
+  return fmt::format("{} (default: {})", fmt::join(fault_types(), ", "), fmt::join(default_fault_types(), ", "));
+}
+
 Duration detection_time(const cluster::ClusterSpec& spec) {
   Duration longest{};
   for (const cluster::NodeSpec& node : spec.coordinators) {
@@ -161,7 +166,7 @@ Catalog::Catalog(const scenario::Scenario& scenario, const Document& document, c
     : spec_(&scenario.clusters.front()),
       length_(settings.length.value_or(detection_time(*spec_))),
       step_(settings.step),
-      skips_equivalent_(settings.skips_equivalent),
+      skips_equivalent_(!settings.keeps_equivalent),
       candidates_(NodeFaults(scenario, settings, length_).read(document, path)) {
   for (Candidate& candidate : link_candidates(length_)) {
     if (is_selected(settings, candidate.type)) candidates_.push_back(std::move(candidate));

@@ -6,12 +6,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <stdexcept>
 #include <utility>
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/explore/search.hpp"
+#include "sim/measure/catalogue/queries.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/mode_document.hpp"
 
@@ -19,59 +19,53 @@ namespace kraftsim::explore {
 namespace {
 
 using scenario::duration_value;
+using scenario::OptionError;
 
 constexpr std::uint64_t kMostSeeds = 10'000;
 
 void expect_duration(const char* name, Duration value, Duration least) {
   if (value >= least && value <= std::chrono::hours(6)) return;
-  throw std::invalid_argument(
-      fmt::format("{}: expected a duration from {} to 6h, got {}", name, duration_value(least), kraft::line(value)));
+  throw OptionError(
+      name, fmt::format("expected a duration from {} to 6h, got {}", duration_value(least), kraft::line(value)));
 }
 
 void check_settings(const Settings& settings, Duration duration) {
   if (settings.depth != 1 && settings.depth != 2) {
-    throw std::invalid_argument(fmt::format("depth: expected 1 or 2, got {}", settings.depth));
+    throw OptionError("depth", fmt::format("expected 1 or 2, got {}", settings.depth));
   }
   expect_duration("settle", settings.settle, std::chrono::seconds(1));
   if (settings.length) expect_duration("length", *settings.length, std::chrono::milliseconds(1));
   if (settings.step) expect_duration("step", *settings.step, std::chrono::microseconds(10));
   const Duration to = settings.to.value_or(duration);
   if (to > duration) {
-    throw std::invalid_argument(fmt::format("to: expected at most the scenario's duration ({}), got {}",
-                                            kraft::line(duration), kraft::line(to)));
+    throw OptionError("to", fmt::format("expected at most the scenario's duration ({}), got {}", kraft::line(duration),
+                                        kraft::line(to)));
   }
   if (settings.from < Duration{} || settings.from >= to) {
-    throw std::invalid_argument(
-        fmt::format("from: expected a time from 0s to before the end of the window ({}), got {}", kraft::line(to),
-                    kraft::line(settings.from)));
+    throw OptionError("from", fmt::format("expected a time from 0s to before the end of the window ({}), got {}",
+                                          kraft::line(to), kraft::line(settings.from)));
   }
   for (const std::string& type : settings.types) {
     if (std::ranges::count(fault_types(), type) > 0) continue;
-    throw std::invalid_argument(
-        fmt::format("faults: expected some of {}, got '{}'", fmt::join(fault_types(), ", "), type));
+    throw OptionError("faults", fmt::format("expected some of {}, got '{}'", fmt::join(fault_types(), ", "), type));
   }
   for (const std::string& name : settings.metrics) {
     const measure::Metric* const metric = measure::find_metric(name);
     if (metric != nullptr && !metric->more_is_better) continue;
-    throw std::invalid_argument(fmt::format(
-        "metric: expected one of 'kraftsim list metrics' whose largest value is its worst, got '{}'", name));
+    throw OptionError(
+        "metric",
+        fmt::format("expected one of 'kraftsim list metrics' whose largest value is its worst, got '{}'", name));
   }
 }
 
-std::vector<std::string> metric_names(const Settings& settings, const cluster::ClusterSpec& spec) {
+std::vector<std::string> metric_names(const Settings& settings) {
   std::vector<std::string> names;
   for (const std::string& name : settings.metrics) {
     const std::string current(measure::find_metric(name)->name);
     if (std::ranges::count(names, current) == 0) names.push_back(current);
   }
   if (!names.empty()) return names;
-  names.emplace_back("unavailable_controller_longest");
-  if (!spec.topics.empty()) names.emplace_back("unavailable_partitions_longest");
-  const auto& clients = spec.workload.data_clients;
-  if (std::ranges::count(clients, false, &cluster::DataClients::reads) > 0)
-    names.emplace_back("unavailable_writing_longest");
-  if (std::ranges::count(clients, true, &cluster::DataClients::reads) > 0)
-    names.emplace_back("unavailable_reading_longest");
+  for (const measure::Metric* harm : measure::harm_metrics()) names.emplace_back(harm->name);
   return names;
 }
 
@@ -152,41 +146,31 @@ Exploration::Exploration(std::string_view text, std::string path, const scenario
   }
   for (const std::string& type : settings_.types) {
     if (std::ranges::all_of(variants_, [&](const auto& variant) { return variant->catalog().has(type); })) continue;
-    throw std::invalid_argument(
-        fmt::format("faults: the effect of '{}' is not modelled on any node of this cluster", type));
+    throw OptionError("faults", fmt::format("the effect of '{}' is not modelled on any node of this cluster", type));
   }
 }
 
 Exploration::~Exploration() = default;
 
 std::string Exploration::options_text() const {
-  std::string text = only_ ? " --coordination " + line(*only_) : "";
-  if (!settings_.types.empty()) text += fmt::format(" --faults {}", fmt::join(settings_.types, ","));
-  if (settings_.from > Duration{}) text += " --from " + duration_value(settings_.from);
-  if (settings_.to) text += " --to " + duration_value(*settings_.to);
-  if (settings_.length) text += " --length " + duration_value(*settings_.length);
-  if (settings_.step) text += " --step " + duration_value(*settings_.step);
-  if (settings_.settle != Settings().settle) text += " --settle " + duration_value(settings_.settle);
-  if (settings_.depth > 1) text += fmt::format(" --depth {}", settings_.depth);
-  for (const std::string& metric : settings_.metrics) text += " --metric " + metric;
-  if (!settings_.skips_equivalent) text += " --keep-equivalent";
-  if (settings_.allow_known_bugs) text += " --allow-known-bugs";
-  return settings_.stop_at_first ? text + " --stop-at-first" : text;
+  return (only_ ? " --coordination " + line(*only_) : "") + scenario::options_text(settings_);
 }
 
 Plan Exploration::empty_plan(const scenario::SeedList& seeds, const SearchOptions& options) const {
   Plan plan;
   plan.name = scenario_.name;
   plan.seeds = seeds_text(seeds);
-  plan.identity = fmt::format("{} {}{} {}", kraft::hex(scenario_.hash), plan.seeds, options_text(),
-                              options.property != nullptr ? options.property->name : "");
+  plan.identity =
+      fmt::format("{} {}{} {}", kraft::hex(scenario_.value_hash), plan.seeds, scenario::options_text(settings_),
+                  options.property != nullptr ? options.property->name : "");
   for (const auto& variant : variants_) {
     plan.modes.push_back(line(variant->spec().coordination));
   }
   for (const std::string_view type : fault_types()) {
     if (variants_.front()->catalog().has(type)) plan.types.emplace_back(type);
   }
-  plan.metrics = metric_names(settings_, variants_.front()->spec());
+  plan.metrics = metric_names(settings_);
+  plan.has_default_metrics = settings_.metrics.empty();
   plan.from_ns = settings_.from.count();
   plan.to_ns = settings_.to.value_or(scenario_.duration).count();
   plan.depth = settings_.depth;
@@ -202,7 +186,7 @@ Plan Exploration::empty_plan(const scenario::SeedList& seeds, const SearchOption
 
 std::optional<Plan> Exploration::plan(const scenario::SeedList& seeds, const SearchOptions& options) const {
   if (seeds.count() == 0 || seeds.count() > kMostSeeds) {
-    throw std::invalid_argument(fmt::format("seeds: expected at most {} seeds, got {}", kMostSeeds, line(seeds)));
+    throw OptionError("seeds", fmt::format("expected at most {} seeds, got {}", kMostSeeds, line(seeds)));
   }
   Plan plan = empty_plan(seeds, options);
   try {

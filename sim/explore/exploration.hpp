@@ -37,8 +37,7 @@ struct SearchOutcome {
 
 class Exploration {
  public:
-  /// Throws ScenarioError for an invalid scenario, and std::invalid_argument for invalid settings. The message of the
-  /// latter starts with the name of the setting.
+  /// Throws ScenarioError for an invalid scenario, and OptionError for invalid settings.
   Exploration(std::string_view text, std::string path, const scenario::ReadOptions& options, Settings settings);
   Exploration(const Exploration&) = delete;
   Exploration& operator=(const Exploration&) = delete;
@@ -50,7 +49,7 @@ class Exploration {
   [[nodiscard]] std::string options_text() const;
 
   /// Runs each seed without a placed fault, and counts its placements. None if it was stopped. Throws EngineError, or
-  /// std::invalid_argument for too many seeds.
+  /// OptionError for too many seeds.
   [[nodiscard]] std::optional<Plan> plan(const scenario::SeedList& seeds, const SearchOptions& options) const;
   /// Runs the positions of `wanted` that are missing, and adds them to `parts`.
   SearchOutcome run_missing(const Plan& plan, Parts& parts, scenario::Positions wanted,

@@ -13,6 +13,7 @@
 
 #include "sim/explore/result.hpp"
 #include "sim/external/engine_build.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/swarm/parts.hpp"
 
 namespace kraftsim::explore {
@@ -43,7 +44,12 @@ struct Plan {
   std::vector<std::string> notes;  // sentences on the faults and the checks
   std::vector<PlannedRun> runs;
   std::vector<external::EngineBuild> engine_builds{};  // of the first run
+  bool has_default_metrics = false;
 
+  /// Whether a report has a maximum of 0 for this metric. By default, it has that only for the outages.
+  [[nodiscard]] bool reports_zero(const measure::Metric& metric) const {
+    return !has_default_metrics || metric.is_outage_duration();
+  }
   /// Of a first fault.
   [[nodiscard]] std::uint64_t placements() const;
   [[nodiscard]] std::uint64_t equivalent() const;

@@ -24,6 +24,7 @@ struct Occurrences {
   std::uint64_t runs = 0;
   std::string text{};
   Example first{};
+  scenario::InconclusiveReason reason{};  // only of inconclusive runs
 };
 
 /// Consecutive placements of one fault that fail. A fault of a single message has no width.

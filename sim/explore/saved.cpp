@@ -8,6 +8,13 @@ namespace kraftsim::scenario {
 static void to_json(Document& json, const SwarmFailure& failure) { json = saved_failure(failure); }
 static void from_json(const Document& json, SwarmFailure& failure) { failure = parse_failure(json); }
 
+static void to_json(Document& json, const InconclusiveReason& reason) {
+  json = Document::array({line(reason.code), reason.subject});
+}
+static void from_json(const Document& json, InconclusiveReason& reason) {
+  reason = {reason_code_named(json.at(0).get<std::string>()), json.at(1)};
+}
+
 }  // namespace kraftsim::scenario
 
 namespace kraftsim::explore {
@@ -24,7 +31,7 @@ using scenario::Document;
   }
 
 KRAFTSIM_SAVED_MEMBERS(Example, seed, faults, scenario)
-KRAFTSIM_SAVED_MEMBERS(Occurrences, runs, text, first)
+KRAFTSIM_SAVED_MEMBERS(Occurrences, runs, text, first, reason)
 KRAFTSIM_SAVED_MEMBERS(FailingWindow, seed, after, from_ns, to_ns)
 KRAFTSIM_SAVED_MEMBERS(FailingFault, placements, width_ns, windows, has_more_windows)
 KRAFTSIM_SAVED_MEMBERS(FailureGroup, first, first_faults, placements, faults)
@@ -39,6 +46,7 @@ KRAFTSIM_SAVED_MEMBERS(Plan, name, identity, seeds, modes, types, metrics, from_
 
 Document saved_plan(const Plan& plan) {
   Document json = plan;
+  if (plan.has_default_metrics) json["has_default_metrics"] = true;
   for (const external::EngineBuild& build : plan.engine_builds) {
     json["engine_builds"].push_back(
         {{"release", build.release}, {"local", build.is_local}, {"program", build.program}});
@@ -48,6 +56,7 @@ Document saved_plan(const Plan& plan) {
 
 Plan parse_plan(const Document& json) {
   Plan plan = json.get<Plan>();
+  plan.has_default_metrics = json.value("has_default_metrics", false);
   for (const Document& build : json.value("engine_builds", Document::array())) {
     plan.engine_builds.push_back(
         {.release = build.at("release"), .program = build.at("program"), .is_local = build.at("local")});
@@ -61,7 +70,12 @@ std::string part_text(const Part& part) {
 }
 
 Part parse_part(std::string_view text) {
-  const Document json = scenario::parse_document(text);
+  Document json = scenario::parse_document(text);
+  // Release 0.5.0 saved no typed reasons.
+  for (const char* const name : {"inconclusive", "known_bugs", "passed_with", "not_modelled"}) {
+    for (const auto& [key, these] : json.at("result").at(name).items())
+      these.emplace("reason", Document::array({"", key}));
+  }
   return {{json.at("first"), json.at("end")}, json.at("result").get<Result>()};
 }
 

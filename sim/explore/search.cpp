@@ -42,7 +42,8 @@ class Search {
   }
 
   [[nodiscard]] Tally tally_of(const PlannedRun& run) const {
-    Tally tally{.variant = variants_[run.mode].get(),
+    Tally tally{.plan = &plan_,
+                .variant = variants_[run.mode].get(),
                 .window = window(),
                 .property = options_.property,
                 .expects_settling = run.settles};

@@ -39,8 +39,7 @@ std::optional<Unsettled> pending_in(const measure::Measures& measures, const wor
   const auto lasts = [&](const measure::Missed& outage) {
     return !outage.to && (outage.what != measure::Missed::What::kChanges || has_endless_load(spec.workload));
   };
-  if (unfinished.recent_fault || (measures.availability && measures.availability->is_open()) ||
-      std::ranges::any_of(measures.missed, lasts) ||
+  if (unfinished.recent_fault || std::ranges::any_of(measures.missed, lasts) ||
       std::ranges::any_of(measures.data.impacts, &measure::ClientImpact::commits_open)) {
     return Unsettled::kOutage;
   }

@@ -8,6 +8,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/check/card.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
 #include "sim/narrative/impact.hpp"
 #include "sim/scenario/replay_section.hpp"
 
@@ -26,14 +27,12 @@ class Counter {
     count_run();
     switch (run_.verdict) {
       case Verdict::kHeld: count_pass(); break;
-      case Verdict::kInconclusive:
-        note(result_.inconclusive, in_mode(scenario::reason_of(run_.detail)), run_.detail);
-        break;
+      case Verdict::kInconclusive: count_inconclusive(); break;
       case Verdict::kViolated: count_failure(); break;
     }
     for (const check::KnownBugHit& hit : run_.known_bugs) note(result_.known_bugs, hit.name, hit.summary);
     for (const measure::NotModelled& gap : run_.measures.not_modelled)
-      note(result_.not_modelled, gap.mechanism, gap.text);
+      note(result_.not_modelled, line(gap.mechanism), gap.text);
     for (std::size_t i = 0; i < std::min(run_.expect.size(), tally_.variant->own_expectations()); ++i) {
       result_.decided[in_mode(run_.expect[i].text)] += run_.expect[i].held ? 1U : 0U;
     }
@@ -52,15 +51,17 @@ class Counter {
     return texts;
   }
 
-  [[nodiscard]] Example example() const {
+  [[nodiscard]] const Example& example() {
+    if (example_) return *example_;
     scenario::Document document = tally_.variant->document_of(branch_);
     if (run_.invariant && run_.invariant != scenario::kPropertyFailure)
       document["replay"]["invariant"] = *run_.invariant;
     scenario::set_replay_outcome(document, run_.digest, run_.engine_builds);
-    return {run_.seed, faults(), document.dump(-1, ' ', false, scenario::Document::error_handler_t::replace)};
+    const std::string text = document.dump(-1, ' ', false, scenario::Document::error_handler_t::replace);
+    return example_.emplace(Example{run_.seed, faults(), text});
   }
 
-  void note(std::map<std::string, Occurrences>& all, const std::string& key, const std::string& text) const {
+  void note(std::map<std::string, Occurrences>& all, const std::string& key, const std::string& text) {
     Occurrences& these = all[key];
     if (these.runs++ == 0) these = {1, text, example()};
   }
@@ -95,14 +96,23 @@ class Counter {
     }
   }
 
-  /// Every assertion has the same invariant, so its message is part of the cause.
+  void count_inconclusive() {
+    const std::string key = in_mode(run_.reason.text());
+    note(result_.inconclusive, key, run_.detail);
+    result_.inconclusive[key].reason = run_.reason;
+  }
+
+  /// Every assertion has the same invariant, so its message, without the numbers, is part of the cause.
   [[nodiscard]] std::string cause() const {
     const auto failed = std::ranges::find(run_.expect, std::optional(false), &scenario::ExpectationResult::held);
     const std::string invariant = run_.invariant.value_or("");
     const std::string bug = scenario::known_bug_of(run_);
     std::string detail;
     if (invariant == "Expectation" && failed != run_.expect.end()) detail = failed->text;
-    if (invariant == check::kAssertion.name && bug.empty()) detail = scenario::reason_of(run_.detail);
+    if (invariant == check::kAssertion.name && bug.empty()) {
+      detail = run_.detail.substr(0, run_.detail.find(';'));
+      std::erase_if(detail, [](char c) { return c >= '0' && c <= '9'; });
+    }
     return in_mode(fmt::format("{}; {}; {}", invariant, bug, detail));
   }
 
@@ -131,14 +141,15 @@ class Counter {
     Worst& worst = result_.worst[line(run_.coordination)][std::string(metric.name)];
     if (worst.runs++ == 0 || value > worst.value) {
       worst.value = value;
-      worst.example = example();
+      if (value > 0 || tally_.plan->reports_zero(metric)) worst.example = example();
     }
     if (is_open) ++worst.lower_bounds;
     if (branch_.placements.size() != 1) return;
     const Placement& placement = branch_.placements.front();
     const Duration interval = (tally_.window.to - tally_.window.from) / Worst::kIntervals + Duration(1);
+    if (label_.empty()) label_ = catalog_.label(placement);
     add_point(worst.series[std::string(catalog_.of(placement).type)], (placement.at - tally_.window.from) / interval,
-              {placement.at.count(), value, is_open, catalog_.label(placement)});
+              {placement.at.count(), value, is_open, label_});
   }
 
   const Tally& tally_;
@@ -146,25 +157,26 @@ class Counter {
   const Branch& branch_;
   const scenario::RunResult& run_;
   Result& result_;
+  // ---- computed when they are first needed ----
+  std::optional<Example> example_;
+  std::string label_;  // of the only placement
 };
 
 }  // namespace
 
 void Tally::evaluate(Branch& branch) const {
   scenario::RunResult& run = branch.run;
-  // A follower's crash causes no failover to measure. Result::decided shows an expectation that never had a value.
-  if (run.verdict == Verdict::kInconclusive && run.only_lacks_samples) {
-    run.verdict = Verdict::kHeld;
-    run.detail.clear();
-  }
+  // A placement need not cause what an expectation measures: a follower's crash causes no failover. The exploration is
+  // inconclusive only if no placement has a value.
+  if (run.only_lacks_samples()) run.set_passed();
   if (run.verdict != Verdict::kHeld) return;
-  if (property != nullptr && property->mark_failure(variant->document_of(branch), run)) return;
+  if (property != nullptr && property->apply(variant->document_of(branch), run) != Verdict::kHeld) return;
   // With a node down for good, some partitions may never recover. Only the liveness check knows what must.
   const auto is_permanent = [&](const Placement& each) { return variant->catalog().of(each).is_permanent(); };
   if (!expects_settling || !branch.settled.pending || std::ranges::any_of(branch.placements, is_permanent)) return;
-  run.verdict = Verdict::kInconclusive;
-  run.detail =
-      fmt::format("{} after {} without faults", describe(*branch.settled.pending), kraft::line(variant->settle()));
+  const std::string pending(describe(*branch.settled.pending));
+  run.set_inconclusive({scenario::ReasonCode::kNotSettled, pending},
+                       fmt::format("{} after {} without faults", pending, kraft::line(variant->settle())));
 }
 
 void Tally::count(const Branch& branch, Result& result) const { Counter(*this, branch, result).count(); }

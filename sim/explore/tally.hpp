@@ -5,13 +5,14 @@
 #include <vector>
 
 #include "sim/explore/branches.hpp"
-#include "sim/explore/result.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/explore/plan.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/swarm/user_property.hpp"
 
 namespace kraftsim::explore {
 
 struct Tally {
+  const Plan* plan = nullptr;
   const Variant* variant = nullptr;
   Window window{};
   std::vector<const measure::Metric*> metrics{};

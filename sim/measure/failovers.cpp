@@ -55,6 +55,11 @@ void Failovers::reached(const cluster::Observation& observation, const cluster::
                         const FailoverContext& run) {
   if (reached.phase == Phase::kBrokersServed) return;  // folded from BrokerServed, for both coordinations alike
   if (reached.phase == Phase::kElected && reached.epoch > leader_epoch_) {
+    if (!kraft_ || leader_ != observation.node) {
+      unswitched_.clear();
+    } else {
+      for (const auto& [broker, at] : served_) unswitched_.insert(broker);
+    }
     leader_ = observation.node;
     leader_epoch_ = reached.epoch;
     served_.clear();
@@ -119,7 +124,8 @@ std::vector<NodeId> Failovers::awaited_brokers() const {
   std::vector<NodeId> awaited;
   if (!last_is_won_ || leader_epoch_ != won_ || failovers_.back().at(Phase::kBrokersServed)) return awaited;
   for (const NodeId broker : brokers_up_) {
-    if (counts(broker) && broker != leader_ && !served_.contains(broker)) awaited.push_back(broker);
+    const bool has_found_it = served_.contains(broker) || unswitched_.contains(broker);
+    if (counts(broker) && broker != leader_ && !has_found_it) awaited.push_back(broker);
   }
   return awaited;
 }
@@ -262,7 +268,10 @@ bool Failovers::settled(const FaultsSeen& faults) const {
 }
 
 std::vector<Failover> Failovers::finish(Time end, const FailoverContext& run) const {
-  std::vector<Failover> failovers = failovers_;
+  Failovers settled = *this;
+  for (const NodeId broker : unswitched_) settled.served_.emplace(broker, Time{});
+  settled.settle_brokers();
+  std::vector<Failover> failovers = std::move(settled.failovers_);
   if (kraft_) {
     for (const NodeId broker : awaited_brokers()) {
       std::vector<Turned>& brokers = failovers.back().brokers;

@@ -90,6 +90,7 @@ class Failovers {
   std::set<NodeId> brokers_up_;
   std::set<NodeId> excused_;
   std::set<NodeId> started_later_;  // than the newest leader was elected: their downtime is not part of the failover
+  std::set<NodeId> unswitched_;  // they already used the controller that was elected again, and may never notice
   std::optional<NodeId> leader_;  // the newest one elected, while its process lives
   std::int64_t leader_epoch_ = -1;
   std::map<NodeId, Time> served_;  // brokers, by the newest leader

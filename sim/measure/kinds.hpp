@@ -85,7 +85,8 @@ struct KindDescriptor {
   ROW(kGroupRebalance, "group_rebalance", "consumer group rebalance", 2, kNothing)                              \
   ROW(kCommitsUnavailable, "offset_commits_unavailable", "consumers could not commit offsets", 1, kNothing)     \
   ROW(kPartitionChange, "partition_change", "reassignment or leader election requested", 2, kNothing)           \
-  ROW(kReassignment, "reassignment", "outcome of a reassignment", 4, kNothing)
+  ROW(kReassignment, "reassignment", "outcome of a reassignment", 4, kNothing)                                  \
+  ROW(kAcksAllUnavailable, "acks_all_unavailable", "partitions unable to acknowledge acks=all", 2, kNothing)
 
 #define KRAFTSIM_KIND_ENUMERATOR(kind, ...) kind,
 enum class Kind : std::uint8_t {

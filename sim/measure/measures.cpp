@@ -13,6 +13,8 @@ bool Measures::is_open(Missed::What what) const {
   return std::ranges::any_of(missed, [what](const Missed& outage) { return outage.what == what && !outage.to; });
 }
 
+bool Measures::has_gap(GapId gap) const { return std::ranges::count(not_modelled, gap, &NotModelled::mechanism) > 0; }
+
 std::string line(When when) {
   switch (when) {
     case When::kBefore: return "before";
@@ -33,6 +35,7 @@ std::string line(Missed::What what) {
     case Missed::What::kPartitions: return "partitions";
     case Missed::What::kWriting: return "writing";
     case Missed::What::kReading: return "reading";
+    case Missed::What::kAcksAll: return "acks_all";
   }
   return {};
 }

@@ -17,6 +17,7 @@
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/availability/availability.hpp"
 #include "sim/measure/entry.hpp"
+#include "sim/measure/gaps/gap.hpp"
 #include "sim/measure/roll_result.hpp"
 
 namespace kraftsim::measure {
@@ -142,9 +143,9 @@ struct Fenced {
   std::optional<Duration> back;   // after that fault
 };
 
-/// Something was not to be had for a while.
+/// The record of one outage. Totals, lower bounds and the lanes of every timeline derive from these (outages.hpp).
 struct Missed {
-  enum class What : std::uint8_t { kController, kChanges, kPartitions, kWriting, kReading } what{};
+  enum class What : std::uint8_t { kController, kChanges, kPartitions, kWriting, kReading, kAcksAll } what{};
   Time from{};
   std::optional<Time> to;                  // none: it was not until the end
   std::optional<std::int64_t> partitions{};  // the most at any moment
@@ -239,14 +240,10 @@ struct JmxSample {
 
 /// The run depends on behaviour that the model lacks, so its client impact may be understated.
 struct NotModelled {
-  std::string mechanism;  // a stable identifier, such as "log_recovery"; unknown.cpp lists what each one hides
+  GapId mechanism{};
   std::string text;
   std::string general_text{};         // if `text` names nodes: the same without them, for reports of many runs
 };
-/// In results that release 0.4.0 has saved, it makes a run's mean operation latency a lower bound.
-inline constexpr std::string_view kAdminCallQueue = "admin_call_queue";
-/// It makes the duration of a reassignment a lower bound.
-inline constexpr std::string_view kReassignmentCopy = "reassignment_copy";
 
 /// Waits that had not ended when the run did, with their length so far.
 struct Unfinished {
@@ -318,6 +315,7 @@ struct Measures {
   [[nodiscard]] bool is_incomplete() const { return cut_short || unfinished.pending_fault; }
   /// Whether such an outage had not ended when the run did.
   [[nodiscard]] bool is_open(Missed::What what) const;
+  [[nodiscard]] bool has_gap(GapId gap) const;
 };
 
 }  // namespace kraftsim::measure

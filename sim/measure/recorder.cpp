@@ -7,7 +7,7 @@
 #include "core/base/check.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/measure/availability/tracker.hpp"
-#include "sim/measure/severe_delay.hpp"
+#include "sim/measure/gaps/severe_delay.hpp"
 
 namespace kraftsim::measure {
 
@@ -52,6 +52,27 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
     if (inputs_.controllers.empty() && broker.disk_size > 0) inputs_.has_zookeeper_disk_size = true;
     const auto partner = cluster::partner_of(spec, broker.id);
     if (partner) inputs_.partners.insert({{broker.id, *partner}, {*partner, broker.id}});
+  }
+  note_slow_configuration(spec);
+}
+
+void Recorder::note_slow_configuration(const cluster::ClusterSpec& spec) {
+  if (delays_severely(spec.link)) {
+    inputs_.has_slow_quorum_network = spec.coordinators.size() > 1;
+    if (brokers_.size() > 1) inputs_.behind_slow_links = brokers_;
+  }
+  for (const auto& [from, to, link] : spec.links) {
+    if (!delays_severely(link)) continue;
+    presence_.set_slow({from, to}, true);
+    if (!cluster::is_broker(from) || !cluster::is_broker(to)) continue;
+    inputs_.behind_slow_links.insert(inputs_.behind_slow_links.end(), {from, to});
+  }
+  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      if (!delays_severely(node.disk)) continue;
+      presence_.set_slow(node.id, true);
+      if (cluster::is_broker(node.id)) inputs_.with_slow_disks.push_back(node.id);
+    }
   }
 }
 

@@ -119,6 +119,7 @@ class Recorder {
   /// A fault that takes away who commands, or the majority, strikes the leader, whomever it hits.
   void look_at_command(Time at);
   void stall(const std::vector<NodeId>& nodes, bool stalled, Time at);
+  void note_slow_configuration(const cluster::ClusterSpec& spec);
   void set_slow(const FaultSeen& fault, bool slow, Time at);
   /// Attributes a start to the faults that end at this moment.
   void note_restart(NodeId node, Time at);

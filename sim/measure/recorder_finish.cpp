@@ -5,7 +5,8 @@
 #include "sim/measure/availability/tracker.hpp"
 #include "sim/measure/client_impacts.hpp"
 #include "sim/measure/episode_metrics.hpp"
-#include "sim/measure/model_gaps.hpp"
+#include "sim/measure/gaps/model_gaps.hpp"
+#include "sim/measure/outages.hpp"
 #include "sim/measure/recorder.hpp"
 #include "sim/stats/statistics.hpp"
 
@@ -58,63 +59,52 @@ void count_from_zero(Measures& measures, Duration zero) {
 
 /// Returns the outages, without what precedes `began`.
 std::vector<Outage> measure_controller_outages(Command command, Time began, Time end, Measures& measures) {
-  Unavailable& unavailable = measures.unavailable;
   command.finish(end);
   std::vector<Outage> outages;
   for (Outage outage : command.outages()) {
     const Time to = outage.to.value_or(end);
     outage.from = std::max(outage.from, began);
     if (to <= outage.from) continue;
-    unavailable.controller += to - outage.from;
-    unavailable.controller_longest = std::max(unavailable.controller_longest, to - outage.from);
-    measures.missed.push_back({.what = Missed::What::kController,
-                               .from = outage.from,
-                               .to = outage.provisional ? std::nullopt : outage.to,
-                               .why = why(outage, to - outage.from, measures.failovers),
-                               .longest = to - outage.from});
+    add_outage(measures, {.what = Missed::What::kController,
+                          .from = outage.from,
+                          .to = outage.provisional ? std::nullopt : outage.to,
+                          .why = why(outage, to - outage.from, measures.failovers),
+                          .longest = to - outage.from});
     outages.push_back(std::move(outage));
   }
   return outages;
 }
 
 void measure_partition_outages(const AvailabilityResult& partitions, Measures& measures) {
-  Unavailable& unavailable = measures.unavailable;
-  unavailable.partitions = partitions.unserved_sum;
+  measures.unavailable.partitions = partitions.unserved_sum;
   for (const UnservedStretch& stretch : partitions.unserved) {
-    unavailable.partitions_longest = std::max(unavailable.partitions_longest, stretch.longest);
-    unavailable.partitions_most = std::max(unavailable.partitions_most, stretch.most);
-    measures.missed.push_back({.what = Missed::What::kPartitions,
-                               .from = stretch.from,
-                               .to = stretch.over ? std::optional(stretch.to) : std::nullopt,
-                               .partitions = stretch.most,
-                               .longest = stretch.longest});
+    add_outage(measures, {.what = Missed::What::kPartitions,
+                          .from = stretch.from,
+                          .to = stretch.over ? std::optional(stretch.to) : std::nullopt,
+                          .partitions = stretch.most,
+                          .longest = stretch.longest});
   }
 }
 
 void measure_metadata_stalls(const Changes& changes, Measures& measures) {
-  Unavailable& unavailable = measures.unavailable;
-  unavailable.write_gap = changes.gap();
+  measures.unavailable.write_gap = changes.gap();
   for (const Standstill& standstill : changes.standstills()) {
-    unavailable.changes += standstill.length();
-    unavailable.changes_longest = std::max(unavailable.changes_longest, standstill.length());
     const bool ended = standstill.over && !standstill.provisional;
-    measures.missed.push_back({.what = Missed::What::kChanges,
-                               .from = standstill.from,
-                               .to = ended ? std::optional(standstill.to) : std::nullopt,
-                               .longest = standstill.length()});
+    add_outage(measures, {.what = Missed::What::kChanges,
+                          .from = standstill.from,
+                          .to = ended ? std::optional(standstill.to) : std::nullopt,
+                          .longest = standstill.length()});
   }
 }
 
 void measure_client_stalls(const std::vector<DataStandstill>& data_standstills, Measures& measures) {
   for (const DataStandstill& standstill : data_standstills) {
     const bool reads = measures.data.clients[static_cast<std::size_t>(standstill.client)].reads;
-    Duration& longest = reads ? measures.data.reading_longest : measures.data.writing_longest;
-    longest = std::max(longest, standstill.longest);
-    measures.missed.push_back({.what = reads ? Missed::What::kReading : Missed::What::kWriting,
-                               .from = standstill.from,
-                               .to = standstill.over ? std::optional(standstill.to) : std::nullopt,
-                               .partitions = standstill.partitions,
-                               .longest = standstill.longest});
+    add_outage(measures, {.what = reads ? Missed::What::kReading : Missed::What::kWriting,
+                          .from = standstill.from,
+                          .to = standstill.over ? std::optional(standstill.to) : std::nullopt,
+                          .partitions = standstill.partitions,
+                          .longest = standstill.longest});
   }
 }
 
@@ -173,8 +163,8 @@ Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short,
   measures.not_modelled = model_gaps(inputs_, episodes(), command_.needed_slow_parts(), end);
   add_to_measures(watched, began_, measures);
 
-  std::ranges::stable_sort(measures.missed, {}, &Missed::from);
   count_from_zero(measures, began_.time_since_epoch());
+  add_acks_all_outages(measures);
   return {.measures = std::move(measures),
           .facts = {.inputs = inputs_,
                     .reasons = reasons_,
@@ -219,8 +209,11 @@ Unfinished Recorder::unfinished(const Measures& measures, Time end) const {
     if (overload.is_open() && !has_blocked_appends(overload.node)) open.recent_fault = true;
   }
   const Presence reliable = presence_.without_slow_parts();
-  open.silent_broker = std::ranges::any_of(
-      brokers_, [&](NodeId broker) { return !command_.keeps_session(broker, reliable) && !is_fenced(broker); });
+  open.silent_broker = std::ranges::any_of(brokers_, [&](NodeId broker) {
+    // A new process does not renew the session of its predecessor.
+    const bool is_starting = !causes_.obstructions().at(end, Track{Blocked::kStarting, broker}).empty();
+    return (is_starting || !command_.keeps_session(broker, reliable)) && !is_fenced(broker);
+  });
   open.zookeeper_lags = zookeeper_behind_since_ && end - *zookeeper_behind_since_ > std::chrono::seconds(1) &&
                         std::ranges::any_of(measures.migration, [](const Moving& state) { return !state.to; });
   return open;

@@ -44,6 +44,10 @@ struct RunInputs {
   cluster::NodeIds ids{};
   std::vector<NodeId> behind_narrow_links{};  // brokers that some clients reach with less bandwidth than they need
   std::optional<cluster::BufferLimitsRate> small_buffer{};  // the first
+  // ---- severely slow by configuration (gaps/severe_delay.hpp) ----
+  std::vector<NodeId> with_slow_disks{};    // brokers
+  std::vector<NodeId> behind_slow_links{};  // brokers, to other brokers
+  bool has_slow_quorum_network = false;     // the default link is, and there are several voters
 
   /// Producers need their own rate, and consumers that of all producers.
   void note_bandwidth(NodeId from, NodeId to, std::int64_t bytes_per_s) {

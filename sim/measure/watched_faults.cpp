@@ -37,7 +37,7 @@ void add_to_measures(const WatchedFaults& watched, Time began, Measures& measure
   measures.unfinished.pending_fault = true;
   const bool skipped = missed->outcome == ConditionResult::Outcome::kSkipped;
   measures.not_modelled.push_back(
-      {.mechanism = "pending_fault",
+      {.mechanism = GapId::kPendingFault,
        .text = fmt::format("the effect of '{}'. {}", missed->fault,
                            skipped ? "This fault was skipped because its condition was not met in time."
                                    : "The run ended before this fault was injected.")});

@@ -9,8 +9,9 @@
 #include <optional>
 #include <string_view>
 
+#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
 #include "sim/measure/data_flow.hpp"
-#include "sim/measure/metrics.hpp"
 #include "sim/measure/watched_faults.hpp"
 #include "sim/measure/waves.hpp"
 #include "sim/narrative/availability_effects.hpp"
@@ -408,7 +409,7 @@ Clauses observed_losses(const Measures& measures) {
 
 /// Losses of records that the run does not simulate or track.
 Clauses possible_losses(const Measures& measures) {
-  const bool erased = std::ranges::count(measures.not_modelled, "untracked_records", &NotModelled::mechanism) > 0;
+  const bool erased = measures.has_gap(GapId::kUntrackedRecords);
   Clauses losses = partition_loss_effects(measures);
   if (!measures.data.has(/*readers=*/false) && has_entry(measures, Kind::kUncleanElection)) {
     losses.emplace_back("possible: an unclean leader election can lose acknowledged records");
@@ -431,7 +432,7 @@ ImpactRow data_loss_row(const Measures& measures) {
                         measures.is_incomplete() ? " so far" : "")};
   }
   if (std::string why = why_unknown(measures, "records_lost"); !why.empty()) {
-    return {kArea, ImpactStatus::kNotSimulated, why};
+    return {kArea, ImpactStatus::kNotSimulated, why + (measures.is_incomplete() ? "" : "; no metadata lost")};
   }
   return {kArea, ImpactStatus::kOk, "no acknowledged records or committed metadata lost"};
 }

@@ -34,6 +34,7 @@ constexpr std::array kEventBuilders{
     &add_recovery_entries,
     &add_leader_elections,
     &add_partition_outages,
+    &add_acks_all_events,
     &add_group_outages,
     &add_client_outages,
     &add_lost_records,

@@ -1,4 +1,5 @@
 // Each wave of an outage is an entry, with the reasons that account for its longest wait.
+#include "sim/measure/availability/outage_log.hpp"
 #include "sim/narrative/entries.hpp"
 
 #include <fmt/format.h>
@@ -61,6 +62,11 @@ std::vector<Reason> client_reasons(const ReasonLog& log, std::int32_t client, co
     }
   }
   return reasons;
+}
+
+std::vector<Reason> session_expiries(const Narrative& narrative, const PartitionWait& wait) {
+  return narrative.facts().reasons.behind(wait.from, wait.to,
+                                          [](NodeId, const Reason& reason) { return is_session_expiry(reason); });
 }
 
 bool is_uneven(const Wave& wave, Duration longest) { return 4 * wave.median() < 3 * longest; }
@@ -147,22 +153,69 @@ void add_partition_outages(Narrative& narrative) {
           is_additional ? fmt::format("{} (of {})", plural(count, "more partition", "more partitions"), grouped(total))
                         : grouped(count) + " of " + plural(total, "partition", "partitions");
       const std::string durations = durations_text(narrative, wave);
-      narrative.add(
-          {.at = wave.from(),
-           .kind = Kind::kPartitionsUnserved,
-           .text =
-               fmt::format("{}{} {} no available leader{}{}", onset_text(wave), partitions, count == 1 ? "has" : "have",
-                           count == 1 || durations.starts_with("for ") ? " " : ", ", durations),
-           .duration = longest.length(),
-           .reasons = narrative.facts().reasons.behind(
-               longest.from, longest.to, [](NodeId, const Reason& reason) { return is_session_expiry(reason); }),
-           .open = !wave.is_over(),
-           .count = count,
-           .total = total},
-          narrative.causes().behind_partition_outage(wave));
+      narrative.add({.at = wave.from(),
+                     .kind = Kind::kPartitionsUnserved,
+                     .text = fmt::format("{}{} {} no available leader{}{}", onset_text(wave), partitions,
+                                         count == 1 ? "has" : "have",
+                                         count == 1 || durations.starts_with("for ") ? " " : ", ", durations),
+                     .duration = longest.length(),
+                     .reasons = session_expiries(narrative, longest),
+                     .open = !wave.is_over(),
+                     .count = count,
+                     .total = total},
+                    narrative.causes().behind_partition_outage(wave));
       recovered = longest.to;
       earlier = count;
     }
+  }
+}
+
+void add_acks_all_events(Narrative& narrative) {
+  const Measures& measures = narrative.measures();
+  const Availability& availability = measures.availability.value();
+  std::vector<PartitionWait> waits;
+  for (const PartitionOutage& outage : availability.outages) {
+    PartitionWait& wait = waits.emplace_back(wait_of(outage));
+    wait.from += narrative.began().time_since_epoch();
+    wait.to += narrative.began().time_since_epoch();
+    wait.partition = static_cast<std::int32_t>(waits.size() - 1);
+  }
+  const auto condition_of = [&](const PartitionWait& wait) {
+    return availability.outages[static_cast<std::size_t>(wait.partition)].condition;
+  };
+  const auto lacked_leader = [&](const PartitionWait& wait) {
+    return lacks_available_leader(condition_of(wait)) && wait.length() <= measures.unavailable.partitions_longest;
+  };
+  for (const Wave& wave : waves_of(std::move(waits))) {
+    const PartitionWait& longest = wave.longest();
+    // The text names the condition that the outages of the leaders do not show.
+    const auto other = std::ranges::find_if_not(wave.waits, lacked_leader);
+    const bool is_repetition = other == wave.waits.end();
+    const PartitionCondition condition = condition_of(is_repetition || !lacked_leader(longest) ? longest : *other);
+    const Causes causes = narrative.causes().behind_acks_all_outage(wave);
+    const Entry* const shrink = releasing_shrink(narrative, longest, causes);
+    const std::int64_t count = std::min(wave.peak().partitions, availability.peak());
+    const std::string durations = durations_text(narrative, wave);
+    Entry entry{
+        .at = wave.from(),
+        .kind = Kind::kAcksAllUnavailable,
+        .text = fmt::format("{}{} of {} cannot acknowledge acks=all writes{}{} ({})", onset_text(wave), grouped(count),
+                            plural(availability.partitions, "partition", "partitions"),
+                            count == 1 || durations.starts_with("for ") ? " " : ", ", durations, title(condition)),
+        .duration = longest.length(),
+        .reasons = shrink != nullptr ? shrink->reasons : session_expiries(narrative, longest),
+        .open = !wave.is_over(),
+        .count = count,
+        .total = availability.partitions};
+    if (availability.longest_at_least.value_or(Duration::max()) < longest.length()) {
+      entry.duration = availability.longest_at_least;
+      entry.open = true;
+      entry.text = fmt::format("{} of {} cannot acknowledge acks=all writes for at least {} ({})", grouped(count),
+                               plural(availability.partitions, "partition", "partitions"), about(*entry.duration),
+                               title(condition));
+    }
+    if (is_repetition) entry.visibility.state = Visibility::State::kHidden;
+    narrative.add(std::move(entry), causes);
   }
 }
 

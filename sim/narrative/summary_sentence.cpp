@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "sim/measure/model_gaps.hpp"
-#include "sim/measure/unknown.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
+#include "sim/measure/gaps/model_gaps.hpp"
 #include "sim/measure/waves.hpp"
 #include "sim/narrative/availability_effects.hpp"
 #include "sim/narrative/impact.hpp"
@@ -63,7 +63,7 @@ std::string absence_of_impact(const RunInputs& seen, const Measures& measures, b
   }
   if (measures.unfinished.recent_fault) return "the run ended before the last fault could affect clients";
   const bool asked = measures.operations.ok + measures.operations.failed > 0;
-  if (quiet && hidden_by(measures, Subject::kCommits)) return "the effect on the controller is not modelled";
+  if (quiet && hidden_by(measures, Subject::kController)) return "the effect on the controller is not modelled";
   if (seen.clients.empty() && (!quiet || !asked)) return quiet ? "no outage; no client requests were simulated" : "";
   if (measures.unfinished.records_at_risk) return "acknowledged records may still be lost after the end of the run";
   if (!seen.clients.empty() && hidden_by(measures, Subject::kRecords)) {

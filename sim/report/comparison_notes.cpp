@@ -73,7 +73,7 @@ bool changes_configs_in_zookeeper(const Summary& summary) {
 
 std::vector<std::string> comparison_notes(const std::vector<Summary>& sides, const Comparison& comparison) {
   std::vector<std::string> notes = unpaired_sentences(sides, comparison);
-  const auto is_of_commits = [](const measure::Metric* metric) { return metric->name.starts_with("commit_"); };
+  const auto is_of_commits = [](const measure::Metric* metric) { return metric->per == "batch"; };
   if (std::ranges::any_of(comparison.metrics, is_of_commits)) notes.push_back(commit_sentence(sides));
   if (std::ranges::count(comparison.metrics, measure::find_metric("operation_latency")) > 0) {
     if (std::string failed = failed_operations_sentence(sides); !failed.empty()) notes.push_back(std::move(failed));

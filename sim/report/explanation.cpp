@@ -13,6 +13,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/experiment/compared_metrics.hpp"
 #include "sim/report/data/engine_json.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/report/engine_notes.hpp"
@@ -159,7 +160,11 @@ std::string explanation_text(const scenario::Scenario& scenario, const Explanati
 
 scenario::InCommon explain_sweep(const std::vector<const scenario::RunResult*>& runs, const measure::Metric* metric) {
   constexpr std::uint64_t kWorstPerMille = 10;
-  return scenario::in_common(runs, metric != nullptr ? *metric : longest_outage(runs), kWorstPerMille);
+  if (metric != nullptr) return scenario::in_common(runs, *metric, kWorstPerMille);
+  std::vector<RunValues> values;
+  values.reserve(runs.size());
+  for (const scenario::RunResult* run : runs) values.push_back(run_values(*run));
+  return scenario::in_common(runs, longest_outage(values), kWorstPerMille);
 }
 
 std::string in_common_text(const scenario::InCommon& found, const std::string& command, const TextOptions& options) {

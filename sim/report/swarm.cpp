@@ -11,8 +11,10 @@
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/experiment/summary.hpp"
+#include "sim/report/conclusion.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/report/engine_notes.hpp"
+#include "sim/report/junit.hpp"
 #include "sim/report/markup.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/fault_text.hpp"
@@ -218,14 +220,14 @@ void add_engine_keys(const SwarmFacts& facts, const SwarmResult& result, Json& j
   }
 }
 
-std::string junit_properties(const SwarmFacts& facts, const SwarmResult& result) {
-  if (is_native(result)) return {};
-  const auto property = [](const std::string& name, const std::string& value) {
-    return fmt::format("<property name=\"{}\" value=\"{}\"/>\n", markup_text(name), markup_text(value));
-  };
-  std::string text = property("engine", line(result.engine)) + property("engine_release", facts.engine_release);
-  for (const auto& [name, bug] : result.known_bugs) text += property("known_bug." + name, std::to_string(bug.runs));
-  return "<properties>\n" + text + "</properties>\n";
+junit::SuiteDetails suite_details(const SwarmFacts& facts, const SwarmResult& result) {
+  junit::SuiteDetails details{.seconds = static_cast<double>(facts.wall_ns) / 1e9};
+  if (is_native(result)) return details;
+  details.properties = {{"engine", line(result.engine)}, {"engine_release", facts.engine_release}};
+  for (const auto& [name, bug] : result.known_bugs) {
+    details.properties.emplace_back("known_bug." + name, std::to_string(bug.runs));
+  }
+  return details;
 }
 
 }  // namespace
@@ -277,16 +279,15 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
     text += met_text(result) + "\n";
   }
   text += known_bugs_text(result);
-  const std::string never = unmet_text(result);
-  if (!never.empty())
-    text += paint.doubtful("coverage markers not hit, although expected in this many runs: " + never) + "\n";
   for (const auto& [reason, alike] : result.inconclusive) {
-    text += fmt::format("  inconclusive {}: {} (for example, seed {})\n", count_text(alike.runs), reason, alike.seed);
+    const std::string runs = fmt::format("inconclusive {}: {} (for example, seed {})", count_text(alike.runs),
+                                         reason.text(), alike.seed);
+    text += paragraph(printable_text(runs), 4).substr(2);
   }
   text += fmt::format("seeds {}: {}, {} {}, {} violated, {} inconclusive\n", line(facts.seeds),
                       count_text(result.runs(), "run", "runs"), count_text(result.held), passed_text(result),
                       count_text(result.violated), count_text(result.runs() - result.held - result.violated));
-  text += engine_summary(facts, result);
+  text += conclusion_text(result.conclusion(facts.rule)) + engine_summary(facts, result);
   const double s = static_cast<double>(facts.wall_ns) / 1e9;
   const std::uint64_t new_runs = result.runs() - std::min(facts.saved_runs, result.runs());
   const double rate = static_cast<double>(new_runs) / std::max(s, 1e-9);
@@ -333,7 +334,7 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
     failures.push_back(std::move(one));
   }
   Json inconclusive = Json::object();
-  for (const auto& [reason, alike] : result.inconclusive) inconclusive[reason] = alike.runs;
+  for (const auto& [reason, alike] : result.inconclusive) inconclusive[reason.text()] = alike.runs;
   Json faults = Json::object();
   for (const auto& [kind, runs] : result.faults) faults[kind] = runs;
   Json markers = Json::object();
@@ -342,7 +343,7 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
   for (const check::Marker marker : result.unmet()) unmet.push_back(line(marker));
   Json json{{"kraftsim", {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}}},
             {"seeds", seeds_json(facts.seeds)},
-            {"interrupted", result.interrupted},
+            {"interrupted", lacks_runs(facts.rule.ending)},
             {"runs", result.runs()},
             {"held", result.held},
             {"violated", result.violated},
@@ -355,52 +356,28 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
             {"runs_with_marker", std::move(markers)},
             {"unmet", std::move(unmet)},
             {"failures", std::move(failures)}};
+  add_conclusion_keys(result.conclusion(facts.rule), json);
   add_engine_keys(facts, result, json);
   add_file_keys(facts, result, json);
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
 }
 
 std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
-  const double s = static_cast<double>(facts.wall_ns) / 1e9;
-  const std::string never = unmet_text(result);
-  const std::size_t failures = result.fatal() + (never.empty() ? 0 : 1);
-  // Each reason for an exit code other than 0 or 1 is an error.
-  std::string incomplete;
-  if (result.engine_error) {
-    incomplete = "the Kafka engine failed";
-  } else if (result.interrupted) {
-    incomplete = facts.is_merged ? "seeds are missing" : "the swarm was interrupted";
-  } else if (result.lacks_evidence()) {
-    incomplete = "inconclusive: no run passed";
-  }
-  std::string text = fmt::format(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
-      "<testsuite name=\"swarm\" tests=\"{}\" failures=\"{}\"{} time=\"{:.3f}\">\n{}"
-      "<testcase classname=\"swarm\" name=\"{} of seeds {} {}\" time=\"{:.3f}\"/>\n",
-      failures + (incomplete.empty() ? 1 : 2), failures, incomplete.empty() ? "" : " errors=\"1\"", s,
-      junit_properties(facts, result), result.held, line(facts.seeds), passed_text(result), s);
+  std::vector<junit::TestCase> tests{
+      {.name = fmt::format("{} of seeds {} {}", result.held, line(facts.seeds), passed_text(result))}};
   for (const SwarmFailure& failure : result.failures) {
     if (!failure.is_fatal(result.allow_known_bugs)) continue;
-    text += fmt::format("<testcase classname=\"swarm\" name=\"seed {}\">\n<failure message=\"{}\">{}</failure>\n"
-                        "</testcase>\n",
-                        failure.seed, markup_text(violation_text(failure)),
-                        markup_text(failure.detail + "\n" + ways_to_see_it(facts, result, failure)));
+    tests.push_back({fmt::format("seed {}", failure.seed), junit::Outcome::kFailure, violation_text(failure),
+                     failure.detail + "\n" + ways_to_see_it(facts, result, failure)});
   }
-  if (!never.empty()) {
-    text += fmt::format(
-        "<testcase classname=\"swarm\" name=\"markers\">\n<failure message=\"coverage markers not hit\">{}</failure>\n"
-        "</testcase>\n",
-        markup_text(never));
-  }
-  if (!incomplete.empty()) {
-    text += fmt::format("<testcase classname=\"swarm\" name=\"{}\">\n<error message=\"{}\">{}</error>\n</testcase>\n",
-                        result.engine_error ? "engine" : "completion", incomplete,
-                        markup_text(result.engine_error ? result.engine_error->what() : ""));
+  if (result.engine_error) {
+    tests.push_back({"engine", junit::Outcome::kError, "the Kafka engine failed", result.engine_error->what()});
+  } else if (auto incomplete = junit::completion_case(result.conclusion(facts.rule))) {
+    tests.push_back(*std::move(incomplete));
   }
   std::string caveats;
   for (const std::string& caveat : swarm_caveats(result)) caveats += caveat + "\n";
-  if (!caveats.empty()) text += fmt::format("<system-out>{}</system-out>\n", markup_text(caveats));
-  return text + "</testsuite>\n</testsuites>\n";
+  return junit::document(junit::suite_xml("swarm", tests, caveats, suite_details(facts, result)));
 }
 
 std::string swarm_annotations(const SwarmFacts& facts, const SwarmResult& result) {

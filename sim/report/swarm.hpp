@@ -28,7 +28,8 @@ struct SwarmFacts {
   scenario::SeedList seeds;
   std::int64_t wall_ns = 0;
   std::uint64_t saved_runs = 0;  // that were read from a file, and took none of that time
-  bool is_merged = false;        // all runs were; SwarmResult::interrupted then means that seeds are missing
+  bool is_merged = false;        // all runs were
+  scenario::PassRule rule{};
   std::vector<Kept> kept;
   std::string engine_release{};       // of the Kafka jars that ran; empty for the native engine
   std::string kafka_home_argument{};  // " --kafka-home DIR", which every command for a failure then needs

@@ -13,13 +13,14 @@ namespace {
 using junit::Outcome;
 using junit::TestCase;
 
-TestCase runs_case(const Summary& summary) {
+TestCase runs_case(const Summary& summary, const scenario::PassRule& rule) {
   constexpr std::size_t kMostListed = 20;
   const Verdicts& verdicts = summary.verdicts;
   TestCase test{.name = shown_label(*summary.side) + ": runs",
                 .message = fmt::format("{} passed, {} violated, {} inconclusive", verdicts.held, verdicts.violated,
                                        verdicts.inconclusive)};
-  if (verdicts.inconclusive > 0) test.outcome = Outcome::kError;
+  const scenario::Evidence of_runs{.passed = verdicts.held, .failed = verdicts.violated, .doubts = verdicts.reasons};
+  if (!conclude(of_runs, {.max_inconclusive = rule.max_inconclusive}).reasons.empty()) test.outcome = Outcome::kError;
   if (verdicts.violated > 0) test.outcome = Outcome::kFailure;
   test.body = test.message + "\n";
   std::size_t listed = 0;
@@ -34,17 +35,27 @@ TestCase runs_case(const Summary& summary) {
   return test;
 }
 
-void add_cases(const Summary& summary, std::vector<TestCase>& tests) {
+Outcome outcome_of(std::optional<bool> held) {
+  if (!held) return Outcome::kError;
+  return *held ? Outcome::kPassed : Outcome::kFailure;
+}
+
+TestCase limit_case(const std::vector<Summary>& sides, const LimitKept& kept) {
+  const std::string result = !kept.held   ? scenario::InconclusiveReason{kept.why_undecided}.text()
+                             : *kept.held ? "passed"
+                                          : "exceeded";
+  return {shown_label(*sides[kept.side].side) + ": limit " + kept.limit, outcome_of(kept.held), result, result};
+}
+
+void add_cases(const Summary& summary, const scenario::PassRule& rule, bool needs_markers,
+               std::vector<TestCase>& tests) {
   const std::string label = shown_label(*summary.side);
-  if (!summary.side->runs.empty()) tests.push_back(runs_case(summary));
+  if (!summary.side->runs.empty()) tests.push_back(runs_case(summary, rule));
   for (const scenario::ExpectationResult& result : summary.expect) {
     const std::string sentence = expectation_sentence(summary, result);
-    TestCase test{
-        .name = label + ": " + result.text, .outcome = Outcome::kError, .message = sentence, .body = sentence};
-    if (result.held) test.outcome = *result.held ? Outcome::kPassed : Outcome::kFailure;
-    tests.push_back(std::move(test));
+    tests.push_back({label + ": " + result.text, outcome_of(result.held), sentence, sentence});
   }
-  if (summary.unmet.empty()) return;
+  if (summary.unmet.empty() || !needs_markers) return;
   TestCase markers{.name = label + ": coverage markers", .outcome = Outcome::kError, .message = "no run hit"};
   for (const check::Marker marker : summary.unmet) markers.message += " " + line(marker);
   tests.push_back(std::move(markers));
@@ -53,15 +64,18 @@ void add_cases(const Summary& summary, std::vector<TestCase>& tests) {
 }  // namespace
 }  // namespace sweep_as_junit
 
-std::string sweep_junit(const std::vector<Summary>& sides, const std::string& incomplete) {
+std::string sweep_junit(const std::vector<Summary>& sides, const scenario::PassRule& rule,
+                        const Comparison* comparison) {
   std::vector<junit::TestCase> tests;
-  for (const Summary& side : sides) sweep_as_junit::add_cases(side, tests);
-  if (!incomplete.empty()) {
-    tests.push_back({.name = "completion", .outcome = junit::Outcome::kError, .message = incomplete});
+  for (const Summary& side : sides) sweep_as_junit::add_cases(side, rule, comparison == nullptr, tests);
+  if (comparison != nullptr) {
+    for (const LimitKept& kept : comparison->limits) tests.push_back(sweep_as_junit::limit_case(sides, kept));
   }
+  if (auto incomplete = junit::completion_case(conclude({}, rule))) tests.push_back(*std::move(incomplete));
   std::string caveats;
   for (const std::string& sentence : caveat_sentences(sides)) caveats += sentence + "\n";
-  return junit::document(junit::suite_xml("sweep." + sides.front().side->scenario->name, tests, caveats));
+  const std::string command = comparison != nullptr ? "compare." : "sweep.";
+  return junit::document(junit::suite_xml(command + sides.front().side->scenario->name, tests, caveats));
 }
 
 }  // namespace kraftsim::report

@@ -5,12 +5,13 @@
 #include <string>
 #include <vector>
 
-#include "sim/experiment/summary.hpp"
+#include "sim/experiment/comparison.hpp"
 
 namespace kraftsim::report {
 
-/// A test case for the runs of each side, and one for each expectation over the sweep. `incomplete` says why runs are
-/// missing, or is empty.
-[[nodiscard]] std::string sweep_junit(const std::vector<Summary>& sides, const std::string& incomplete);
+/// A test for the runs of each side, and one for each expectation over the sweep and each limit of a `comparison`.
+/// There is a failure or an error exactly if the conclusion is not a pass.
+[[nodiscard]] std::string sweep_junit(const std::vector<Summary>& sides, const scenario::PassRule& rule,
+                                      const Comparison* comparison = nullptr);
 
 }  // namespace kraftsim::report

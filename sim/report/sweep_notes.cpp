@@ -52,7 +52,7 @@ std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
   std::vector<SideCaveats> all;
   all.reserve(sides.size());
   for (const Summary& summary : sides) {
-    const auto& [held, violated, inconclusive] = summary.verdicts;
+    const auto& [held, violated, inconclusive, reasons] = summary.verdicts;
     all.push_back({shown_label(*summary.side), held + violated + inconclusive, summary.caveats});
   }
   std::vector<std::string> sentences = caveat_texts(all);

@@ -26,10 +26,7 @@ std::optional<std::string> epoch_lockout(const zookeeper::ZookeeperCluster& plan
 }
 
 void exempt_epoch_lockout(RunResult& run) {
-  if (!run.epoch_lockout) return;
-  run.verdict = Verdict::kInconclusive;
-  run.invariant.reset();
-  run.detail = *run.epoch_lockout;
+  if (run.epoch_lockout) run.set_inconclusive({ReasonCode::kEpochLockout}, *run.epoch_lockout);
 }
 
 }  // namespace kraftsim::scenario

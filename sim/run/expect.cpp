@@ -5,8 +5,9 @@
 #include <chrono>
 #include <utility>
 
-#include "sim/measure/lower_bounds.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/lower_bounds.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
 #include "sim/measure/waves.hpp"
 #include "sim/measure/watched_faults.hpp"
 #include "sim/support/layout.hpp"
@@ -55,7 +56,14 @@ void judge_alert(const measure::AlertRule& rule, Duration every, const RunResult
   const Time end(run.simulated - run.began->time_since_epoch());
   const measure::Alerts alerts = measure::alerts(rule, run.measures.jmx, every, end);
   if (!alerts.fired.empty() || !alerts.undecided) result.held = alerts.fired.empty();
+  result.why_undecided = ReasonCode::kLowerBound;
   result.observed = words(alerts, rule, every, run.measures.naming());
+}
+
+void leave_undecided(ExpectationResult& result, ReasonCode why, std::string observed) {
+  result.held.reset();
+  result.why_undecided = why;
+  result.observed = std::move(observed);
 }
 
 ExpectationResult judge(const Expectation& expected, std::optional<kraft::Duration> recovery, kraft::Duration watched,
@@ -75,7 +83,7 @@ ExpectationResult judge(const Expectation& expected, std::optional<kraft::Durati
   }
   result = judge_bounds(expected, samples_for(expected, run.measures));
   if (const auto why = missing_input(*measure::find_metric(expected.metric), run.measures)) {
-    result.observed = "nothing, because " + *why;
+    leave_undecided(result, ReasonCode::kMissingInput, "nothing, because " + *why);
   }
   return result;
 }
@@ -96,9 +104,9 @@ std::optional<bool> is_within(const measure::Range& range, const Expectation& ex
 /// An expectation that holds for part of a run says nothing about the rest.
 void discount_if_incomplete(const measure::Measures& measures, ExpectationResult& result) {
   if (!measures.is_incomplete() || result.held == false) return;
-  result.held.reset();
-  result.observed = measures.cut_short ? "no violation, but the run ended early"
-                                       : "no violation, but the run ended before a fault was injected";
+  leave_undecided(result, ReasonCode::kIncompleteRun,
+                  measures.cut_short ? "no violation, but the run ended early"
+                                     : "no violation, but the run ended before a fault was injected");
   if (!measures.cut_short && measure::rolls_incomplete(measures, 0) > 0) {
     result.observed = "no violation, but the rolling restart did not complete";
   }
@@ -111,18 +119,18 @@ void name_model_gap(const Expectation& expected, const measure::Measures& measur
   if (metric.so_far == measure::so_far::operation && measures.operations.ok == 0) {
     result.observed = "no metadata operation succeeded";
   }
-  if (const auto gap = hidden_by(measures, metric.subject)) result.observed = "not modelled: " + *gap;
+  if (const auto gap = hidden_by(measures, metric.subject)) {
+    leave_undecided(result, ReasonCode::kNotModelled, "not modelled: " + *gap);
+  }
 }
 
 /// Recovery concerns the controller. An alert can concern the controller, the brokers or their partitions.
 void discount_if_hidden(const Expectation& expected, const measure::Measures& measures, ExpectationResult& result) {
   using measure::Subject;
   if (result.held != true || !expected.metric.empty()) return;
-  std::optional<std::string> gap = hidden_by(measures, Subject::kController);
-  if (!gap && expected.no_alert) gap = hidden_by(measures, Subject::kAcksAll);
-  if (!gap) return;
-  result.held.reset();
-  result.observed = "not modelled: " + *gap;
+  std::optional<std::string> gap = hidden_by(measures, Subject::kFailovers);
+  if (!gap && expected.no_alert) gap = hidden_by(measures, Subject::kPartitions);
+  if (gap) leave_undecided(result, ReasonCode::kNotModelled, "not modelled: " + *gap);
 }
 
 }  // namespace
@@ -133,8 +141,8 @@ std::vector<measure::Sample> samples_for(const Expectation& expected, const meas
   if (missing_input(*metric, measures)) return {};
   std::vector<measure::Sample> samples = metric->observed(measures);
   if (samples.empty() || !is_lower_bound(*metric, measures)) return samples;
-  if (metric->per == "run") {
-    samples.front().open = true;
+  if (metric->per == "run" || hidden_by(measures, metric->subject)) {
+    for (measure::Sample& sample : samples) sample.open = true;
   } else {
     samples.push_back({.value = std::ranges::min(samples, {}, &measure::Sample::value).value, .open = true});
   }
@@ -159,6 +167,7 @@ ExpectationResult judge_bounds(const Expectation& expected, std::span<const meas
     if (result.lower_bound) result.observed = "> " + measure::about(Duration(range.low));
   }
   if (result.lower_bound) result.observed += ", still open when the run ended";
+  result.why_undecided = ReasonCode::kLowerBound;
   return result;
 }
 
@@ -172,21 +181,17 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
     discount_if_incomplete(result.measures, judged);
     if (result.verdict == Verdict::kViolated) continue;
     if (!judged.held) {
-      const bool is_only_reason = result.verdict == Verdict::kHeld || result.only_lacks_samples;
-      result.only_lacks_samples = is_only_reason && judged.observed.empty();
-      if (result.verdict == Verdict::kInconclusive) continue;  // the first reason stays
-      result.verdict = Verdict::kInconclusive;
-      result.detail = judged.observed.empty() ? "no sample for the expectation: " + judged.text
-                                              : judged.text + ": " + judged.observed;
+      // The first reason stays, unless it is only the lack of a sample.
+      const bool is_weightier = result.only_lacks_samples() && judged.why_undecided != ReasonCode::kNoSample;
+      if (result.verdict == Verdict::kInconclusive && !is_weightier) continue;
+      result.set_inconclusive({judged.why_undecided, judged.text},
+                              judged.observed.empty() ? "no sample for the expectation: " + judged.text
+                                                      : judged.text + ": " + judged.observed);
     } else if (!*judged.held) {
-      result.verdict = Verdict::kViolated;
-      result.only_lacks_samples = false;
-      result.invariant = "Expectation";
-      result.detail = "expected " + judged.text + ", ";
-      if (expected.most) result.detail += "observed ";
-      result.detail += !judged.observed.empty() ? judged.observed
-                       : judged.observed_ns     ? "observed " + report::duration_text(*judged.observed_ns)
-                                                : "never observed";
+      const std::string observed = !judged.observed.empty() ? (expected.most ? "observed " : "") + judged.observed
+                                   : judged.observed_ns     ? "observed " + report::duration_text(*judged.observed_ns)
+                                                            : "never observed";
+      result.set_violated("Expectation", "expected " + judged.text + ", " + observed);
     }
   }
 }

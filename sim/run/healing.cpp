@@ -78,7 +78,8 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   auto candidates = check::candidates(kraft(plane), committed);
   check::Core core = check::choose_core(scenario.liveness->core, candidates, brokers, rng);
   if (!core.unrecoverable.empty()) {
-    judge.end_inconclusive("unrecoverable: " + incompatible_controllers(kraft(plane)) + core.unrecoverable);
+    judge.end_inconclusive(ReasonCode::kUnrecoverable,
+                           "unrecoverable: " + incompatible_controllers(kraft(plane)) + core.unrecoverable);
     return std::nullopt;
   }
   // A broker in a controller's process is healed, or stays away, with it.
@@ -114,7 +115,8 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     return;
   }
   if (const std::vector<cluster::NodeId> full = filled_disks(kraft(plane), liveness_->core()); !full.empty()) {
-    judge.end_inconclusive("unrecoverable: after the faults ended, the metadata disk filled up on " +
+    judge.end_inconclusive(ReasonCode::kUnrecoverable,
+                           "unrecoverable: after the faults ended, the metadata disk filled up on " +
                            cluster::names(full, kraft(plane).spec().naming()));
     return;
   }

@@ -84,11 +84,12 @@ void Judge::at_the_end(const cluster::ControlPlane& plane) {
   if (broken) violated(*broken, plane);
 }
 
-void Judge::end_inconclusive(std::string reason) {
+void Judge::end_inconclusive(ReasonCode code, std::string detail) {
   end();
   if (verdict_ != Verdict::kHeld) return;
   verdict_ = Verdict::kInconclusive;
-  detail_ = std::move(reason);
+  detail_ = std::move(detail);
+  reason_ = {code};
 }
 
 void Judge::failed_to_handle(const world::Happening& event, const cluster::ControlPlane& plane) {
@@ -115,6 +116,8 @@ void Judge::assertion_failed(std::string detail, const cluster::ControlPlane& pl
     verdict_ = verdict;
     violated_at_ = plane.world().now();
     if (!exemption) invariant_ = violation.invariant;
+    reason_ = {};
+    if (exemption) reason_ = {ReasonCode::kExemption, check::assumption_names({exemption->assumption})};
     detail_ = exemption ? exemption->message + sequel : violation.detail;
     verdict_is_of_safety_ = violation.kind != check::PromiseKind::kLiveness;
   } else if (!safety_violated_) {
@@ -129,6 +132,7 @@ void Judge::report(RunResult& result) const {
   result.verdict = verdict_;
   result.invariant = invariant_;
   result.detail = detail_;
+  result.reason = reason_;
   result.violated_at = violated_at_;
   result.markers = promises_->kraft.markers();
   result.known_bugs = promises_->kraft.known_bugs().hits();

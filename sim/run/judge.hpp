@@ -39,7 +39,7 @@ class Judge {
   void assertion_failed(std::string detail, const cluster::ControlPlane& plane);
   void end() { over_ = true; }
   /// The remaining checks cannot be made. An earlier violation still decides the verdict.
-  void end_inconclusive(std::string reason);
+  void end_inconclusive(ReasonCode code, std::string detail);
 
   [[nodiscard]] bool over() const { return over_; }
   /// The promise that was broken and how, "ElectionSafety: ..."; empty: none was.
@@ -63,6 +63,7 @@ class Judge {
   Verdict verdict_ = Verdict::kHeld;
   std::optional<std::string> invariant_;
   std::string detail_;
+  InconclusiveReason reason_;
   Time violated_at_{};
 };
 

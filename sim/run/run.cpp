@@ -14,7 +14,7 @@
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/measure/jmx.hpp"
 #include "sim/measure/pending_propagations.hpp"
-#include "sim/measure/stopped_load.hpp"
+#include "sim/measure/gaps/stopped_load.hpp"
 #include "sim/migration/cluster.hpp"
 #include "sim/narrative/narrate.hpp"
 #include "sim/run/epoch_lockout.hpp"
@@ -69,19 +69,6 @@ std::uint64_t initial_seed(const Scenario& scenario, std::uint64_t seed) {
   return seed;
 }
 
-/// An expectation that was judged before the end, or without its disks, names nothing that was broken.
-void end_inconclusive(RunResult& result, std::string detail) {
-  result.verdict = Verdict::kInconclusive;
-  result.invariant.reset();
-  result.detail = std::move(detail);
-}
-
-void blame_assumption(RunResult& result, std::string detail) {
-  result.verdict = Verdict::kViolated;
-  result.invariant = "Assertion";
-  result.detail = std::move(detail);
-}
-
 bool has_active_controller(const cluster::ControlPlane& plane) {
   return std::ranges::any_of(plane.node_states(cluster::ControlPlane::Counts::kSkip),
                              &cluster::ControlPlane::NodeState::is_active_controller);
@@ -89,13 +76,25 @@ bool has_active_controller(const cluster::ControlPlane& plane) {
 
 }  // namespace
 
-std::string line(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::kHeld: return "held";
-    case Verdict::kViolated: return "violated";
-    case Verdict::kInconclusive: return "inconclusive";
-  }
-  return {};
+void RunResult::set_passed() {
+  verdict = Verdict::kHeld;
+  invariant.reset();
+  detail.clear();
+  reason = {};
+}
+
+void RunResult::set_violated(std::string_view name, std::string message) {
+  set_passed();
+  verdict = Verdict::kViolated;
+  invariant = name;
+  detail = std::move(message);
+}
+
+void RunResult::set_inconclusive(InconclusiveReason why, std::string message) {
+  set_passed();
+  verdict = Verdict::kInconclusive;
+  detail = std::move(message);
+  reason = std::move(why);
 }
 
 Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed, const RunOptions& options)
@@ -290,7 +289,7 @@ bool Run::ran_out_of_events(Time until) {
   }
   // A cluster that never starts says nothing, unless life is what is demanded: then it is asked what it lacks.
   if (!began_ && !demands_liveness()) {
-    judge_.end_inconclusive("the cluster was not ready within " + kraft::line(kStartLimit));
+    judge_.end_inconclusive(ReasonCode::kNotReady, "the cluster was not ready within " + kraft::line(kStartLimit));
   }
   finish_safety();
   if (is_over()) judge_.at_the_end(*plane_);
@@ -527,7 +526,7 @@ RunResult Run::finish(const RunOptions& options) {
     interrupted_ = true;
     RunResult result = this->result();
     const std::string early = !began_ || world.now() < *began_ ? ", before time 0" : "";
-    end_inconclusive(result, "interrupted after " + kraft::line(result.simulated) + early);
+    result.set_inconclusive({ReasonCode::kInterrupted}, "interrupted after " + kraft::line(result.simulated) + early);
     return result;
   }
   return result();
@@ -559,7 +558,7 @@ RunResult run(const Scenario& scenario, Coordination coordination, std::uint64_t
     result = run.finish(options);
     if (options.log_dirs) result.log_dirs = log_dirs(run.plane(), scenario.spec(coordination).ids);
   } catch (const BrokenAssumption& broken) {  // the cluster could not even be built
-    blame_assumption(result, broken.what());
+    result.set_violated(check::kAssertion.name, broken.what());
   }
   result.wall = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
   return result;

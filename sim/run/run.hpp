@@ -15,12 +15,10 @@
 #include "sim/external/engine_build.hpp"
 #include "sim/external/log_line.hpp"
 #include "sim/measure/measures.hpp"
+#include "sim/run/verdict.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
-
-enum class Verdict : std::uint8_t { kHeld, kViolated, kInconclusive };
-[[nodiscard]] std::string line(Verdict verdict);  // "held"
 
 class WarmUpCache;
 
@@ -43,6 +41,7 @@ struct ExpectationResult {
   std::optional<bool> held;  // none: there was no sample, or the samples do not decide it
   std::string observed{};    // in words, where it is no duration
   bool lower_bound = false;  // the observed value was still growing when the run ended
+  ReasonCode why_undecided = ReasonCode::kNoSample;  // only if `held` is none
 };
 
 /// How the liveness phase went, if the scenario asks for one and the run got that far.
@@ -76,7 +75,7 @@ struct RunResult {
   Duration wall{};
   measure::Measures measures;
   std::vector<ExpectationResult> expect;
-  bool only_lacks_samples = false;  // it is inconclusive only because expectations had nothing to measure
+  InconclusiveReason reason;  // only of an inconclusive run; kNoSample only if there is no other reason
   std::optional<LivenessResult> liveness;
   check::MarkerCounts markers{};
   engine::Trace trace;
@@ -87,6 +86,16 @@ struct RunResult {
   std::uint64_t engine_steps = 0;  // requests to the engine
   std::optional<std::string> epoch_lockout;  // if that made the recovery expectation fail (epoch_lockout.hpp)
   std::vector<external::EngineBuild> engine_builds;  // that ran, in the order of their first use
+
+  // Only these change the verdict of a finished run, so that `invariant`, `detail` and `reason` always agree with it.
+  void set_passed();
+  void set_violated(std::string_view name, std::string message);
+  void set_inconclusive(InconclusiveReason why, std::string message);
+
+  /// It is inconclusive only because expectations had nothing to measure.
+  [[nodiscard]] bool only_lacks_samples() const {
+    return verdict == Verdict::kInconclusive && reason.code == ReasonCode::kNoSample;
+  }
 };
 
 /// A broken invariant or a failed ENSURE within the run is a verdict. Throws only external::EngineError.

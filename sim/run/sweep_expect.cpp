@@ -31,6 +31,7 @@ ExpectationResult judge_over_sweep(const Expectation& expected, std::span<const 
   ExpectationResult result = judge_bounds(expected, samples);
   if (complete || failure_is_final(expected, result)) return result;
   result.held.reset();
+  result.why_undecided = ReasonCode::kRunsMissing;
   result.observed = "the sweep is incomplete";
   return result;
 }

@@ -24,10 +24,8 @@ void check_timeline(RunResult& run) {
   if (run.verdict != Verdict::kHeld) return;
   for (const measure::Entry& entry : run.measures.events) {
     if (const char* const error = entry_error(entry, run.measures)) {
-      run.verdict = Verdict::kViolated;
-      run.invariant = "Assertion";
+      run.set_violated("Assertion", std::string("the timeline check failed for '") + entry.text + "': " + error);
       run.violated_at = entry.at;
-      run.detail = std::string("the timeline check failed for '") + entry.text + "': " + error;
       return;
     }
   }

@@ -9,13 +9,14 @@ namespace {
 
 /// The binding names every member, so a new one does not compile until it is classified here.
 auto warm_up_settings(const Scenario& scenario) {
-  const auto& [name, description, path, arguments, hash, stated,  // not read by a run
-               duration,                                          // Run::can_continue_as checks it
-               coordination, clusters,                            // compared for one metadata mode
-               faults, expect, liveness, sometimes,               // read from the first fault on
-               warm_up, cold_start, timer_phase, jmx, reseed,     // compared
-               replay,                                            // the caller passes the seed and the options
-               stop_at_first_failover,                            // read after the last fault
+  const auto& [name, description, path, arguments,             // not read by a run
+               hash, value_hash, stated,                       // likewise
+               duration,                                       // Run::can_continue_as checks it
+               coordination, clusters,                         // compared for one metadata mode
+               faults, expect, liveness, sometimes,            // read from the first fault on
+               warm_up, cold_start, timer_phase, jmx, reseed,  // compared
+               replay,                                         // the caller passes the seed and the options
+               stop_at_first_failover,                         // read after the last fault
                warnings] = scenario;
   return std::tie(warm_up, cold_start, timer_phase, jmx, reseed);
 }

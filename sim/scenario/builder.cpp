@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/scenario/alert_rules.hpp"
 #include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/cluster_builder.hpp"

@@ -7,7 +7,7 @@
 #include "core/base/check.hpp"
 #include "sim/check/marker.hpp"
 #include "sim/measure/jmx.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/scenario/fault_fields.hpp"
 #include "sim/scenario/partition_change_reader.hpp"
@@ -40,7 +40,7 @@ std::vector<std::string_view> metric_names() {
   std::vector<std::string_view> names;
   for (const measure::Metric& metric : measure::metrics()) {
     const bool bounded = metric.unit == measure::Unit::kNanoseconds || metric.unit == measure::Unit::kCount;
-    if (bounded && metric.alias_of.empty()) names.push_back(metric.name);
+    if (bounded && !metric.is_alias()) names.push_back(metric.name);
   }
   return names;
 }

@@ -122,6 +122,26 @@ void flatten(const Value& value, const std::string& pointer, std::map<std::strin
   if (!whole) stated[pointer] = value.kind == Value::Kind::kNull ? "null" : value.text;
 }
 
+void add_values(const Value& value, kraft::Digest& digest) {
+  digest.add(static_cast<std::uint64_t>(value.kind), value.items.size(), value.members.size());
+  digest.add(value.text);
+  for (const Value& item : value.items) add_values(item, digest);
+  for (const Member& member : value.members) {
+    digest.add(member.name);
+    add_values(member.value, digest);
+  }
+}
+
+std::uint64_t value_hash(Value root, const std::vector<Source>& sources) {
+  std::erase_if(root.members, [](const Member& member) { return member.name == "coordination"; });
+  kraft::Digest digest;
+  add_values(root, digest);
+  for (std::size_t i = 1; i < sources.size(); ++i) {  // the first is the scenario itself
+    if (sources[i].is_file) digest.add(sources[i].text);
+  }
+  return digest.value();
+}
+
 /// The options that repeat the overrides. They stay valid with a --coordination that selects any one mode.
 std::string arguments_of(const std::vector<Override>& overrides, const Scenario& scenario) {
   const bool one_engine = std::ranges::count(overrides, kEnginePointer, &Override::pointer) == 1 &&
@@ -183,6 +203,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
     digest.add(source.text);
   }
   scenario.hash = digest.value();
+  scenario.value_hash = value_hash(*std::move(root), problems.sources());
   return scenario;
 }
 

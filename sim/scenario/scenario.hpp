@@ -69,6 +69,9 @@ struct Scenario {
   std::string path;                   // where it was read from; not part of the hash
   std::string arguments;              // what else the command line said of it, for the line that reproduces a run
   std::uint64_t hash = 0;             // of the text that was read, with its profile and what was set on top
+  /// Of the values alone, with the profile and the checkpoint but without the list of metadata modes. It is the same
+  /// however the scenario is formatted, and whether a value is in its file or an override.
+  std::uint64_t value_hash = 0;
   std::map<std::string, std::string> stated;  // every single value that was read, by JSON pointer
   Duration duration{};
   std::vector<Coordination> coordination;

@@ -10,7 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/cluster/engine_kind.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/support/document.hpp"

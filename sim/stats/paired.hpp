@@ -22,6 +22,8 @@ namespace kraftsim::measure {
 struct RunValue {
   double mean = 0;
   bool open = false;  // a lower bound
+
+  friend bool operator==(const RunValue&, const RunValue&) = default;
 };
 /// None if there is no sample.
 [[nodiscard]] std::optional<RunValue> run_value(std::span<const Sample> samples);

@@ -48,7 +48,8 @@ std::string part_text(const SwarmPart& part) {
   }
   for (const auto& [loss, runs] : result.passed_with_loss) json["passed_with_loss"][line(loss)] = runs;
   for (const auto& [reason, alike] : result.inconclusive) {
-    json["inconclusive"][reason] = {{"runs", alike.runs}, {"seed", alike.seed}};
+    json["inconclusive"][reason.text()] = {
+        {"runs", alike.runs}, {"seed", alike.seed}, {"code", line(reason.code)}, {"subject", reason.subject}};
   }
   for (const auto& [mechanism, gap] : result.not_modelled) {
     json["not_modelled"][mechanism] = {{"runs", gap.runs}, {"text", gap.text}};
@@ -79,7 +80,8 @@ SwarmPart parse_part(std::string_view text) {
     const std::uint64_t runs = json.at("passed_with_loss").value(line(loss), std::uint64_t{0});
     if (runs > 0) result.passed_with_loss[loss] = runs;
   }
-  for (const auto& [reason, alike] : json.at("inconclusive").items()) {
+  for (const auto& [saved, alike] : json.at("inconclusive").items()) {  // release 0.5.0 saved only the text
+    const InconclusiveReason reason{reason_code_named(alike.value("code", "")), alike.value("subject", saved)};
     result.inconclusive[reason] = {.runs = alike.at("runs"), .seed = alike.at("seed")};
   }
   for (const auto& [mechanism, gap] : json.at("not_modelled").items()) {

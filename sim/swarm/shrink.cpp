@@ -192,8 +192,8 @@ class Shrinker {
   void judge_by_property(const Document& document, RunResult& result) {
     const std::pair outcome(result.verdict, identity(result));
     if (!own_outcome_) own_outcome_ = outcome;
-    const bool fails = outcome == own_outcome_ && options_.property->mark_failure(document, result);
-    if (!fails) result.verdict = Verdict::kHeld;
+    const bool fails = outcome == own_outcome_ && options_.property->apply(document, result) == Verdict::kViolated;
+    if (!fails) result.set_passed();
   }
 
   bool fails(const Document& document) {

@@ -51,7 +51,7 @@ SwarmResult result_of(std::uint64_t seed, const Document& document, const RunRes
   SwarmResult result = empty_swarm_result(options);
   switch (run.verdict) {
     case Verdict::kHeld: result.held = 1; break;
-    case Verdict::kInconclusive: result.inconclusive[reason_of(run.detail)] = {.runs = 1, .seed = seed}; break;
+    case Verdict::kInconclusive: result.inconclusive[run.reason] = {.runs = 1, .seed = seed}; break;
     case Verdict::kViolated:
       result.violated = 1;
       result.failures.push_back(failure_of(document, run));
@@ -63,7 +63,7 @@ SwarmResult result_of(std::uint64_t seed, const Document& document, const RunRes
   if (result.of_file) {  // generated clusters are not measured
     if (const auto loss = data_loss(run.measures); loss && result.held > 0) result.passed_with_loss[*loss] = 1;
     for (const measure::NotModelled& gap : run.measures.not_modelled) {
-      result.not_modelled.emplace(gap.mechanism, SwarmResult::Gap{.runs = 1, .text = gap.text});
+      result.not_modelled.emplace(line(gap.mechanism), SwarmResult::Gap{.runs = 1, .text = gap.text});
     }
   }
   result.last = seed;
@@ -79,8 +79,7 @@ SwarmResult result_of(std::uint64_t seed, const Document& document, const RunRes
 }
 
 /// Adds up the runs under each name. The other members remain those of the first run.
-template <class Counted>
-void add_runs(std::map<std::string, Counted>& total, const std::map<std::string, Counted>& later) {
+template <class Map> void add_runs(Map& total, const Map& later) {
   for (const auto& [name, counted] : later) {
     if (const auto [known, is_new] = total.emplace(name, counted); !is_new) known->second.runs += counted.runs;
   }
@@ -128,21 +127,14 @@ std::vector<check::Marker> SwarmResult::unmet() const {
   return never;
 }
 
-Verdict SwarmResult::verdict() const {
-  if (fatal() > 0) return Verdict::kViolated;
-  return lacks_evidence() || !unmet().empty() ? Verdict::kInconclusive : Verdict::kHeld;
-}
-
-std::string reason_of(const std::string& detail) {
-  std::string reason;
-  for (const char c : detail.substr(0, detail.find(';'))) {
-    const bool digit = c >= '0' && c <= '9';
-    if (!digit)
-      reason += c;
-    else if (!reason.ends_with('N'))
-      reason += 'N';
-  }
-  return reason;
+Conclusion SwarmResult::conclusion(const PassRule& rule) const {
+  Evidence evidence{.passed = held, .failed = fatal(), .has_generated_scenarios = !of_file};
+  for (const auto& [reason, alike] : inconclusive) evidence.doubts[reason] = alike.runs;
+  for (const check::Marker marker : unmet()) evidence.doubts[{ReasonCode::kMarkerNotHit, line(marker)}];
+  // Otherwise a swarm in which every run ends with an allowed bug, or with an exemption, would pass.
+  const bool needs_a_pass = of_file || (allow_known_bugs && engine != SwarmEngine::kNative);
+  if (needs_a_pass && held == 0 && fatal() == 0) evidence.doubts[{ReasonCode::kNoRunPassed}];
+  return conclude(evidence, rule);
 }
 
 SwarmFailure failure_of(Document document, const RunResult& run) {
@@ -216,7 +208,7 @@ std::optional<SwarmResult> run_swarm_seed(std::uint64_t seed, const SwarmOptions
   if (stopped) return std::nullopt;
   if (!of_file) check_timeline(run);
   if (!of_file) exempt_epoch_lockout(run);
-  if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->mark_failure(document, run);
+  if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->apply(document, run);
   return result_of(seed, document, run, options);
 }
 

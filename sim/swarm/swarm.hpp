@@ -14,6 +14,7 @@
 #include "sim/check/marker.hpp"
 #include "sim/external/error.hpp"
 #include "sim/narrative/impact.hpp"
+#include "sim/run/pass_rule.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/support/document.hpp"
@@ -68,7 +69,7 @@ struct SwarmResult {
     std::uint64_t runs = 0;
     std::uint64_t seed = 0;  // of the first of them
   };
-  std::map<std::string, Alike> inconclusive;          // by reason
+  std::map<InconclusiveReason, Alike> inconclusive;
   std::map<std::string, std::uint64_t> faults;        // runs by kind of fault they had
   check::MarkerCounts markers{};                      // runs that met each
   std::vector<SwarmFailure> failures;                 // by seed
@@ -92,14 +93,9 @@ struct SwarmResult {
   [[nodiscard]] std::uint64_t unexplained() const;
   /// The number of violations that fail the swarm.
   [[nodiscard]] std::uint64_t fatal() const { return allow_known_bugs ? unexplained() : violated; }
-  /// Whether no run passed in a swarm where that does not already show as a violation.
-  [[nodiscard]] bool lacks_evidence() const {
-    return (of_file || (allow_known_bugs && engine != SwarmEngine::kNative)) && held == 0 && fatal() == 0;
-  }
   /// Markers that no run met, of a swarm that is large enough for each: what it draws has lost something.
   [[nodiscard]] std::vector<check::Marker> unmet() const;
-  /// Of the runs that it has: violated if `fatal`, inconclusive if `lacks_evidence` or `unmet`.
-  [[nodiscard]] Verdict verdict() const;
+  [[nodiscard]] Conclusion conclusion(const PassRule& rule) const;
 };
 
 struct SwarmOptions {
@@ -133,8 +129,6 @@ struct SwarmOptions {
 
 /// The violation of `run`, which `document` gave. The document needs a "replay" section with the seed.
 [[nodiscard]] SwarmFailure failure_of(Document document, const RunResult& run);
-/// The start of a message without its numbers, which is equal for runs that are inconclusive for the same reason.
-[[nodiscard]] std::string reason_of(const std::string& detail);
 
 /// The name of the known safety bug that is the run's violation, or an empty string.
 [[nodiscard]] std::string known_bug_of(const RunResult& run);

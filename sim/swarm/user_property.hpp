@@ -3,7 +3,6 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,19 +15,25 @@ namespace kraftsim::scenario {
 /// Takes the place of an invariant's name in results.
 inline constexpr std::string_view kPropertyFailure = "Property";
 
+/// What a property says of one run. It is inconclusive if it passed on a value that is only a lower bound.
+struct PropertyResult {
+  Verdict verdict = Verdict::kHeld;
+  std::string detail{};  // empty if it passed
+};
+
 struct UserProperty {
   std::string name;
-  /// Describes the failure of a document's run, or returns none. A swarm calls it from several threads.
-  std::function<std::optional<std::string>(const Document&, const RunResult&)> failure;
+  /// Evaluates the property on a document's run. A swarm calls it from several threads.
+  std::function<PropertyResult(const Document&, const RunResult&)> evaluate;
 
-  /// If the run lacks the property, makes that its violation and returns true.
-  bool mark_failure(const Document& document, RunResult& run) const {
-    std::optional<std::string> detail = failure(document, run);
-    if (!detail) return false;
-    run.verdict = Verdict::kViolated;
-    run.invariant = kPropertyFailure;
-    run.detail = *std::move(detail);
-    return true;
+  /// Gives the run the verdict of the property, unless that is a pass. Returns that verdict.
+  Verdict apply(const Document& document, RunResult& run) const {
+    PropertyResult result = evaluate(document, run);
+    if (result.verdict == Verdict::kViolated) run.set_violated(kPropertyFailure, std::move(result.detail));
+    if (result.verdict == Verdict::kInconclusive) {
+      run.set_inconclusive({ReasonCode::kPropertyOnLowerBound, name}, std::move(result.detail));
+    }
+    return result.verdict;
   }
 };
 

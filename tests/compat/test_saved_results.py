@@ -63,7 +63,7 @@ def test_format_1_is_merged_with_the_values_that_it_stores() -> None:
 
 def test_what_format_1_lacks_is_not_recorded_and_never_zero() -> None:
     text = kraftsim("merge", *FORMAT1).stdout
-    assert "KRaft: acknowledged records were lost in 4 of 4 runs, count not recorded" in text
+    assert "KRaft: acknowledged records lost in 4 of 4 runs, count not recorded" in text
     sides = json.loads(kraftsim("merge", *FORMAT1, "--format", "json").stdout)["sides"]
     table, summary = rows("merge", *FORMAT1, "--table", "runs"), rows("merge", *FORMAT1, "--format", "csv")
     for metric in ("records_lost", "unavailable_writing_longest", "metadata_lost", "zookeeper_writes"):

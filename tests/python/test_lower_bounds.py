@@ -79,13 +79,13 @@ def test_xarray_has_the_lower_bounds() -> None:
 def test_a_grid_shows_clients_and_labels_its_markers(cli: Cli) -> None:
     grid = ["--seeds", "1", "--grid", f"{NODES}={FOR_GOOD},{RECOVERS}"]
     text = cli("sweep", *grid).stdout
-    assert re.search(r"records lost.*unwritable.*unreadable", text)
+    assert re.search(r"longest produce outage.*longest consume outage", text, re.DOTALL)
     lost, recovered = (
         next(row for row in text.splitlines() if row.startswith(nodes)) for nodes in (FOR_GOOD, RECOVERS)
     )
     assert re.search(r"> 3[78]\.", lost) and ">" not in recovered
     chosen = cli("sweep", *grid, "--metric", "brokers_fenced").stdout
-    assert "unwritable" not in chosen and re.search(rf"^{re.escape(RECOVERS)} +\| +2 +2 ", chosen, re.MULTILINE)
+    assert "produce outage" not in chosen and re.search(rf"^{re.escape(RECOVERS)} +\| +2 +2 ", chosen, re.MULTILINE)
     markers = cli(
         "sweep", *grid, "--verbose", "--set", '/faults/1={"at": "1s", "restart": {"node": "active_controller"}}'
     ).stdout
@@ -172,10 +172,10 @@ def test_losses_lead_the_reports(cli: Cli, tmp_path: Path) -> None:
     scenario = kraftsim.load("clients_broker_paused").to_dict()
     sweep = kraftsim.sweep(scenario, "1-2")
     most = max(sweep.runs["records_lost"])
-    assert sweep.caveats[0].startswith(f"KRaft: acknowledged records were lost in 2 of 2 runs, up to {most:,} (seed")
+    assert sweep.caveats[0].startswith(f"KRaft: acknowledged records lost in 2 of 2 runs, up to {most:,} (seed")
     assert repr(sweep).startswith(sweep.caveats[0])
     for verb in ("sweep", "compare"):
         text = cli(verb, "--seeds", "1-2", "--html", "page.html", scenario=scenario).stdout
-        assert text.index("acknowledged records were lost") < text.index("p50")
-        assert "records were lost" in page_data((tmp_path / "page.html").read_text())["notes"][0]
-    assert "records were lost" in kraftsim.compare(scenario, seeds="1-2").caveats[0]
+        assert text.index("acknowledged records lost") < text.index("p50")
+        assert "records lost" in page_data((tmp_path / "page.html").read_text())["notes"][0]
+    assert "records lost" in kraftsim.compare(scenario, seeds="1-2").caveats[0]

@@ -260,7 +260,7 @@ std::string result_text(const std::vector<report::Side>& sides, const std::vecto
     case Format::kText:
       return report::compare_text(report::this_build(), what, summaries, comparison, text_options(arguments));
     case Format::kJson: return report::compare_json(report::this_build(), what, summaries, comparison);
-    case Format::kCsv: return report::compare_csv(summaries, error_of(comparison));
+    case Format::kCsv: return report::compare_csv(summaries, comparison);
     case Format::kOpenMetrics:
     case Format::kPerfetto:
     case Format::kMermaid: break;
@@ -326,7 +326,7 @@ int compare_main(const Arguments& arguments) {
     std::fputs("kraftsim: interrupted; the result covers the completed runs only\n", stderr);
     return kInterrupted;
   }
-  return exit_code(comparison_verdict(summaries, comparison));
+  return exit_code(comparison_conclusion(summaries, comparison, what.rule).verdict);
 }
 
 }  // namespace

@@ -83,7 +83,7 @@ explore::Settings settings_of(const Arguments& arguments) {
                              .to = time_option(arguments, "to"),
                              .settle = duration(arguments, "settle"),
                              .depth = arguments["depth"].as<int>(),
-                             .skips_equivalent = !flag(arguments, "keep-equivalent"),
+                             .keeps_equivalent = flag(arguments, "keep-equivalent"),
                              .allow_known_bugs = flag(arguments, "allow-known-bugs"),
                              .stop_at_first = flag(arguments, "stop-at-first")};
   if (arguments.contains("length")) settings.length = duration(arguments, "length");
@@ -193,7 +193,7 @@ int run(const Arguments& arguments) {
   const Ending early = outcome.engine_error ? Ending::kEngineError
                        : interrupted()      ? Ending::kInterrupted
                                             : Ending::kBudget;
-  Report report = report_of(*plan, parts, wanted, early);
+  Report report = report::exploration::report_of(*plan, parts, wanted, early);
   report.result.append(outcome.unfinished);
   report.command = command;
   report.kafka_home_argument = kafka_home_argument(arguments);
@@ -208,11 +208,11 @@ int run(const Arguments& arguments) {
   if (lost) throw OutputError(*lost);
   if (file) file->close();
   if (outcome.engine_error) return report_engine_error(*outcome.engine_error, "the result covers the completed runs");
-  if (save && (report.ending == Ending::kBudget || report.ending == Ending::kInterrupted)) {
+  if (save && (report.rule.ending == Ending::kBudget || report.rule.ending == Ending::kInterrupted)) {
     std::fputs("kraftsim: repeat the command to resume\n", stderr);
   }
   const bool has_failed = verdict(report) == scenario::Verdict::kViolated;
-  return report.ending == Ending::kInterrupted && !has_failed ? kInterrupted : exit_code(verdict(report));
+  return report.rule.ending == Ending::kInterrupted && !has_failed ? kInterrupted : exit_code(verdict(report));
 }
 
 }  // namespace

@@ -19,7 +19,7 @@
 #include "sim/cluster/faults/fault.hpp"
 #include "sim/cluster/target.hpp"
 #include "sim/measure/jmx.hpp"
-#include "sim/measure/tables.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
@@ -194,10 +194,26 @@ Listing services(const std::optional<std::string>&) {
 }
 
 Listing metrics(const std::optional<std::string>&) {
-  Listing listing{{"name", "unit", "per", "what", "kafka"}, {}, {"name", "unit", "per"}, "what", true};
+  Listing listing{
+      {"name", "unit", "per", "what", "kafka", "role", "subject", "title", "event"}, {}, {"name", "unit", "per", "role"},
+      "what", true};
   for (const measure::Metric& metric : measure::metrics()) {
     listing.rows.push_back({std::string(metric.name), line(metric.unit), std::string(metric.per),
-                            std::string(metric.what), std::string(metric.kafka)});
+                            std::string(metric.what), std::string(metric.kafka), line(metric.role),
+                            line(metric.subject), std::string(metric.title), metric.event ? line(*metric.event) : ""});
+  }
+  return listing;
+}
+
+Listing gaps(const std::optional<std::string>&) {
+  Listing listing{{"name", "when", "hides"}, {}, {"name"}, "when", true};
+  for (const measure::Gap& gap : measure::gaps()) {
+    std::string hidden;
+    for (std::size_t i = 0; i < measure::kSubjectNames.size(); ++i) {
+      const auto subject = static_cast<measure::Subject>(i);
+      if (gap.hides.contains(subject)) hidden += (hidden.empty() ? "" : ", ") + line(subject);
+    }
+    listing.rows.push_back({std::string(gap.name), std::string(gap.when), hidden});
   }
   return listing;
 }
@@ -273,7 +289,7 @@ constexpr Kind kKinds[] = {{"scenarios", scenarios}, {"faults", faults},   {"tar
                            {"config", config},       {"metrics", metrics}, {"tables", tables},
                            {"profiles", profiles},   {"services", services}, {"markers", markers},
                            {"invariants", invariants}, {"versions", versions}, {"jmx", jmx},
-                           {"mutants", mutants},     {"kafka-bugs", kafka_bugs}};
+                           {"mutants", mutants},     {"kafka-bugs", kafka_bugs}, {"gaps", gaps}};
 
 /// The heading of a column in text output. JSON output uses the column's name.
 std::string column_label(const std::string& column) {
@@ -418,7 +434,8 @@ Command list_command() {
           "  config       Kafka and ZooKeeper configuration keys\n"
           "  versions     changes between Kafka releases, as settings that a scenario's \"kafka\" field selects\n"
           "  services     operations that consume simulated CPU time\n"
-          "  metrics      metrics of a run\n"
+          "  metrics      metrics of a run, with the role and the subject of each\n"
+          "  gaps         behaviour that is not modelled, and the subjects that it hides\n"
           "  jmx          simulated JMX metrics and their Prometheus names\n"
           "  tables       result tables and their columns\n"
           "  invariants   invariants, their assumptions and the mutants that each one detected\n"

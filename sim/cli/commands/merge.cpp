@@ -45,7 +45,7 @@ int merge_exploration(const Arguments& arguments) {
 
 int merge_swarm(const Arguments& arguments) {
   expect_no_sweep_options(arguments, "a swarm's");
-  const auto [facts, parts] = merge_swarm_files(operands(arguments));
+  auto [facts, parts] = merge_swarm_files(operands(arguments));
   if (const ResultsOrigin origin = read_origin(operands(arguments).front());
       origin.simulator != report::simulator_id()) {
     announce(arguments, fmt::format("note: these runs were recorded by kraftsim {}; the simulator differs in this "
@@ -57,9 +57,9 @@ int merge_swarm(const Arguments& arguments) {
     missing.push_back(line(facts.seeds.slice({gap.first, gap.end - 1})));
   }
   scenario::SwarmResult result = parts.sum();
-  result.interrupted = !missing.empty();
+  if (!missing.empty()) facts.rule.ending = scenario::Ending::kPartsMissing;
   print_swarm(facts, result, arguments, output(arguments, "junit"));
-  return report_missing(missing, exit_code(result.verdict()));
+  return report_missing(missing, exit_code(result.conclusion(facts.rule).verdict));
 }
 
 int merge_sweep(const Arguments& arguments) {
@@ -79,11 +79,12 @@ int merge_sweep(const Arguments& arguments) {
              fmt::format("note: not recorded by kraftsim {}: {}", recorded_by, fmt::join(not_recorded, ", ")));
   }
   const SweepReport result(plan, points);
-  print(result.text({.seeds = plan.seeds,
-                     .interrupted = !missing.empty(),
-                     .samples = flag(arguments, "samples"),
-                     .recorded_by = recorded_by},
-                    arguments));
+  print(
+      result.text({.seeds = plan.seeds,
+                   .rule = {.ending = missing.empty() ? scenario::Ending::kComplete : scenario::Ending::kPartsMissing},
+                   .samples = flag(arguments, "samples"),
+                   .recorded_by = recorded_by},
+                  arguments));
   if (junit) junit->write(result.junit(missing.empty() ? "" : "seeds are missing"));
   return report_missing(missing, result.exit_code());
 }

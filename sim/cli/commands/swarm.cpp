@@ -248,13 +248,15 @@ int swarm_main(const Arguments& arguments) {
     lost = error;  // the result is said first
   }
   if (!engine_failed(result.engine_error)) result.engine_error.reset();
+  if (arguments.contains("shard")) facts.rule.ending = scenario::Ending::kShardComplete;
+  if (result.interrupted) facts.rule.ending = scenario::Ending::kInterrupted;
   print_swarm(facts, result, arguments, junit);
   if (lost) throw OutputError(*lost);
   if (file) file->close();
   if (result.engine_error) {
     return report_engine_error(*result.engine_error, fmt::format("the result covers {} completed runs", result.runs()));
   }
-  if (!result.interrupted || result.fatal() > 0) return exit_code(result.verdict());
+  if (!result.interrupted || result.fatal() > 0) return exit_code(result.conclusion(facts.rule).verdict);
   const char* const advice = save ? "; repeat the command to resume" : "";
   std::fputs(fmt::format("kraftsim: interrupted after {} runs{}\n", result.runs(), advice).c_str(), stderr);
   return kInterrupted;

@@ -73,6 +73,4 @@ std::int64_t Availability::partitions_with_loss() const {
   return sum;
 }
 
-bool Availability::is_open() const { return std::ranges::any_of(outages, &PartitionOutage::open); }
-
 }  // namespace kraftsim::measure

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "sim/measure/waves.hpp"
 
 namespace kraftsim::measure {
 
@@ -43,6 +44,11 @@ struct PartitionOutage {
   PartitionCondition condition{};  // the one that they spent the most time in
   PartitionGroup group{};
 };
+
+/// The longest wait among these partitions, as the wait of all of them.
+[[nodiscard]] inline PartitionWait wait_of(const PartitionOutage& outage) {
+  return {outage.from, outage.from + outage.longest, outage.group.partitions, !outage.open};
+}
 
 /// The number of unavailable partitions by condition, from this time until the next sample.
 struct AvailabilitySample {
@@ -86,8 +92,6 @@ struct Availability {
   /// The most partitions that were unavailable at one time.
   [[nodiscard]] std::int64_t peak() const;
   [[nodiscard]] std::int64_t partitions_with_loss() const;
-  /// Some partition was still unavailable at the end of the run.
-  [[nodiscard]] bool is_open() const;
 };
 
 }  // namespace kraftsim::measure

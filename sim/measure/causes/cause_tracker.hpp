@@ -79,6 +79,7 @@ class CauseTracker {
 
   // ---- the path of each kind of wait (wait_causes.cpp) ----
   [[nodiscard]] Causes behind_partition_outage(const Wave& wave) const;
+  [[nodiscard]] Causes behind_acks_all_outage(const Wave& wave) const;
   [[nodiscard]] Causes behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients,
                                            NodeId host) const;
   /// Of a partition that clients use: the broker that had last begun to lead it.

@@ -95,6 +95,35 @@ Causes CauseTracker::behind_partition_outage(const Wave& wave) const {
   return causes;
 }
 
+/// A partition waits for a replica that has just failed, or else its ISR has just become too small.
+Causes CauseTracker::behind_acks_all_outage(const Wave& wave) const {
+  const auto stops_replica = [](const Track& track) {
+    if (track.what == Blocked::kLinkCut) {
+      return !cluster::is_coordinator(track.node) && !cluster::is_coordinator(track.peer);
+    }
+    return cluster::is_broker(track.node) && track.is_replica() && track.what != Blocked::kRecovering;
+  };
+  const auto is_out = [](const Track& track) {
+    return track.is({Blocked::kFenced, Blocked::kRecovering, Blocked::kLeaderUnavailable});
+  };
+  const PartitionWait& longest = wave.longest();
+  Causes causes;
+  for (const Time start : {wave.from(), longest.from, wave.last_start()}) {
+    Causes found = log_.at(start, stops_replica, /*since=*/start);
+    if (found.empty()) found = log_.at(start, is_out, /*since=*/start);
+    if (found.empty()) found = log_.at(start, stops_replica);
+    if (found.empty()) found = log_.at(start, is_out);
+    merge(causes, found);
+  }
+  for (const Episode& shrink : episodes_.of(Kind::kIsrShrunk)) {
+    if (causes.empty() && shrink.at <= longest.to && shrink.to.value_or(shrink.at) + kNoticed >= longest.from) {
+      causes = {shrink.id};
+    }
+  }
+  merge(causes, log_.behind(longest.from, longest.to, is_without_controller));
+  return causes;
+}
+
 /// The leader's own obstructions come first. A fenced follower is outside the ISR, and matters only if that is why the
 /// partition is unavailable.
 Causes CauseTracker::behind_leadership(const Leadership& term, NodeId host, Time from, Time to,

@@ -111,7 +111,7 @@ std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts
   return csv;
 }
 
-std::string compare_csv(const std::vector<Summary>& sides, double error) {
+std::string compare_csv(const std::vector<Summary>& sides, const Comparison& comparison) {
   ENSURE_GE(sides.size(), 2U);
   std::string csv = "metric,unit,per";
   for (const Summary& summary : sides) {
@@ -119,25 +119,32 @@ std::string compare_csv(const std::vector<Summary>& sides, double error) {
       csv += "," + csv_field(fmt::format("{} {}", summary.side->label, column));
     }
   }
+  const auto of_variant = [&](std::size_t side, std::string_view column) {
+    return sides.size() == 2 ? std::string(column) : csv_field(fmt::format("{} {}", sides[side].side->label, column));
+  };
   for (std::size_t i = 1; i < sides.size(); ++i) {
     for (const std::string_view column : {"pairs", "difference", "difference_low", "difference_high", "ks"}) {
-      const bool alone = sides.size() == 2;
-      csv += "," + (alone ? std::string(column) : csv_field(fmt::format("{} {}", sides[i].side->label, column)));
+      csv += "," + of_variant(i, column);
     }
   }
   for (const Summary& summary : sides) csv += qualifier_names(summary.side->label + " ");
+  for (std::size_t i = 1; i < sides.size(); ++i) csv += "," + of_variant(i, "finding");
   csv += '\n';
   for (const measure::Metric& metric : measure::metrics()) {
     csv += fmt::format("{},{},{}", metric.name, line(metric.unit), metric.per);
     for (const Summary& summary : sides) csv += "," + quantiles(summary[metric.name]);
     for (std::size_t i = 1; i < sides.size(); ++i) {
-      const Difference d = difference(sides[0], sides[i], metric, error);
+      const Difference d = difference(sides[0], sides[i], metric, error_of(comparison));
       csv += fmt::format(",{}", d.pairs);
       csv += d.mean ? fmt::format(",{},{},{}", mean_data(d.mean->mean), mean_data(d.mean->low), mean_data(d.mean->high))
                     : ",,,";
       csv += d.ks ? fmt::format(",{:.6f}", *d.ks) : ",";
     }
     for (const Summary& summary : sides) csv += qualifiers(summary.of(metric.name), *summary.side);
+    for (std::size_t i = 1; i < sides.size(); ++i) {
+      const Versus* const versus = find_versus(comparison, i, metric);
+      csv += "," + (versus != nullptr ? line(versus->judged.finding) : "");
+    }
     csv += '\n';
   }
   return csv;

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/experiment/comparison.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/experiment/summary.hpp"
 #include "sim/report/data/json.hpp"
@@ -19,9 +20,8 @@ namespace kraftsim::report {
 [[nodiscard]] std::string samples_csv(const std::vector<Side>& sides, const SweepFacts& facts = {});
 /// One line per side and metric, with quantiles: what `sweep` prints.
 [[nodiscard]] std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts = {});
-/// One line per metric, all sides in it, and how each differs from the first: what `compare` prints. `error`: how often
-/// an interval may miss.
-[[nodiscard]] std::string compare_csv(const std::vector<Summary>& sides, double error = 0.05);
+/// One line per metric, all sides in it, and how each differs from the first: what `compare` prints.
+[[nodiscard]] std::string compare_csv(const std::vector<Summary>& sides, const Comparison& comparison);
 /// RFC 4180, with a header line; a missing number is an empty field.
 [[nodiscard]] std::string csv(const Frame& frame);
 

@@ -8,11 +8,14 @@
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/experiment/comparison_runner.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
 #include "sim/narrative/round_text.hpp"
 #include "sim/narrative/impact.hpp"
-#include "sim/measure/tables.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/report/comparison_notes.hpp"
+#include "sim/report/conclusion.hpp"
 #include "sim/report/data/availability_json.hpp"
 #include "sim/report/data/disk_json.hpp"
 #include "sim/report/data/engine_json.hpp"
@@ -130,10 +133,32 @@ Json lower_bounds_json(const measure::Measures& measures) {
   return bounds;
 }
 
+/// The metrics that have one value for each run.
+Json run_metrics_json(const measure::Measures& measures) {
+  Json values = Json::object();
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (metric.per != "run" || metric.is_alias() || missing_input(metric, measures)) continue;
+    if (const auto sample = metric.sample(measures, 0)) values[metric.name] = sample->value;
+  }
+  return values;
+}
+
+Json latencies_json(const measure::Measures& measures) {
+  Json latencies = Json::object();
+  for (const measure::Metric* metric : measure::latency_metrics()) {
+    latencies[metric->name] = quantiles_json(measure::Sorted(metric->samples(measures)));
+  }
+  return latencies;
+}
+
+Json reason_json(const RunResult& run) {
+  return run.verdict == scenario::Verdict::kInconclusive ? Json(line(run.reason.code)) : Json();
+}
+
 Json not_modelled_json(const measure::Measures& measures) {
   Json notes = Json::array();
   for (const measure::NotModelled& gap : measures.not_modelled) {
-    notes.push_back(Json{{"mechanism", gap.mechanism}, {"text", gap.text}});
+    notes.push_back(Json{{"mechanism", line(gap.mechanism)}, {"text", gap.text}});
   }
   return notes;
 }
@@ -183,6 +208,7 @@ Json one_run_json(const scenario::Scenario& scenario, const RunResult& run) {
           {"verdict", line(run.verdict)},
           {"invariant", or_null(run.invariant)},
           {"detail", text_or_null(run.detail)},
+          {"reason", reason_json(run)},
           {"violated_at_ns", violated ? Json(kraft::nanos(run.violated_at)) : Json()},
           {"digest", kraft::hex(run.digest)},
           {"events", run.events},
@@ -214,6 +240,8 @@ Json one_run_json(const scenario::Scenario& scenario, const RunResult& run) {
             {"unanswered", measures.operations.unanswered}}},
           {"unavailable_ns", unavailable_json(measures.unavailable)},
           {"partitions_unserved_most", measures.unavailable.partitions_most},
+          {"metrics", run_metrics_json(measures)},
+          {"latencies", latencies_json(measures)},
           {"lower_bounds", lower_bounds_json(measures)},
           {"not_modelled", not_modelled_json(measures)},
           {"expect", std::move(expectations)},
@@ -340,6 +368,7 @@ Json side_json(const Summary& summary, const SweepFacts& facts) {
                             {"verdict", line(run->verdict)},
                             {"invariant", or_null(run->invariant)},
                             {"detail", text_or_null(run->detail)},
+                            {"reason", reason_json(*run)},
                             {"digest", kraft::hex(run->digest)},
                             {"reproduce", reproduce_line(*side.scenario, *run)}});
   }
@@ -386,7 +415,7 @@ Json sweep_object(const Build& build, const SweepFacts& facts, const std::vector
   for (const Summary& side : sides) list.push_back(side_json(side, facts));
   return {{"kraftsim", build_json(build)},
           {"seeds", seeds_json(facts.seeds)},
-          {"interrupted", facts.interrupted},
+          {"interrupted", lacks_runs(facts.rule.ending)},
           {"sides", std::move(list)},
           {"recorded_by", text_or_null(facts.recorded_by)},
           {"caveats", caveat_sentences(sides)},
@@ -475,7 +504,9 @@ Json story_json(const measure::Measures& measures) {
 std::string run_json(const Build& build, const scenario::Scenario& scenario, const std::vector<RunResult>& runs) {
   ENSURE(!runs.empty());
   Json list = Json::array();
+  scenario::Verdict verdict = scenario::Verdict::kHeld;
   for (const RunResult& run : runs) {
+    verdict = worse_of(verdict, run.verdict);
     ENSURE_EQ(run.seed, runs.front().seed);
     list.push_back(one_run_json(scenario, run));
     add_engine_keys(scenario, run, list.back());
@@ -486,6 +517,7 @@ std::string run_json(const Build& build, const scenario::Scenario& scenario, con
   Json json{{"kraftsim", build_json(build)},
             {"scenario", scenario_json(scenario)},
             {"seed", std::to_string(runs.front().seed)},
+            {"verdict", line(verdict)},
             {"runs", std::move(list)}};
   if (runs.size() > 1) json["different_roles"] = different_roles_json(different_roles(scenario, runs));
   return dump(json);
@@ -500,6 +532,7 @@ scenario::Document seeds_json(const scenario::SeedList& seeds) {
 std::string sweep_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides) {
   Json json = sweep_object(build, facts, sides);
   json["different_roles"] = different_roles_json(different_roles(sides));
+  add_conclusion_keys(sweep_conclusion(sides, facts.rule), json);
   return dump(json);
 }
 
@@ -514,10 +547,14 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
   }
   Json outcomes = Json::array();
   Json also = Json::array();
+  Json differing = Json::array();
   for (std::size_t i = 0; i < sides.size(); ++i) {
     const Outcomes& of = comparison.outcomes[i];
     outcomes.push_back(
         {{"design", label(i)}, {"failover", of.failovers}, {"none", of.none}, {"unfinished", of.unfinished}});
+    for (const measure::Metric* metric : comparison.differing[i]) {
+      differing.push_back({{"design", label(i)}, {"metric", metric->name}});
+    }
     for (const scenario::Contrast& one : comparison.also_different[i]) {
       also.push_back({{"design", label(i)}, {"what", one.what}, {"baseline", one.a}, {"here", one.b}});
     }
@@ -553,13 +590,14 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
   for (const WorstRun& one : worst_runs(sides, comparison)) {
     worst.push_back({{"design", label(one.side)},
                      {"metric", one.metric->name},
-                     {"seed", std::to_string(one.run->seed)},
-                     {"reproduce", reproduce_line(*sides[one.side].side->scenario, *one.run)}});
+                     {"seed", std::to_string(one.seed)},
+                     {"reproduce", reproduce_line(*sides[one.side].side, one.seed)}});
   }
   return {{"baseline", label(0)},         {"matters", comparison.question.matters}, {"looks", std::move(looks)},
           {"enough", comparison.enough},  {"outcomes", std::move(outcomes)},        {"findings", std::move(findings)},
           {"limits", std::move(limits)},  {"also_different", std::move(also)},
           {"to_be_weighed", to_be_weighed(sides, labels)},
+          {"differing", std::move(differing)},
           {"worst", std::move(worst)},
           {"different_roles", different_roles_json(different_roles(sides))},
           {"quantiles", std::move(quantiles)},
@@ -576,6 +614,7 @@ std::string compare_json(const Build& build, const SweepFacts& facts, const std:
   Json json = sweep_object(build, facts, sides);
   json["differences"] = std::move(differences);
   json["comparison"] = comparison_json(sides, comparison);
+  add_conclusion_keys(comparison_conclusion(sides, comparison, facts.rule), json);
   return dump(json);
 }
 

@@ -35,7 +35,7 @@ namespace kraftsim::report {
 
 struct SweepFacts {
   scenario::SeedList seeds;
-  bool interrupted = false;
+  scenario::PassRule rule{};
   bool samples = false;  // with the raw lists, run by run
   std::string recorded_by{};  // the build that made the runs, if its simulator is not this one
   std::vector<const measure::Metric*> metrics{};  // that were asked for; none: the default of each format

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/narrative/impact.hpp"
-#include "sim/measure/tables.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 #include "sim/report/assessment/schema.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/report/data/schema_parts.hpp"
@@ -167,6 +167,7 @@ Json run() {
       {"verdict", verdicts()},
       {"invariant", maybe(text())},
       {"detail", maybe(text())},
+      {"reason", maybe(text())},
       {"violated_at_ns", value()},
       {"digest", ref("digest")},
       {"events", count()},
@@ -204,6 +205,8 @@ Json run() {
                                  {"partitions_longest", count()},
                                  {"commits", {{"type", "integer"}, {"deprecated", true}}}})},
       {"partitions_unserved_most", count()},
+      {"metrics", {{"type", "object"}, {"additionalProperties", integer()}}},
+      {"latencies", {{"type", "object"}, {"additionalProperties", ref("quantiles")}}},
       {"lower_bounds", {{"type", "object"}, {"additionalProperties", count()}}},
       {"not_modelled", list_of(object({{"mechanism", text()}, {"text", text()}}))},
       {"expect",
@@ -217,7 +220,7 @@ Json run() {
                                  {"core", list_of(integer())},
                                  {"took_ns", value()}}))},
       {"markers", ref("markers")},
-  }, {"data_loss", "impact"});
+  }, {"data_loss", "impact", "reason", "metrics", "latencies"});
 }
 
 Json election_round() {
@@ -327,8 +330,10 @@ Json side() {
                          {"verdict", verdicts()},
                          {"invariant", maybe(text())},
                          {"detail", maybe(text())},
+                         {"reason", maybe(text())},
                          {"digest", ref("digest")},
-                         {"reproduce", text()}});
+                         {"reproduce", text()}},
+                        {"reason"});
   Json happened = object(
       {{"runs", count()}, {"times", count()}, {"longest_ns", value()}, {"worst_seed", ref("seed")}, {"open", count()}});
   Json loss = object({{"metric", text()}, {"runs", count()}, {"most", value()}, {"worst_seed", ref("seed")}});
@@ -403,6 +408,7 @@ Json comparison() {
        {"also_different",
         list_of(object({{"design", text()}, {"what", text()}, {"baseline", text()}, {"here", text()}}))},
        {"to_be_weighed", list_of(text())},
+       {"differing", list_of(object({{"design", text()}, {"metric", {{"enum", metrics()}}}}))},
        {"worst", list_of(object({{"design", text()},
                                  {"metric", {{"enum", metrics()}}},
                                  {"seed", ref("seed")},
@@ -416,7 +422,8 @@ Json comparison() {
                                      {"p50_at_least", value()},
                                      {"p99_at_least", value()},
                                      {"missing", {{"enum", std::move(missing)}}}}))},
-       {"notes", list_of(text())}});
+       {"notes", list_of(text())}},
+      {"differing"});
 }
 
 /// Of a sweep or, with what follows from it, of a comparison.
@@ -436,8 +443,12 @@ Json sweep() {
                  {"digest", ref("digest")},
                  {"different_roles", different_roles_schema()},
                  {"differences", by_name(metrics(), std::move(difference))},
-                 {"comparison", comparison()}},
-                {"different_roles", "differences", "comparison"});
+                 {"comparison", comparison()},
+                 {"verdict", verdicts()},
+                 {"reasons",
+                  list_of(object({{"code", text()}, {"subject", text()}, {"runs", count()}, {"text", text()}}))},
+                 {"tolerated_runs", count()}},
+                {"different_roles", "differences", "comparison", "verdict", "reasons", "tolerated_runs"});
 }
 
 }  // namespace
@@ -449,9 +460,10 @@ std::string result_schema() {
   const Json run_object = object({{"kraftsim", ref("build")},
                                   {"scenario", ref("scenario")},
                                   {"seed", ref("seed")},
+                                  {"verdict", verdicts()},
                                   {"runs", list_of(ref("run"))},
                                   {"different_roles", different_roles_schema()}},
-                                 {"different_roles"});
+                                 {"different_roles", "verdict"});
   Json schema{
       {"$schema", "https://json-schema.org/draft/2020-12/schema"},
       {"title", "kraftsim result"},

@@ -1,6 +1,7 @@
 // The JSON of an exploration. Each example carries its whole scenario, so a program needs no file.
 #include "core/base/digest.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/report/conclusion.hpp"
 #include "sim/report/exploration/report.hpp"
 #include "sim/support/document.hpp"
 
@@ -89,10 +90,9 @@ std::string json(const Build& build, const Report& report) {
   Document all{{"kraftsim", {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}}},
                {"name", plan.name},
                {"reproduce", report.command},
-               {"verdict", line(verdict(report))},
-               {"complete", report.ending == Ending::kComplete},
-               {"interrupted", report.ending == Ending::kInterrupted},
-               {"budget_exhausted", report.ending == Ending::kBudget},
+               {"complete", report.rule.ending == Ending::kComplete},
+               {"interrupted", report.rule.ending == Ending::kInterrupted},
+               {"budget_exhausted", report.rule.ending == Ending::kBudget},
                {"seeds", plan.seeds},
                {"coordination", plan.modes},
                {"engine_release", text_or_none(plan.engine_release)},
@@ -120,6 +120,7 @@ std::string json(const Build& build, const Report& report) {
                {"events", result.events},
                {"digest", kraft::hex(result.digest)},
                {"wall_ns", report.wall_ns}};
+  add_conclusion_keys(conclusion(report), all);
   for (const explore::FailureGroup* group : failures(result)) all["failures"].push_back(failure_json(report, *group));
   for (const auto& [mode, metrics] : result.worst) {
     for (const auto& [metric, worst] : metrics) all["worst"].push_back(worst_json(report, mode, metric, worst));

@@ -6,10 +6,11 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/report/engine_notes.hpp"
 
 namespace kraftsim::report::exploration {
@@ -45,6 +46,19 @@ std::string window_text(const explore::FailingWindow& window) {
                      window.seed);
 }
 
+/// Keeps the outages that some run measured, and each other loss or recovery that some run had.
+void omit_harmless(Report& report) {
+  std::set<std::string> kept;
+  for (auto& [mode, metrics] : report.result.worst) {
+    std::erase_if(metrics, [&](const auto& each) {
+      const measure::Metric* const metric = measure::find_metric(each.first);
+      return each.second.value == 0 && metric != nullptr && !report.plan.reports_zero(*metric);
+    });
+    for (const auto& [metric, worst] : metrics) kept.insert(metric);
+  }
+  std::erase_if(report.plan.metrics, [&](const std::string& metric) { return !kept.contains(metric); });
+}
+
 }  // namespace
 
 std::string Report::file_of(const std::string& scenario) const {
@@ -55,39 +69,49 @@ std::string Report::file_of(const std::string& scenario) const {
 Report report_of(const explore::Plan& plan, const explore::Parts& parts, scenario::Positions wanted,
                  Ending if_incomplete) {
   Report report{.plan = plan, .result = parts.sum()};
+  if (plan.has_default_metrics) omit_harmless(report);
   if (parts.count_missing(wanted) > 0) {
-    report.ending = if_incomplete;
+    report.rule.ending = if_incomplete;
   } else if (plan.stop_at_first && report.result.has_fatal_failure(plan.allow_known_bugs)) {
-    report.ending = Ending::kFirstFailure;
+    report.rule.ending = Ending::kFirstFailure;
   } else if (wanted.count() < plan.positions()) {
-    report.ending = Ending::kShardComplete;
+    report.rule.ending = Ending::kShardComplete;
   }
   return report;
 }
 
-std::vector<std::string> doubts(const Report& report) {
+scenario::Conclusion conclusion(const Report& report) {
+  using scenario::ReasonCode;
   const explore::Result& result = report.result;
+  scenario::Evidence evidence{.passed = result.passed,
+                              .failed = result.has_fatal_failure(report.plan.allow_known_bugs) ? 1U : 0U};
+  for (const auto& [key, alike] : result.inconclusive) evidence.doubts[alike.reason] += alike.runs;
+  if (const auto run = std::ranges::find(report.plan.runs, true, &explore::PlannedRun::ended_early);
+      run != report.plan.runs.end()) {
+    evidence.doubts[{ReasonCode::kWindowNotCovered, fmt::format("seed {}", run->seed)}];
+  }
+  if (report.rule.ending == Ending::kComplete) {
+    if (result.passed == 0) evidence.doubts[{ReasonCode::kNoRunPassed}];
+    for (const auto& [expectation, runs] : result.decided) {
+      if (runs == 0) evidence.doubts[{ReasonCode::kNeverMeasured, expectation}];
+    }
+  }
+  return conclude(evidence, report.rule);
+}
+
+std::vector<std::string> doubts(const Report& report) {
   std::vector<std::string> all;
-  if (const auto why = why_incomplete(report.ending)) all.emplace_back(*why);
-  for (const auto& [reason, alike] : result.inconclusive) {
+  if (const auto why = why_incomplete(report.rule.ending)) all.emplace_back(*why);
+  for (const auto& [key, alike] : report.result.inconclusive) {
     all.push_back(fmt::format("Inconclusive in {}: {}. The first is {}.", count_text(alike.runs, "run", "runs"),
                               alike.text, example_text(report, alike.first)));
   }
-  if (const auto run = std::ranges::find(report.plan.runs, true, &explore::PlannedRun::ended_early);
-      run != report.plan.runs.end()) {
-    all.push_back(fmt::format("Without a placed fault, the run of seed {} ends before the window does.", run->seed));
-  }
-  if (report.ending != Ending::kComplete) return all;
-  if (result.passed == 0) all.emplace_back("No placement passed.");
-  for (const auto& [expectation, runs] : result.decided) {
-    if (runs == 0) all.push_back(fmt::format("No run had a value for the expectation '{}'.", expectation));
-  }
+  scenario::Conclusion others = conclusion(report);
+  std::erase_if(others.reasons, [](const auto& each) {
+    return each.second > 0 || each.first.code == scenario::ReasonCode::kRunsMissing;
+  });
+  for (std::string& sentence : others.sentences()) all.push_back(std::move(sentence));
   return all;
-}
-
-scenario::Verdict verdict(const Report& report) {
-  if (report.result.has_fatal_failure(report.plan.allow_known_bugs)) return scenario::Verdict::kViolated;
-  return doubts(report).empty() ? scenario::Verdict::kHeld : scenario::Verdict::kInconclusive;
 }
 
 std::string headline(const Report& report) {
@@ -120,13 +144,13 @@ std::vector<std::string> coverage(const Report& report) {
         "Depth 2: {} of a second fault, which cover the whole recovery from {} of the {} first faults.",
         placements_text(result.second_placements), count_text(result.recoveries), count_text(plan.placements())));
   }
-  if (report.ending == Ending::kShardComplete)
+  if (report.rule.ending == Ending::kShardComplete)
     all.emplace_back("This is one shard; 'kraftsim merge' gives the whole result.");
-  if (report.ending == Ending::kFirstFailure) all.emplace_back("The search stopped at its first failure.");
+  if (report.rule.ending == Ending::kFirstFailure) all.emplace_back("The search stopped at its first failure.");
   all.push_back(fmt::format(
       "{} over the instants of these seeds' runs, not over the order of messages or the timing after a fault. Other "
       "seeds vary those.",
-      report.ending == Ending::kComplete ? "The search is exhaustive" : "A complete search is exhaustive"));
+      report.rule.ending == Ending::kComplete ? "The search is exhaustive" : "A complete search is exhaustive"));
   all.insert(all.end(), plan.notes.begin(), plan.notes.end());
   return all;
 }

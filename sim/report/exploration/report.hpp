@@ -14,20 +14,12 @@
 
 namespace kraftsim::report::exploration {
 
-enum class Ending : std::uint8_t {
-  kComplete,
-  kShardComplete,
-  kFirstFailure,  // --stop-at-first
-  kBudget,
-  kInterrupted,
-  kEngineError,
-  kPartsMissing,
-};
+using scenario::Ending;
 
 struct Report {
   explore::Plan plan;
   explore::Result result;
-  Ending ending = Ending::kComplete;
+  scenario::PassRule rule{};
   std::string command{};              // that repeats the exploration
   std::string kafka_home_argument{};  // " --kafka-home DIR", which a command for a saved scenario needs too
   std::int64_t wall_ns = 0;
@@ -41,10 +33,10 @@ struct Report {
 [[nodiscard]] Report report_of(const explore::Plan& plan, const explore::Parts& parts, scenario::Positions wanted,
                                Ending if_incomplete);
 
-/// Why the absence of failures proves nothing; empty if it does.
+[[nodiscard]] scenario::Conclusion conclusion(const Report& report);
+[[nodiscard]] inline scenario::Verdict verdict(const Report& report) { return conclusion(report).verdict; }
+/// The reasons of the conclusion as sentences, with the first run of each, and the runs that were tolerated.
 [[nodiscard]] std::vector<std::string> doubts(const Report& report);
-/// Violated if a failure is not allowed, and otherwise inconclusive if there are doubts.
-[[nodiscard]] scenario::Verdict verdict(const Report& report);
 /// "25 of 1,203 placements failed, for 1 cause."
 [[nodiscard]] std::string headline(const Report& report);
 /// What was covered, and what was not.

@@ -55,7 +55,7 @@ std::string worst_text(const Report& report) {
     for (const std::string& metric : report.plan.metrics) {
       const std::string title = "Worst " + metric + (report.plan.modes.size() > 1 ? " in " + mode + " mode" : "");
       if (of_mode == report.result.worst.end() || !of_mode->second.contains(metric)) {
-        text += title + ": no run has a value\n\n";
+        if (!report.plan.has_default_metrics) text += title + ": no run has a value\n\n";
         continue;
       }
       const explore::Worst& worst = of_mode->second.at(metric);

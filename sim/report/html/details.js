@@ -1,26 +1,17 @@
 "use strict";
 // The tables at the end of a run's report: the election timeline, outages and latencies.
 
-function numbersOf(runs) {
-  const time = (pick) => (run) => (pick(run) ?? null) === null ? "no samples" : amount(pick(run));
-  const within = (area, cell) => (run) =>
-      (area === "metadata_operations" ? hasOperations(run) : isMeasured(run, area)) ? cell(run) : "not measured";
-  const outage = (name) => (run) => {
-    const bound = run.lower_bounds?.[`unavailable_${name}`];
-    return bound === undefined ? time((each) => each.unavailable_ns?.[name])(run) : `at least ${amount(bound)}`;
-  };
-  const operations = (key) => within("metadata_operations", (run) => count(run.operations?.[key] ?? 0));
+function numbersOf(runs, metrics) {
+  const perRun = ({name, unit}) => (run) =>
+      name in run.lower_bounds ? `at least ${amount(run.lower_bounds[name], unit)}`
+      : name in run.metrics ? amount(run.metrics[name], unit) : "not measured";
+  const quantile = ({name}, which) => (run) =>
+      run.latencies[name].count === 0 ? "no samples" : amount(run.latencies[name][which]);
   const rows = [
-    ["Longest controller outage", outage("controller_longest")],
-    ["Longest metadata write outage", within("metadata_operations", outage("changes_longest"))],
-    ["Longest partition outage", within("partitions", outage("partitions_longest"))],
-    ["Offline partitions, peak", within("partitions", (run) => count(run.partitions_unserved_most ?? 0))],
-    ["Commit latency, p50", time((run) => run.commit_latency_ns?.p50)],
-    ["Commit latency, p99", time((run) => run.commit_latency_ns?.p99)],
-    ["Metadata propagation, p50", time((run) => run.metadata_propagation_ns?.p50)],
-    ["Metadata propagation, p99", time((run) => run.metadata_propagation_ns?.p99)],
-    ["Successful metadata operations", operations("ok")],
-    ["Failed metadata operations", operations("failed")],
+    ...metrics.filter(({name}) => runs.some((run) => name in run.metrics))
+        .map((metric) => [labelOf(metric), perRun(metric)]),
+    ...metrics.filter(({name}) => name in runs[0].latencies).flatMap((metric) =>
+        ["p50", "p99"].map((which) => [`${labelOf(metric)}, ${which}`, quantile(metric, which)])),
     ["Simulated events", (run) => count(run.events)],
     ["Digest", (run) => element("code", {}, run.digest)],
   ];

@@ -19,11 +19,7 @@ function verdictOf({verdict, data_loss: loss}) {
 }
 
 const titleOf = (run) => run.title ?? SPELLED[run.coordination];
-const statusOf = (run, area) => run.impact?.find((row) => row.area === area)?.status;
-const isMeasured = (run, area) => statusOf(run, area) !== "not_simulated";
-/// The impact on metadata operations also covers commit latency, so it can be "affected" without any operation.
-const hasOperations = ({operations, unavailable_ns: total}) =>
-    operations.ok + operations.failed + operations.latency_ns.count + total.changes > 0;
+const NOTICED_NS = 2e8;  // kNoticed in sim/measure/waves.hpp
 
 /// Why the run did not pass, as a list of at most one note.
 function failureOf(run) {
@@ -85,35 +81,30 @@ function factsOf(run, cluster, seed) {
       element("div", {data: {fact}}, element("dt", {}, label), element("dd", {}, String(value)))));
 }
 
+/// Every outage that the run measured, each other loss or recovery that it had, and the latencies.
 function figuresOf(run, metrics) {
-  const label = (name) => labelOf(metrics.find((metric) => metric.name === name));
-  const absent = (metric, text) => statOf(label(metric), text, "", {metric, state: "absent"});
-  const outage = (metric, area, ns, hint) => {
-    const bound = run.lower_bounds[metric];
-    if (bound === 0) return absent(metric, "unknown");
+  const harm = (metric) => {
+    const {name, unit} = metric, value = run.metrics[name], bound = run.lower_bounds[name];
+    const total = metrics.find((other) => other.parent === name && other.unit === unit);
+    if (bound === 0) return statOf(labelOf(metric), "unknown", "", {metric: name, state: "absent"});
     if (bound) {
-      return statOf(label(metric), `≥\u00a0${amount(bound)}`, "lower bound",
-          {metric, tone: "bad", state: "lower_bound"});
+      return statOf(labelOf(metric), `≥\u00a0${amount(bound, unit)}`, "lower bound",
+          {metric: name, tone: "bad", state: "lower_bound"});
     }
-    if (!isMeasured(run, area)) return absent(metric, "not measured");
-    const tone = ns > 0 && statusOf(run, area) === "affected" ? "warn" : undefined;
-    return statOf(label(metric), amount(ns), ns > 0 ? hint : "no outage", {metric, tone});
+    const hint = value === 0 ? "no outage" : total ? `${amount(run.metrics[total.name])} in total` : "";
+    const isNoticed = value >= (unit === "count" ? 1 : NOTICED_NS);
+    return statOf(labelOf(metric), amount(value, unit), hint, {metric: name, tone: isNoticed ? "warn" : undefined});
   };
-  const latency = (metric, {count: samples, p50, p99}, more = "") => samples === 0 ? absent(metric, "no samples")
-      : statOf(label(metric), amount(p50), `median; p99 ${amount(p99)}${more}`, {metric});
-  const {unavailable_ns: total, operations} = run;
-  const writing = run.timeline.unavailable.filter(({what}) => what === "writing");
-  return element("dl", {className: "stats"},
-      outage("unavailable_controller", "controller", total.controller, `longest ${amount(total.controller_longest)}`),
-      !hasOperations(run) ? absent("unavailable_changes", "not measured") :
-      outage("unavailable_changes", "metadata_operations", total.changes, `longest ${amount(total.changes_longest)}`),
-      outage("unavailable_partitions_longest", "partitions", total.partitions_longest,
-          `peak ${count(run.partitions_unserved_most)} offline`),
-      outage("unavailable_writing_longest", "producers", writing.reduce((ns, row) => Math.max(ns, row.longest_ns), 0),
-          "of a single partition"),
-      latency("commit_latency", run.commit_latency_ns),
-      latency("operation_latency", operations.latency_ns,
-          "operation_latency" in run.lower_bounds ? "; includes lower bounds" : ""));
+  const latency = (metric) => {
+    const {count: samples, p50, p99} = run.latencies[metric.name];
+    const more = metric.name in run.lower_bounds ? "; includes lower bounds" : "";
+    if (samples === 0) return [];
+    return [statOf(labelOf(metric), amount(p50), `median; p99 ${amount(p99)}${more}`, {metric: metric.name})];
+  };
+  const isShown = (metric) =>
+      isOutage(metric) ? metric.name in run.metrics : isHarm(metric) && run.metrics[metric.name] > 0;
+  return element("dl", {className: "stats"}, ...metrics.filter(isShown).map(harm),
+      ...metrics.filter(({name}) => name in run.latencies).flatMap(latency));
 }
 
 function statusRowOf(data, label, look, text) {

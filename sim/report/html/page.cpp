@@ -123,12 +123,11 @@ using Notable = std::pair<std::size_t, std::string>;
 std::vector<Notable> notable(const std::vector<RunValues>& runs) {
   std::vector<std::size_t> order(runs.size());
   std::iota(order.begin(), order.end(), 0U);
-  const measure::Metric& outage = *measure::find_metric("unavailable_controller_longest");
+  const measure::Metric& outage = longest_outage(runs);
   const auto longest = [&](std::size_t i) { return runs[i].of(outage).observed.value_or(measure::RunValue{}).mean; };
   std::ranges::stable_sort(order, {}, longest);
   if (order.empty()) return {};
-  std::vector<Notable> found{{order[(order.size() - 1) / 2], "median run"},
-                             {order.back(), "longest controller outage"}};
+  std::vector<Notable> found{{order[(order.size() - 1) / 2], "median run"}, {order.back(), std::string(outage.title)}};
   const auto failed = std::ranges::find_if(runs, [](const RunValues& run) { return run.failure.has_value(); });
   if (failed != runs.end()) {
     found.emplace_back(static_cast<std::size_t>(failed - runs.begin()), "first run that did not pass");
@@ -242,6 +241,7 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   many["passes_with_loss"] = passes_with_loss(sides);
   many["preferred"] = Document::array();
   for (const measure::Metric* metric : source.requested) many["preferred"].push_back(metric->name);
+  many["varying"] = varying_metric(sides).name;
   if (comparison != nullptr) {
     many["comparison"] = comparison_for_page(sides, *comparison);
     many["means"] = compared_means(sides, *comparison);
@@ -255,9 +255,12 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
 Document metrics_for_page() {
   Document list = Document::array();
   for (const measure::Metric& metric : measure::metrics()) {
-    if (!metric.alias_of.empty()) continue;
+    if (metric.is_alias()) continue;
     list.push_back({{"name", metric.name},
-                    {"label", words(metric)},
+                    {"label", metric.title},
+                    {"role", line(metric.role)},
+                    {"subject", line(metric.subject)},
+                    {"parent", metric.parent},
                     {"what", metric.what},
                     {"unit", line(metric.unit)},
                     {"per", metric.per},

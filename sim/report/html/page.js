@@ -126,7 +126,7 @@ function tell(next, stay = false) {
   const main = document.getElementById("runs"), wasOpen = main.querySelector(".numbers")?.open ?? false;
   main.replaceChildren(...result.runs.map((run, i) => sectionOf(run, about.details?.[i])),
       ...about.details ? [] : [keyOf()], ...result.runs.flatMap(electionsOf),
-      Object.assign(numbersOf(result.runs), {open: wasOpen}));
+      Object.assign(numbersOf(result.runs, about.metrics), {open: wasOpen}));
   show(stay && view ? view : trouble ?? whole);
 }
 

@@ -29,7 +29,7 @@ class Spread {
     this.rows = [];
     this.chosen = null;
     this.preferred = [];  // names of the metrics to open with
-    this.fallback = "unavailable_controller_longest";
+    this.fallback = null;  // the name of the metric to open with if no outage is unfinished
     this.overviewOf = null;  // makes an element from the rows, which is shown above the dots
     this.overview = element("div", {});
     this.select = element("select", {className: "metric"});
@@ -79,10 +79,9 @@ class Spread {
   }
   first() {
     // An outage that had not ended comes first.
-    const outages = ["controller", "writing", "reading", "partitions", "changes"].map((what) => `unavailable_${what}_longest`);
-    const liked = [...this.preferred,
-                   ...outages.filter((name) => this.sides.some(({open}) => open[name]?.includes(true))),
-                   this.fallback, "controller_failover"];
+    const outages = this.metrics.filter(isOutage).map(({name}) => name);
+    const isUnfinished = (name) => this.sides.some(({open}) => open[name]?.includes(true));
+    const liked = [...this.preferred, ...outages.filter(isUnfinished), this.fallback, ...outages];
     return liked.find((name) => this.metrics.some((one) => one.name === name)) ?? this.metrics[0]?.name;
   }
   text(value, isOpen = false) {

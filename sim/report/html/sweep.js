@@ -48,7 +48,7 @@ function tellMany(about, many) {
     else status.replaceChildren(`Seed ${seed} is not embedded in this report. To view it: `, commandOf(side, seed));
   });
   const parameters = sides[0].point.length;
-  if (parameters > 0) spread.fallback = "unavailable_controller";  // as in the text report of a grid
+  spread.fallback = many.varying;
   if (parameters === 2) spread.overviewOf = (rows) => heatMapsOf(rows, spread.text.bind(spread), spread.pick);
   const differing = (comparison?.findings ?? []).filter(({finding}) => ["better", "worse"].includes(finding));
   spread.preferred = [...many.preferred, ...differing.map(({metric}) => metric)];

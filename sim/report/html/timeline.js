@@ -3,7 +3,7 @@
 
 const LANE = 24;  // pixels, as in the style sheet
 const MISSED = {controller: "no controller", changes: "metadata writes", partitions: "offline partitions",
-                writing: "producers", reading: "consumers"};
+                acks_all: "acks=all writes", writing: "producers", reading: "consumers"};
 // Every look has a pattern or a tone of its own: colour alone says nothing.
 const LOOKS = {
   active: {fill: "--active", ink: "--on-active", says: "active controller"},

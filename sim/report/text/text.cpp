@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "core/base/digest.hpp"
+#include "sim/measure/catalogue/queries.hpp"
 #include "sim/narrative/impact.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/report/engine_notes.hpp"
@@ -38,31 +39,26 @@ std::string verdict_text(const RunResult& run, const Paint& paint) {
 std::string latencies_text(const measure::Measures& measures) {
   Table table({kLeft, kRight, kRight, kRight, kRight, kRight});
   table.row({"latency", "count", "p50", "p90", "p99", "max"});
-  const auto row = [&](std::string name, const measure::Sorted& samples) {
+  const auto row = [&](std::string_view name, const measure::Censored& samples) {
     if (samples.count() == 0) return;
-    table.row({std::move(name), count_text(samples.count()), duration_text(samples.quantile(500'000)),
-               duration_text(samples.quantile(900'000)), duration_text(samples.quantile(990'000)),
-               duration_text(samples.max())});
-  };
-  for (const std::string_view name : {"commit_lingered", "commit_leader_durable", "commit_replicated",
-                                      "commit_latency"}) {
-    row(std::string(name), measure::Sorted(measure::find_metric(name)->samples(measures)));
-  }
-  const auto during = measure::commit_latency(measures, measure::When::kDuring);
-  const auto after = measure::commit_latency(measures, measure::When::kAfter);
-  if (during.count() + after.count() > 0) {
-    row("  before the first fault", measure::commit_latency(measures, measure::When::kBefore));
-    row("  during faults", during);
-    row("  after faults", after);
-  }
-  for (const char* const name : {"metadata_propagation", "operation_latency"}) {
-    const measure::Censored took(measure::find_metric(name)->observed(measures));
-    if (took.count() == 0) continue;
     const auto cell = [&](std::uint32_t millionths) {
-      const measure::Sample sample = *took.quantile(millionths);
+      const measure::Sample sample = *samples.quantile(millionths);
       return (sample.open ? "> " : "") + duration_text(sample.value);
     };
-    table.row({name, count_text(took.count()), cell(500'000), cell(900'000), cell(990'000), cell(1'000'000)});
+    table.row({std::string(name), count_text(samples.count()), cell(500'000), cell(900'000), cell(990'000),
+               cell(1'000'000)});
+  };
+  for (const measure::Metric* latency : measure::latency_metrics()) {
+    for (const measure::Metric* stage : stages_of(*latency)) {
+      row(stage->name, measure::Censored(stage->observed(measures)));
+    }
+    row(latency->name, measure::Censored(latency->observed(measures)));
+    if (latency->per != "batch") continue;
+    const auto at = [&](measure::When when) { return measure::Censored(measure::commit_latency(measures, when)); };
+    if (at(measure::When::kDuring).count() + at(measure::When::kAfter).count() == 0) continue;
+    row("  before the first fault", at(measure::When::kBefore));
+    row("  during faults", at(measure::When::kDuring));
+    row("  after faults", at(measure::When::kAfter));
   }
   return table.text(2);
 }
@@ -95,23 +91,17 @@ std::string data_errors_text(const measure::Data& data) {
 
 std::string unavailable_text(const measure::Measures& measures) {
   Table table({kLeft, kRight, kRight});
-  table.row({"outage", "longest", "total"});
+  table.row({"loss, outage or recovery", "value", "total"});
   bool any = false;
-  const auto cell = [&](std::string_view metric) {
-    const measure::Metric* const known = measure::find_metric(metric);
-    const auto sample = known != nullptr ? known->sample(measures, 0) : std::nullopt;
-    return sample ? sample_text(sample, known->unit) : std::string();
+  const auto cell = [&](const measure::Metric* metric) {
+    const auto sample = metric != nullptr ? metric->sample(measures, 0) : std::nullopt;
+    return sample ? sample_text(sample, metric->unit) : std::string();
   };
-  const auto row = [&](std::string what, std::string_view longest, std::string_view sum) {
-    if (measure::find_metric(longest)->value(measures, 0).value_or(0) == 0) return;
-    table.row({std::move(what), cell(longest), cell(sum)});
+  for (const measure::Metric* harm : measure::harm_metrics()) {
+    if (harm->value(measures, 0).value_or(0) == 0) continue;
+    table.row({std::string(harm->title), cell(harm), cell(total_of(*harm))});
     any = true;
-  };
-  row("controller", "unavailable_controller_longest", "unavailable_controller");
-  row("metadata writes", "unavailable_changes_longest", "unavailable_changes");
-  row("partition leaders", "unavailable_partitions_longest", "unavailable_partitions");
-  row("producers, per partition", "unavailable_writing_longest", "");
-  row("consumers, per partition", "unavailable_reading_longest", "");
+  }
   return any ? table.text(2) : "";
 }
 
@@ -160,7 +150,7 @@ std::string run_caveats_text(const scenario::Scenario& scenario, const RunResult
   std::vector<std::string> shared;
   for (const measure::NotModelled& gap : run.measures.not_modelled) {
     if (std::ranges::count(first.measures.not_modelled, gap.text, &measure::NotModelled::text) > 0) {
-      std::ranges::replace(shared.emplace_back(gap.mechanism), '_', ' ');
+      std::ranges::replace(shared.emplace_back(line(gap.mechanism)), '_', ' ');
     } else {
       own.push_back(gap);
     }

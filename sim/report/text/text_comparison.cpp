@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/base/check.hpp"
 #include "sim/experiment/comparison.hpp"
@@ -76,7 +77,7 @@ std::string numbers_text(const Comparison& comparison, const std::vector<std::st
   for (const MetricQuantiles& row : comparison.quantiles) {
     const Metric& metric = *row.metric;
     if (!options.verbose && std::ranges::count(comparison.metrics, &metric) == 0) continue;
-    if (row.side == 0) table.row({words(metric)});
+    if (row.side == 0) table.row({std::string(metric.title)});
     std::vector<std::string> cells{"  " + names[row.side], sample_text(row.p50, metric.unit),
                                    sample_text(row.p99, metric.unit)};
     if (row.missing) {
@@ -93,27 +94,45 @@ std::string numbers_text(const Comparison& comparison, const std::vector<std::st
   return table.text();
 }
 
+/// For a variant whose compared metrics all equal the baseline's. Only identical runs show that nothing has changed.
+std::string no_difference_sentence(const std::vector<Summary>& sides, const Comparison& comparison, std::size_t side) {
+  if (!comparison.question.metrics.empty()) return "No difference in any run: the requested metrics are unchanged.";
+  std::vector<std::string_view> others;
+  for (const Metric* metric : comparison.differing[side]) others.push_back(metric->name);
+  if (others.empty() && sides[side].digest == sides.front().digest) {
+    return "No difference in any run: the change has no effect in this scenario.";
+  }
+  const std::string compared = comparison.metrics.empty()
+                                   ? "Neither variant has an outage, a loss or a metadata write."
+                                   : "The losses, outages and latencies are the same in every run.";
+  if (others.empty()) return compared + " The runs differ, but not in anything that a metric measures.";
+  return fmt::format("{} These other metrics differ, and --metric compares them: {}.", compared,
+                     fmt::join(others, ", "));
+}
+
 /// The findings for one variant, one row for each metric.
 std::string answer_text(const std::vector<Summary>& sides, const Comparison& comparison,
                         const std::vector<std::string>& names, std::size_t side, const Paint& paint) {
-  const auto same = [&](const Versus& versus) {
-    const auto& difference = versus.judged.difference;
-    return versus.side != side ||
-           (difference && difference->low == 0 && difference->high == 0 && !versus.judged.has_lower_bounds());
-  };
   const double percent = 100 * comparison.question.matters;
   Table table({kLeft, kRight, kLeft});
   double seeds = 0;  // that it takes
   bool has_uncompared = false;
+  const auto is_exactly_equal = [&](const Versus& versus) {
+    return versus.side != side || (versus.judged.difference && !versus.judged.has_lower_bounds() &&
+                                   std::ranges::count(comparison.differing[side], versus.metric) == 0);
+  };
+  const bool all_are_equal = std::ranges::all_of(comparison.versus, is_exactly_equal);
   for (const Metric* metric : comparison.metrics) {
     const Versus* versus = find_versus(comparison, side, *metric);
     if (versus == nullptr) {
       has_uncompared = true;
-      table.row({words(*metric), "-", paint.doubtful("not compared")});
+      table.row({std::string(metric->title), "-", paint.doubtful("not compared")});
       continue;
     }
+    // Beside a difference, an unchanged metric that the user did not request is left to the table of all metrics.
+    if (!all_are_equal && comparison.question.metrics.empty() && is_exactly_equal(*versus)) continue;
     const measure::Judged& judged = versus->judged;
-    table.row({words(*metric), judged.difference ? mean_difference_text(judged, metric->unit) : "-",
+    table.row({std::string(metric->title), judged.difference ? mean_difference_text(judged, metric->unit) : "-",
                finding_text(judged.finding, paint) +
                    (judged.finding == Finding::kAlike ? fmt::format(" (within {:g} %)", percent) : "")});
     if (judged.finding != Finding::kOpen || judged.pairs == 0 || judged.has_lower_bounds()) continue;
@@ -122,17 +141,13 @@ std::string answer_text(const std::vector<Summary>& sides, const Comparison& com
     seeds = std::max(seeds, std::ceil(static_cast<double>(judged.wanted) * runs_per_pair));
   }
   std::string text = paragraph(fmt::format("{} compared with {} (mean difference):", names[side], baseline_of(names)));
-  if (comparison.metrics.empty()) {
-    text += paragraph("No difference: neither variant has an outage, a loss or a metadata write.", 2);
-  } else if (!has_uncompared && std::ranges::all_of(comparison.versus, same)) {
-    const bool is_decided = seeds == 0;  // no row is open
-    const char* const consequence = comparison.question.metrics.empty() ? "the change has no effect in this scenario"
-                                                                        : "the requested metrics are unchanged";
-    text += paragraph(is_decided ? fmt::format("No difference in any run: {}.", consequence)
-                                 : "Inconclusive: no run differs, but there are too few runs to show equivalence.",
-                      2);
-  } else {
+  if (has_uncompared || !all_are_equal) {
     text += table.text(2);
+  } else if (seeds > 0) {  // a row is open
+    text += paragraph("Inconclusive: no run differs in the compared metrics, but there are too few runs to show "
+                      "equivalence.", 2);
+  } else {
+    text += paragraph(no_difference_sentence(sides, comparison, side), 2);
   }
   if (seeds > static_cast<double>(sides.front().side->runs.size())) {
     text += paragraph(fmt::format("Detecting a difference of {:g} % requires about {} seeds.", percent,
@@ -191,12 +206,9 @@ std::string also_text(const Comparison& comparison, const std::vector<std::strin
 std::string limits_text(const Comparison& comparison, const std::vector<std::string>& names, const Paint& paint) {
   std::string text;
   for (const LimitKept& kept : comparison.limits) {
-    const std::string verdict = !kept.has_values ? paint.doubtful("inconclusive (the metric has no samples)")
-                                : !kept.held && kept.has_lower_bounds
-                                    ? paint.doubtful("inconclusive (a value is only a lower bound)")
-                                : !kept.held ? paint.doubtful("inconclusive (more seeds are needed)")
-                                : *kept.held ? paint.good("passed")
-                                             : paint.bad("exceeded");
+    const std::string undecided = "inconclusive (" + scenario::InconclusiveReason{kept.why_undecided}.text() + ")";
+    const std::string verdict =
+        !kept.held ? paint.doubtful(undecided) : *kept.held ? paint.good("passed") : paint.bad("exceeded");
     text += fmt::format("Limit {} for {}: {}\n", kept.limit, names[kept.side], verdict);
   }
   return text;
@@ -243,9 +255,9 @@ std::string worst_text(const std::vector<Summary>& sides, const Comparison& comp
   const std::vector<WorstRun> runs = worst_runs(sides, comparison);
   if (runs.empty()) return {};
   std::string text =
-      paragraph(fmt::format("To reproduce each configuration's worst run by {}:", words(*runs[0].metric)));
+      paragraph(fmt::format("To reproduce each configuration's worst run by {}:", runs[0].metric->title));
   for (const WorstRun& worst : runs) {
-    text += "  " + report::reproduce_line(*sides[worst.side].side->scenario, *worst.run) + '\n';
+    text += "  " + report::reproduce_line(*sides[worst.side].side, worst.seed) + '\n';
   }
   return '\n' + text;
 }

@@ -9,6 +9,8 @@
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "sim/experiment/compared_metrics.hpp"
+#include "sim/experiment/comparison_runner.hpp"
+#include "sim/report/conclusion.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/clients_text.hpp"
@@ -107,7 +109,11 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
   if (!sides.front().side->point.empty()) breakdown = count_text(sides.size(), "configuration", "configurations");
   std::string text = fmt::format("{} ({}){}.", count_text(runs, "run", "runs"), breakdown,
                                  options.verbose ? ", " + count_text(events, "event", "events") + " simulated" : "");
-  if (facts.interrupted) text += " Interrupted: only completed runs are included.";
+  if (facts.rule.ending == scenario::Ending::kPartsMissing) {
+    text += " Some seeds are missing.";
+  } else if (lacks_runs(facts.rule.ending)) {
+    text += " Interrupted: only completed runs are included.";
+  }
   text += '\n';
   std::string over_sweep;
   for (const Summary& summary : sides) {
@@ -309,7 +315,7 @@ std::string metrics_text(const SweepFacts& facts, const Summary& summary, const 
   bool has_rows = false;
   for (const Samples& samples : summary.metrics) {
     const Metric& metric = *samples.metric;
-    if (!metric.alias_of.empty() || !facts.shows(metric)) continue;
+    if (metric.is_alias() || !facts.shows(metric)) continue;
     const std::optional<Missing> missing = why_missing(summary, metric);
     const bool is_default = missing ? missing == Missing::kNotRecorded
                                     : options.verbose || std::ranges::count(main, &metric) > 0;
@@ -326,7 +332,7 @@ std::string metrics_text(const SweepFacts& facts, const Summary& summary, const 
   const char* const nothing =
       summary.side->runs.empty()
           ? "No run completed.\n"
-          : "No run had an outage of the controller, or of a topic or client that the scenario has.\n";
+          : "No run had a loss, or an outage of the controller or of a topic or client that the scenario has.\n";
   return heading(shown_title(*summary.side) + ": metrics", Paint(options.colour)) + (has_rows ? table.text() : nothing);
 }
 
@@ -405,7 +411,8 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
                        const TextOptions& options) {
   ENSURE(!sides.empty());
   const Paint paint(options.colour);
-  std::string text = head_text(facts, sides, paint) + '\n' + verdicts_text(facts, sides, options) + '\n';
+  std::string text = head_text(facts, sides, paint) + '\n' + verdicts_text(facts, sides, options) +
+                     conclusion_text(sweep_conclusion(sides, facts.rule)) + '\n';
   std::string caveats;
   for (const std::string& sentence : caveat_sentences(sides)) caveats += paragraph(sentence);
   caveats += paragraph(assumptions_sentence(sides));
@@ -438,7 +445,9 @@ std::string compare_text(const Build& build, const SweepFacts& facts, const std:
     for (const Summary& summary : sides) text += phases_text(summary, paint) + '\n';
     if (const std::string chart = chart_text(sides[0], sides[1], paint); !chart.empty()) text += chart + '\n';
   }
-  return text + verdicts_text(facts, sides, options) + digest_text(sides) + failures_text(build, sides, options);
+  return text + verdicts_text(facts, sides, options) +
+         conclusion_text(comparison_conclusion(sides, comparison, facts.rule)) + digest_text(sides) +
+         failures_text(build, sides, options);
 }
 
 }  // namespace kraftsim::report

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/run/run.hpp"
 
 namespace kraftsim::report {

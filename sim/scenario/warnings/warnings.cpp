@@ -18,7 +18,7 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/kraft/config_keys.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/zookeeper/config.hpp"
 #include "sim/zookeeper/initial_tree.hpp"

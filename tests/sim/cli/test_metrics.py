@@ -38,10 +38,10 @@ def test_commit_latency_is_compared_by_stage_if_there_are_writes(write: Any) -> 
     found = json.loads(output(*arguments, "--format", "json"))["comparison"]
     rows = {(row["metric"], row["design"]): row for row in found["quantiles"]}
     assert [metric for metric, design in rows if design == "KRaft"] == [
-        "operation_latency",
         "commit_latency",
         *STAGES,
         "metadata_propagation",
+        "operation_latency",
     ]
     assert rows["commit_lingered", "KRaft"]["p50"] > rows["commit_lingered", "ZooKeeper"]["p99"] == 0
     assert "commit_latency" in [row["metric"] for row in found["findings"]]

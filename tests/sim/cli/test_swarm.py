@@ -49,4 +49,4 @@ def test_shrinking_and_replaying(write, tmp_path):
 
 def test_the_junit_file_of_an_interrupted_swarm_has_an_error(tmp_path):
     code, _, _ = interrupt(["swarm", "--for", "10m", "--jobs", "1", "--junit", str(tmp_path / "s.xml")], after=0.3)
-    assert code == 130 and '<error message="the swarm was interrupted"' in (tmp_path / "s.xml").read_text()
+    assert code == 130 and '<error message="the search was interrupted"' in (tmp_path / "s.xml").read_text()

@@ -13,14 +13,15 @@ namespace {
 TEST_CASE("lost metadata precedes what is not modelled, and both precede the figures, also after saving") {
   const scenario::Scenario scenario = fixture::scenario();
   scenario::SweepResult result = fixture::sweep(3);
-  result.runs[0].measures.not_modelled = {{.mechanism = "log_recovery", .text = "log recovery takes no time"}};
+  result.runs[0].measures.not_modelled = {
+      {.mechanism = measure::GapId::kLogRecovery, .text = "log recovery takes no time"}};
   result.runs[1].measures.metadata_lost = 2;
   result.runs[5].measures.metadata_lost = 7;
   for (scenario::RunResult& run : result.runs) run = kept_run(kept_text(run));
   const std::vector<Side> sides = sides_of(scenario, result);
   const std::vector<Summary> summaries{summarise(sides[0]), summarise(sides[1])};
   const SweepFacts facts = fixture::facts(3);
-  const std::string lost = "ZooKeeper: committed metadata records were lost in 2 of 3 runs, up to 7 (seed 3).";
+  const std::string lost = "ZooKeeper: committed metadata lost in 2 of 3 runs, up to 7 (seed 3).";
   const std::string gap = "KRaft, not modelled in 1 of 3 runs: log recovery takes no time.";
   for (const std::string& text : {sweep_text(fixture::build(), facts, summaries, {}),
                                   compare_text(fixture::build(), facts, summaries, compare(summaries, {}), {})}) {
@@ -58,10 +59,10 @@ TEST_CASE("equal caveats of several configurations share a sentence, which names
 
 TEST_CASE("the report of a run in two modes states an equal caveat once") {
   std::vector<scenario::RunResult> runs = fixture::sweep(1).runs;
-  for (scenario::RunResult& run : runs) run.measures.not_modelled = {{.mechanism = "gap", .text = "a shared gap"}};
+  for (scenario::RunResult& run : runs) run.measures.not_modelled = {{measure::GapId::kLogRecovery, "a shared gap"}};
   const std::string text = run_text(fixture::build(), fixture::scenario(), runs, {});
   CHECK(text.find("a shared gap") == text.rfind("a shared gap"));
-  CHECK(text.find("Not modelled, as stated above: gap.") != std::string::npos);
+  CHECK(text.find("Not modelled, as stated above: log recovery.") != std::string::npos);
 }
 
 TEST_CASE("tune shows a failover that did not end as a lower bound") {

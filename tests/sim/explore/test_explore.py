@@ -189,7 +189,7 @@ def test_an_expectation_needs_a_value_in_some_placement():
     scenario = QUORUM | {"expect": [{"metric": "controller_failover", "max": {"below": "30s"}}]}
     assert explore(scenario, "--faults", "pause", "--to", "100ms")["verdict"] == "held"
     report = explore(scenario, "--faults", "lost_message", code=4)
-    assert "No run had a value" in report["doubts"][0]
+    assert "no run had a value" in report["doubts"][0]
 
 
 def test_a_failure_without_a_placed_fault_is_named_as_such():

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 
 namespace {
 
@@ -17,7 +17,7 @@ TEST_CASE("names are unique, and every phase is a metric of its own name") {
   for (const measure::Metric& metric : measure::metrics()) {
     CHECK(names.insert(metric.name).second);
     CHECK_FALSE(metric.what.empty());
-    CHECK(measure::find_metric(metric.name)->name == (metric.alias_of.empty() ? metric.name : metric.alias_of));
+    CHECK(measure::find_metric(metric.name)->name == (metric.is_alias() ? metric.parent : metric.name));
   }
   for (int i = 0; i < cluster::kPhases; ++i) {
     const auto phase = static_cast<Phase>(i);

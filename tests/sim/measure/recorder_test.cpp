@@ -1,7 +1,7 @@
 // The recorder against observation sequences written by hand, each a story with a known moral.
 #include <doctest/doctest.h>
 
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/measure/recorder.hpp"
 #include "tests/sim/measure/spec.hpp"
 

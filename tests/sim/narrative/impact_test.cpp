@@ -73,7 +73,7 @@ TEST_CASE("impact: an incomplete run rules nothing out") {
 
 TEST_CASE("impact: client outages that could not be observed are not reported as absent") {
   ImpactRun run;
-  SUBCASE("not modelled") { run.measures.not_modelled.push_back({.mechanism = "data_disk", .text = "gap"}); }
+  SUBCASE("not modelled") { run.measures.not_modelled.push_back({.mechanism = GapId::kDataDisk, .text = "gap"}); }
   SUBCASE("a recent fault") { run.measures.unfinished.recent_fault = true; }
   SUBCASE("an older release") {
     run.measures.not_recorded = {"unavailable_writing_longest", "unavailable_reading_longest"};

@@ -6,7 +6,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/measure/waves.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/warm_up_cache.hpp"
@@ -88,7 +88,7 @@ cluster::Fault harmless_fault(const cluster::Fault& real, kraft::Rng& rng) {
 
 bool is_outage(const Entry& entry) {
   constexpr std::array kOutages{Kind::kControllerLost, Kind::kPartitionsUnserved, Kind::kWritingStood,
-                                Kind::kReadingStood, Kind::kChangesStood};
+                                Kind::kReadingStood,   Kind::kChangesStood,       Kind::kAcksAllUnavailable};
   return entry.kind == Kind::kBrokersFenced || (std::ranges::count(kOutages, entry.kind) > 0 && entry.duration >= 1s);
 }
 

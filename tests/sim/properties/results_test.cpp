@@ -9,8 +9,8 @@
 #include <tuple>
 #include <utility>
 
-#include "sim/measure/metrics.hpp"
-#include "sim/measure/tables.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 #include "sim/narrative/impact.hpp"
 #include "sim/swarm/draw.hpp"
 #include "tests/sim/properties/generator.hpp"

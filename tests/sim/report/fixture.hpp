@@ -133,7 +133,7 @@ inline scenario::SweepResult sweep(std::uint64_t seeds) {
 }
 
 inline SweepFacts facts(std::uint64_t seeds) {
-  return {.seeds = {.first = 1, .last = seeds}, .interrupted = false, .samples = false};
+  return {.seeds = {.first = 1, .last = seeds}, .samples = false};
 }
 
 }  // namespace kraftsim::report::fixture

@@ -90,7 +90,7 @@ TEST_CASE("golden: a sweep and a comparison") {
   check_golden(golden("compare.txt"), text_of(swept, facts));
   check_golden(golden("compare.json"), json_of(swept, facts));
   check_golden(golden("sweep.csv"), sweep_csv(swept.summaries));
-  check_golden(golden("compare.csv"), compare_csv(swept.summaries));
+  check_golden(golden("compare.csv"), compare_csv(swept.summaries, compare(swept.summaries, {})));
 }
 
 TEST_CASE("golden: a sweep with every sample") {
@@ -236,7 +236,7 @@ TEST_CASE("what a design does to nodes that live makes it no better, and is name
                                  "hasty fences an average of 1.0 running brokers per run (the baseline: 0.0)."});
   const std::vector<WorstRun> worst = worst_runs(sides, comparison);
   REQUIRE(worst.size() == 2);
-  CHECK(worst[1].run->seed == 20);  // split, and the last
+  CHECK(worst[1].seed == 20);  // split, and the last
 }
 
 TEST_CASE("a limit is kept, broken or open") {
@@ -303,7 +303,8 @@ TEST_CASE("nothing to chart, nobody to pair: empty sides still make a page and a
   Swept swept;
   swept.result.runs.clear();
   swept.summarise_all();
-  const SweepFacts facts{.seeds = {.first = 1, .last = 20}, .interrupted = true, .samples = true};
+  const SweepFacts facts{
+      .seeds = {.first = 1, .last = 20}, .rule = {.ending = scenario::Ending::kInterrupted}, .samples = true};
   const std::string page = text_of(swept, facts);
   CHECK(page.find("No run completed.") != std::string::npos);
   CHECK(page.find("All runs passed") == std::string::npos);

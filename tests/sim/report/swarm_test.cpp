@@ -29,7 +29,7 @@ bool has(const std::string& text, std::string_view part) { return text.find(part
 
 TEST_CASE("JUnit: a case for all that held and one a failing seed, with what its XML must not hold escaped") {
   const std::string xml = swarm_junit({.seeds = {1, 20}, .wall_ns = 2'500'000'000, .kept = {}}, failed());
-  CHECK(has(xml, R"(<testsuite name="swarm" tests="2" failures="1" time="2.500">)"));
+  CHECK(has(xml, R"(<testsuite name="swarm" tests="2" failures="1" errors="0" time="2.500">)"));
   CHECK(has(xml, R"(name="19 of seeds 1-20 passed")"));
   CHECK(has(xml, R"(<testcase classname="swarm" name="seed 17">)"));
   CHECK(has(xml, R"(<failure message="VoteOnce">n1 voted for n2 &lt;&amp; n3&gt;)"));
@@ -54,7 +54,7 @@ TEST_CASE("annotations: one line a failing seed, whatever its detail holds") {
         "reproduce: kraftsim swarm --seeds 17\n");
 }
 
-TEST_CASE("a swarm that is large enough to meet every marker and did not is told of as a failure") {
+TEST_CASE("a swarm that is large enough to meet every marker and did not is reported as inconclusive") {
   scenario::SwarmResult result;
   result.held = scenario::kRunsThatMeetAll - 1;
   CHECK(result.unmet().empty());
@@ -65,6 +65,6 @@ TEST_CASE("a swarm that is large enough to meet every marker and did not is told
   const std::string name(check::marker_names().front().name);
   CHECK(swarm_annotations({}, result) == "::error title=swarm: coverage markers not hit::" + name + "\n");
   const std::string xml = swarm_junit({.seeds = {1, 3'000}, .wall_ns = 0, .kept = {}}, result);
-  CHECK(has(xml, R"(tests="2" failures="1")"));
-  CHECK(has(xml, "<failure message=\"coverage markers not hit\">" + name + "</failure>"));
+  CHECK(has(xml, R"(tests="2" failures="0" errors="1")"));
+  CHECK(has(xml, "<error message=\"" + name + ": "));
 }

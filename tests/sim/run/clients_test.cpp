@@ -5,7 +5,7 @@
 #include <chrono>
 #include <string_view>
 
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
 

@@ -129,7 +129,7 @@ def test_an_unknown_loss_does_not_win_a_comparison(tmp_path):
     options = ["--seeds", "1-20", "--variant", "z: /workload/0/clients/acks=0", "--limit", "records_lost=0"]
     done = command(tmp_path, "compare", baseline, *options)
     assert done.returncode == INCONCLUSIVE
-    [row] = [line for line in done.stdout.splitlines() if line.startswith("  records lost")]
+    [row] = [line for line in done.stdout.splitlines() if line.startswith("  acknowledged records lost")]
     assert row.endswith("inconclusive")
 
 

@@ -25,7 +25,7 @@ SwarmPart made_up_run(std::uint64_t position, Dice& dice) {
     result.failures.push_back({seed, "Invariant", "detail", kraft::at_nanos(5), seed, outcome == 0 ? "" : "bug", "text",
                                Coordination::kMigration});
   } else if (outcome == 2) {
-    result.inconclusive["reason"] = {.runs = 1, .seed = seed};
+    result.inconclusive[{.subject = "reason"}] = {.runs = 1, .seed = seed};
   } else {
     result.held = 1;
   }
@@ -64,7 +64,7 @@ TEST_CASE("saved parts in any order give the sum of the runs up to the first fat
     CHECK(parts.missing({0, kRuns}).empty());
     CHECK(parts.by_position().size() == 1);
     CHECK(part_text({{}, sum}) == part_text({{}, expected}));
-    CHECK(sum.verdict() == (expected.unexplained() > 0 ? Verdict::kViolated : Verdict::kHeld));
+    CHECK(sum.conclusion({}).verdict == (expected.unexplained() > 0 ? Verdict::kViolated : Verdict::kHeld));
   }
 }
 

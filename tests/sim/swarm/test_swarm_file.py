@@ -100,7 +100,7 @@ def test_a_swarm_in_which_no_run_passes_is_inconclusive(tmp_path):
     path = write(tmp_path, expect=[{"metric": "operation_latency", "max": {"below": "1s"}}])  # there are no operations
     code, result = swarm(path, "--seeds", "1-2", "--faults", "pause", "--junit", str(tmp_path / "s.xml"))
     assert (code, result["held"], result["violated"]) == (4, 0, 0)
-    assert '<error message="inconclusive: no run passed"' in (tmp_path / "s.xml").read_text()
+    assert '<error message="no run passed"' in (tmp_path / "s.xml").read_text()
 
 
 @pytest.mark.parametrize(

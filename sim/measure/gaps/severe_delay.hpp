@@ -1,5 +1,5 @@
 // Availability is derived from which processes run and which links are cut, so it does not see a link or a disk that
-// is merely slow. This decides when a fault slows one so much that the difference can amount to an outage.
+// is merely slow. This decides when one is so slow that the difference can amount to an outage.
 #pragma once
 
 #include "sim/cluster/faults/fault.hpp"
@@ -8,5 +8,8 @@ namespace kraftsim::measure {
 
 /// Whether the fault delays at least 1 % of the messages on its links, or of the writes to its disks, by over a second.
 [[nodiscard]] bool delays_severely(const cluster::FaultAction& action);
+/// The same for a link or a disk that is configured to be slow.
+[[nodiscard]] bool delays_severely(const world::LinkProfile& link);
+[[nodiscard]] bool delays_severely(const world::DiskProfile& disk);
 
 }  // namespace kraftsim::measure

@@ -1,55 +1,25 @@
-// Gaps are identified by their mechanism, so the rule also applies to the saved results of earlier releases.
-#include "sim/measure/unknown.hpp"
+// The rule reads only the measures, so it also applies to the saved results of earlier releases.
+#include "sim/measure/catalogue/unknown.hpp"
 
 #include <algorithm>
-#include <array>
-#include <string_view>
-
-#include "sim/measure/metrics.hpp"
 
 namespace kraftsim::measure {
 namespace {
-
-/// A gap with which the real cluster would do worse than the simulated one.
-struct HidingGap {
-  std::string_view mechanism;
-  std::array<Subject, 5> hides;  // unused elements are kOther
-};
-
-constexpr std::array kHidingGaps{
-    HidingGap{"data_corruption", {Subject::kRecords}},
-    HidingGap{"data_disk", {Subject::kAcksAll, Subject::kClients}},
-    HidingGap{"data_disk_errors",
-              {Subject::kController, Subject::kCommits, Subject::kLeaders, Subject::kAcksAll, Subject::kClients}},
-    HidingGap{"file_system_stall", {Subject::kAcksAll, Subject::kClients}},
-    HidingGap{"request_cpu", {Subject::kClients}},
-    HidingGap{"slow_commits", {Subject::kCommits}},
-    HidingGap{"slow_replication", {Subject::kAcksAll}},
-    HidingGap{"stopped_load", {Subject::kOperations}},
-    HidingGap{"throughput", {Subject::kAcksAll, Subject::kClients}},
-    HidingGap{"zookeeper_disk_size", {Subject::kController, Subject::kCommits, Subject::kOperations}},
-    HidingGap{"zookeeper_resolved_once",
-              {Subject::kController, Subject::kCommits, Subject::kLeaders, Subject::kAcksAll, Subject::kClients}},
-};
 
 /// A batch has a row only once it is committed, and a propagation once the last broker has applied the change.
 /// One may still be waiting if the run ended without a controller that is known to commit, or with a failed broker that
 /// still has its session.
 bool may_lack_a_row(const Metric& metric, const Measures& measures) {
   if (metric.per != "propagation" && metric.per != "batch") return false;
-  if (measures.is_open(Missed::What::kController) || hidden_by(measures, Subject::kCommits)) return true;
+  if (measures.is_open(Missed::What::kController) || hidden_by(measures, Subject::kController)) return true;
   return metric.per == "propagation" && measures.unfinished.silent_broker;
 }
 
 }  // namespace
 
 std::optional<std::string> hidden_by(const Measures& measures, Subject subject) {
-  if (subject == Subject::kOther) return std::nullopt;
   for (const NotModelled& gap : measures.not_modelled) {
-    const auto hides_it = [&](const HidingGap& row) {
-      return row.mechanism == gap.mechanism && std::ranges::count(row.hides, subject) > 0;
-    };
-    if (std::ranges::any_of(kHidingGaps, hides_it)) return gap.text;
+    if (gap_of(gap.mechanism).hides.contains(subject)) return gap.text;
   }
   const auto is_untracked = [](const cluster::DataClients& clients) {
     return !clients.reads && clients.acks == cluster::Acks::kNone;
@@ -61,6 +31,11 @@ std::optional<std::string> hidden_by(const Measures& measures, Subject subject) 
 }
 
 std::optional<std::string> missing_input(const Metric& metric, const Measures& measures) {
+  // A migrating cluster has both a quorum and an ensemble.
+  const bool has_one_mode = measures.coordination != cluster::Coordination::kMigration;
+  if (metric.only && metric.only != measures.coordination && has_one_mode) {
+    return "this metric does not exist in " + line(measures.coordination) + " mode";
+  }
   switch (metric.input) {
     case Input::kNone: break;
     case Input::kTopics:

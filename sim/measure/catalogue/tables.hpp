@@ -15,7 +15,7 @@
 
 #include "core/base/variant.hpp"
 #include "sim/measure/measures.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 
 namespace kraftsim::measure {
 

@@ -6,30 +6,12 @@
 // `is_lower_bound`, which covers the samples that a run may lack, and `missing_input`.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 
-#include "sim/measure/measures.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 
 namespace kraftsim::measure {
-
-struct Metric;
-
-/// The part of a cluster's behaviour that a metric measures, and that a gap in the model can hide.
-enum class Subject : std::uint8_t {
-  kOther,       // no gap hides it
-  kController,  // its failovers and its recovery
-  kCommits,     // the time without a controller that can commit
-  kOperations,  // the availability of metadata operations
-  kLeaders,     // fencing, and the leaders of partitions
-  kAcksAll,     // the ability of partitions to acknowledge acks=all writes
-  kClients,     // the outages of producers and consumers
-  kRecords,     // the loss of records
-};
-
-/// What a run must contain for a metric's value to be evidence. Without it the value is 0, whatever happened.
-enum class Input : std::uint8_t { kNone, kTopics, kOperations };
 
 /// The behaviour that keeps this run from measuring the subject, as in a "Not modelled" line; none if there is none.
 [[nodiscard]] std::optional<std::string> hidden_by(const Measures& measures, Subject subject);

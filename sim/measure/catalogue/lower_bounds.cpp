@@ -1,9 +1,9 @@
 // Only the last failover can be unfinished: an earlier one that lacks a phase was superseded by the next.
-#include "sim/measure/lower_bounds.hpp"
+#include "sim/measure/catalogue/lower_bounds.hpp"
 
 #include <algorithm>
 
-#include "sim/measure/tables.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 
 namespace kraftsim::measure::so_far {
 namespace {
@@ -97,13 +97,21 @@ Bound changes(const Measures& measures, std::size_t) {
                       measures.unfinished.recent_fault));
 }
 
-Bound partitions(const Measures& measures, std::size_t) {
-  return measured_if(measures.is_open(Missed::What::kPartitions));
+Bound partitions(const Measures& measures, std::size_t run) {
+  return measured_if(measures.is_open(Missed::What::kPartitions) || recent_partitions(measures, run));
+}
+
+Bound recent_partitions(const Measures& measures, std::size_t) {
+  return measured_if(measures.is_open(Missed::What::kAcksAll) && measures.availability->longest() < kNoticed);
+}
+
+Bound partitions_with_loss(const Measures& measures, std::size_t run) {
+  return measured_if(acks_all(measures, run) || records_lost(measures, run));
 }
 
 Bound acks_all(const Measures& measures, std::size_t) {
-  return measured_if(measures.availability &&
-                     (measures.availability->is_open() || measures.availability->longest_at_least));
+  return measured_if(measures.is_open(Missed::What::kAcksAll) ||
+                     (measures.availability && measures.availability->longest_at_least));
 }
 
 Bound writing(const Measures& measures, std::size_t) { return client_outage(measures, Missed::What::kWriting); }
@@ -124,8 +132,7 @@ Bound offset_commits(const Measures& measures, std::size_t) {
 
 Bound reassignment(const Measures& measures, std::size_t) {
   const auto is_open = [](const Entry& entry) { return entry.kind == Kind::kReassignment && entry.open; };
-  return measured_if(std::ranges::any_of(measures.events, is_open) ||
-                     std::ranges::count(measures.not_modelled, kReassignmentCopy, &NotModelled::mechanism) > 0);
+  return measured_if(std::ranges::any_of(measures.events, is_open));
 }
 
 /// The next leader's log decides which records survive, so the loss of a partition without a leader is not known yet.

@@ -1,5 +1,5 @@
 // Each property of a link or a disk is converted into the delay that it causes by itself.
-#include "sim/measure/severe_delay.hpp"
+#include "sim/measure/gaps/severe_delay.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -20,18 +20,23 @@ bool is_severe_limit(std::int64_t bytes_per_second) {
 
 }  // namespace
 
+bool delays_severely(const world::LinkProfile& link) {
+  return link.latency.quantile(kP99) > kSevereDelay || link.loss_millionths >= kSevereLossMillionths ||
+         is_severe_limit(link.bandwidth_bytes_per_s);
+}
+
+bool delays_severely(const world::DiskProfile& disk) {
+  return disk.write.quantile(kP99) + disk.fsync.quantile(kP99) > kSevereDelay ||
+         is_severe_limit(disk.bandwidth_bytes_per_s);
+}
+
 bool delays_severely(const cluster::FaultAction& action) {
   if (const auto* const link = get_if<cluster::BadLinkFault>(&action)) {
     const world::LinkDamage& damage = link->damage;
-    return damage.latency.quantile(kP99) > kSevereDelay || damage.loss_millionths >= kSevereLossMillionths ||
-           is_severe_limit(damage.bandwidth_bytes_per_s);
+    return delays_severely(world::LinkProfile{damage.latency, damage.bandwidth_bytes_per_s, damage.loss_millionths});
   }
-  if (const auto* const slow = get_if<cluster::SlowDiskFault>(&action)) {
-    const world::DiskProfile& disk = slow->disk;
-    return disk.write.quantile(kP99) + disk.fsync.quantile(kP99) > kSevereDelay ||
-           is_severe_limit(disk.bandwidth_bytes_per_s);
-  }
-  return false;
+  const auto* const slow = get_if<cluster::SlowDiskFault>(&action);
+  return slow != nullptr && delays_severely(slow->disk);
 }
 
 }  // namespace kraftsim::measure

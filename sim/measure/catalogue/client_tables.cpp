@@ -1,7 +1,7 @@
 // A value that does not apply to a row's role is missing, and not 0.
-#include "sim/measure/client_tables.hpp"
+#include "sim/measure/catalogue/client_tables.hpp"
 
-#include "sim/measure/unknown.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
 
 namespace kraftsim::measure {
 namespace {

@@ -1,5 +1,5 @@
 // Topic data never touch a simulated disk or processor, so most gaps concern a broker that holds replicas.
-#include "sim/measure/model_gaps.hpp"
+#include "sim/measure/gaps/model_gaps.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -57,7 +57,7 @@ bool delays_requests(const FaultSeen& fault, Time end) {
 
 /// Brokers whose disk a fault delayed in a way that the page cache model does not cover.
 std::vector<NodeId> brokers_with_unmodelled_delays(const RunInputs& seen, const Episodes& episodes, Time end) {
-  std::vector<NodeId> brokers;
+  std::vector<NodeId> brokers = seen.with_slow_disks;
   for (const FaultSeen& fault : seen.faults) {
     if (!fault.action || !delays_appends(fault, end)) continue;
     for (const NodeId broker : brokers_in(seen, fault.nodes)) {
@@ -83,9 +83,9 @@ std::vector<NodeId> brokers_with_absorbed_stalls(const Episodes& episodes, Time 
   return brokers;
 }
 
-/// Those at either end of a link between brokers that a fault delayed severely.
+/// Those at either end of a link between brokers that the configuration or a fault delays severely.
 std::vector<NodeId> brokers_with_slow_links(const RunInputs& seen) {
-  std::vector<NodeId> brokers;
+  std::vector<NodeId> brokers = seen.behind_slow_links;
   for (const FaultSeen& fault : seen.faults) {
     for (const auto& [from, to] : fault.slow_links) {
       if (cluster::is_broker(from) && cluster::is_broker(to)) brokers.insert(brokers.end(), {from, to});
@@ -128,6 +128,15 @@ std::string small_buffer_text(const RunInputs& seen, const cluster::BufferLimits
          "throttled or fail.";
 }
 
+GapId gap_id(cluster::ReleaseGap gap) {
+  switch (gap) {
+    case cluster::ReleaseGap::kIsrWrittenByLeader: return GapId::kIsrWrittenByLeader;
+    case cluster::ReleaseGap::kZookeeperResolvedOnce: return GapId::kZookeeperResolvedOnce;
+    case cluster::ReleaseGap::kAlterConfigs: break;
+  }
+  return GapId::kAlterConfigs;
+}
+
 }  // namespace
 
 EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episodes) {
@@ -147,74 +156,75 @@ EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episode
 }
 
 std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, bool slow_commits, Time end) {
-  std::vector<NotModelled> gaps;
+  std::vector<NotModelled> found;
   const auto pending = std::ranges::find_if(seen.waiting, [&](const auto& fault) { return fault.is_pending(end); });
   if (pending != seen.waiting.end()) {
-    gaps.push_back({.mechanism = "pending_fault",
-                    .text = "the effect of '" + pending->fault + "'. The run ended before this fault was injected."});
+    found.push_back({.mechanism = GapId::kPendingFault,
+                     .text = "the effect of '" + pending->fault + "'. The run ended before this fault was injected."});
   }
   if (seen.coordination == cluster::Coordination::kKraft && std::ranges::any_of(seen.faults, steps_clock)) {
-    gaps.push_back({.mechanism = "monotonic_clock",
-                    .text = "a monotonic clock. A clock step also moves broker sessions and heartbeats here, but only "
-                            "Raft's timers in Kafka, so fencing that follows the step may not happen in Kafka."});
+    found.push_back({.mechanism = GapId::kMonotonicClock,
+                     .text = "a monotonic clock. A clock step also moves broker sessions and heartbeats here, but only "
+                             "Raft's timers in Kafka, so fencing that follows the step may not happen in Kafka."});
   }
   if (seen.start_delay == Duration{} && std::ranges::any_of(supervisor_events(episodes), is_restart)) {
-    gaps.push_back({.mechanism = "process_start",
-                    .text = "the time that a JVM needs to start (recovery.process_start). Real restarts take longer, "
-                            "which can fail a probe or keep a crash loop below the start limit."});
+    found.push_back({.mechanism = GapId::kProcessStart,
+                     .text = "the time that a JVM needs to start (recovery.process_start). Real restarts take longer, "
+                             "which can fail a probe or keep a crash loop below the start limit."});
   }
-  if (slow_commits) {
-    gaps.push_back({.mechanism = "slow_commits",
-                    .text = "a slow link or disk as an outage of the controller. The controller counts as available "
-                            "while its commits wait. To measure the wait, add an administration workload and see "
-                            "unavailable_changes."});
+  if (slow_commits || seen.has_slow_quorum_network) {
+    found.push_back({.mechanism = GapId::kSlowCommits,
+                     .text = "a slow link or disk as an outage of the controller. The controller counts as available "
+                             "while its commits wait. To measure the wait, add an administration workload and see "
+                             "unavailable_changes."});
   }
   if (seen.reassigns && !seen.models_recovery) {
-    gaps.push_back({.mechanism = std::string(kReassignmentCopy),
-                    .text = "the time that a reassignment needs to copy its replicas, and so its throttle. To simulate "
-                            "it, set cluster.topics[].size."});
+    found.push_back({.mechanism = GapId::kReassignmentCopy,
+                     .text =
+                         "the time that a reassignment needs to copy its replicas, and so its throttle. To simulate "
+                         "it, set cluster.topics[].size."});
   }
   if (seen.has_zookeeper_disk_size) {
-    gaps.push_back({.mechanism = "zookeeper_disk_size",
-                    .text = "the space that ZooKeeper's transaction logs and snapshots take. disk.size limits only "
-                            "KRaft's metadata log."});
+    found.push_back({.mechanism = GapId::kZookeeperDiskSize,
+                     .text = "the space that ZooKeeper's transaction logs and snapshots take. disk.size limits only "
+                             "KRaft's metadata log."});
   }
   if (std::ranges::any_of(seen.faults, changes_release)) {
     const bool kraft = seen.coordination == cluster::Coordination::kKraft;
-    gaps.push_back(
-        {.mechanism = "release_differences",
+    found.push_back(
+        {.mechanism = GapId::kReleaseDifferences,
          .text = std::string("differences between releases other than those in `kraftsim list versions`, "
                              "such as removed configuration keys and client APIs, ") +
                  (kraft ? "and the record formats of each metadata.version." : "and inter.broker.protocol.version.")});
   }
   for (const cluster::ReleaseGap gap : seen.release_gaps) {
-    const cluster::ReleaseGapDescription description = describe(gap);
-    gaps.push_back({.mechanism = std::string(description.mechanism), .text = std::string(description.text)});
+    found.push_back({.mechanism = gap_id(gap), .text = std::string(describe(gap).text)});
   }
-  if (!seen.has_topics) return gaps;
-  const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,
+  if (!seen.has_topics) return found;
+  const auto note = [&](GapId mechanism, std::vector<NodeId> brokers, const std::string& what,
                         const std::string& consequence) {
     if (brokers.empty()) return;
     std::ranges::sort(brokers);
     brokers.erase(std::unique(brokers.begin(), brokers.end()), brokers.end());
-    gaps.push_back({.mechanism = mechanism,
-                    .text = what + cluster::names(brokers, seen.naming()) + ". " + consequence,
-                    .general_text = what + "a broker. " + consequence});
+    found.push_back({.mechanism = mechanism,
+                     .text = what + cluster::names(brokers, seen.naming()) + ". " + consequence,
+                     .general_text = what + "a broker. " + consequence});
   };
   if (seen.models_recovery) {
-    note("file_system_stall", brokers_with_absorbed_stalls(episodes, end),
+    note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end),
          "the file system's journal and segment rolls on ",
          "With a stalled disk they can block appends before the page cache is full.");
-    note("data_disk", brokers_with_unmodelled_delays(seen, episodes, end),
+    note(GapId::kDataDisk, brokers_with_unmodelled_delays(seen, episodes, end),
          "the latency of appends to the slow disk of ",
          "Only a stall of the broker's own disk, or a bandwidth below its inbound rate, fills the page cache.");
   } else {
-    note("data_disk", brokers_hit(seen, [&](const FaultSeen& fault) { return delays_appends(fault, end); }),
-         "appends to the stalled or slow disk of ",
+    std::vector<NodeId> delayed = brokers_hit(seen, [&](const FaultSeen& fault) { return delays_appends(fault, end); });
+    delayed.insert(delayed.end(), seen.with_slow_disks.begin(), seen.with_slow_disks.end());
+    note(GapId::kDataDisk, delayed, "appends to the stalled or slow disk of ",
          "They block once the page cache is full, while the broker remains leader. To simulate that, set "
          "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache.");
   }
-  note("slow_replication", brokers_with_slow_links(seen), "a slow link as an outage of acks=all writes on ",
+  note(GapId::kSlowReplication, brokers_with_slow_links(seen), "a slow link as an outage of acks=all writes on ",
        "Partitions count as available while their followers lag. To measure the wait, add producers and see "
        "unavailable_writing_longest.");
   const auto fails_unnoticed = [&](const FaultSeen& fault) {
@@ -224,40 +234,40 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
     return is_one_of<cluster::FailDiskFault>(fault) &&
            std::ranges::count_if(episodes.of(Kind::kProcessEnded), exited) < std::ssize(fault.nodes);
   };
-  note("data_disk_errors", brokers_hit(seen, fails_unnoticed), "I/O errors of topic logs on ",
+  note(GapId::kDataDiskErrors, brokers_hit(seen, fails_unnoticed), "I/O errors of topic logs on ",
        "A real broker takes the log directory offline, and exits if it has no other.");
-  note("request_cpu", brokers_hit(seen, [&](const FaultSeen& fault) { return delays_requests(fault, end); }),
+  note(GapId::kRequestCpu, brokers_hit(seen, [&](const FaultSeen& fault) { return delays_requests(fault, end); }),
        "the CPU time of Produce and Fetch on ", "A real broker with a slow CPU also serves clients slowly.");
-  note("data_corruption",
+  note(GapId::kDataCorruption,
        brokers_hit(seen, is_one_of<cluster::BitRotFault, cluster::LostWriteFault, cluster::MisdirectedWriteFault>),
        "corruption of topic logs on ", "Only the metadata log is corrupted.");
   std::vector<NodeId> erased;
   if (std::ranges::all_of(seen.clients, &cluster::DataClients::reads)) erased = brokers_hit(seen, wipes);
   for (const Episode& change : last_copies_destroyed(seen, episodes)) erased.push_back(change.node);
-  note("untracked_records", erased, "the records on the erased or failed disk of ",
+  note(GapId::kUntrackedRecords, erased, "the records on the erased or failed disk of ",
        "Lost records are counted only in partitions that producers use, and only once these have a new leader.");
   if (!seen.models_recovery) {
-    note("log_recovery", restarted_brokers(episodes, true), "log recovery after the unclean shutdown of ",
+    note(GapId::kLogRecovery, restarted_brokers(episodes, true), "log recovery after the unclean shutdown of ",
          "It can keep a real broker offline for minutes. To simulate it, set cluster.topics[].size or add "
          "\"recovery\": {}.");
-    note("replica_catch_up", restarted_brokers(episodes, false), "replica catch-up after the restart of ",
+    note(GapId::kReplicaCatchUp, restarted_brokers(episodes, false), "replica catch-up after the restart of ",
          "Real replicas stay out of the ISR until they have fetched the records they missed. To simulate that, set "
          "workload[].clients.rate or add \"recovery\": {}.");
   } else if (const EpisodeList overloads = episodes.all({Kind::kReplicationOverloaded}); !overloads.empty()) {
     const auto& overload = overloads.front().get().as<cluster::ReplicationOverloaded>();
-    note("throughput", {overloads.front().get().node}, "the throughput limit of ",
+    note(GapId::kThroughput, {overloads.front().get().node}, "the throughput limit of ",
          "Replication needs " + cluster::about_bytes(overload.needed) + "/s, but is limited by " +
              bottleneck_text(overload.bottleneck, seen.naming()) +
              ". Real producers would be throttled, or followers would leave the ISR.");
   }
-  if (std::ranges::count(gaps, "throughput", &NotModelled::mechanism) > 0) return gaps;
-  note("throughput", seen.behind_narrow_links, "the throughput limit of the clients' links to ",
+  if (std::ranges::count(found, GapId::kThroughput, &NotModelled::mechanism) > 0) return found;
+  note(GapId::kThroughput, seen.behind_narrow_links, "the throughput limit of the clients' links to ",
        "The produce rate exceeds the bandwidth of a link, so real producers may be throttled, or consumers fall "
        "behind.");
   if (seen.small_buffer && seen.behind_narrow_links.empty()) {
-    gaps.push_back({.mechanism = "throughput", .text = small_buffer_text(seen, *seen.small_buffer)});
+    found.push_back({.mechanism = GapId::kThroughput, .text = small_buffer_text(seen, *seen.small_buffer)});
   }
-  return gaps;
+  return found;
 }
 
 }  // namespace kraftsim::measure

@@ -26,6 +26,9 @@ using Bound = std::optional<std::int64_t>;
 [[nodiscard]] Bound controller(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound changes(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound partitions(const Measures& measures, std::size_t run);
+/// An outage began so shortly before the end that reports cannot yet rule out a significant one.
+[[nodiscard]] Bound recent_partitions(const Measures& measures, std::size_t run);
+[[nodiscard]] Bound partitions_with_loss(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound acks_all(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound writing(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound reading(const Measures& measures, std::size_t run);

@@ -1,5 +1,5 @@
 // Compares the time of the last metadata request with those of the faults and the controller outages.
-#include "sim/measure/stopped_load.hpp"
+#include "sim/measure/gaps/stopped_load.hpp"
 
 #include <algorithm>
 
@@ -19,7 +19,7 @@ void note_stopped_load(const cluster::Workload& workload, Measures& measures) {
       std::ranges::none_of(measures.missed, is_later_failover)) {
     return;
   }
-  measures.not_modelled.push_back({.mechanism = "stopped_load",
+  measures.not_modelled.push_back({.mechanism = GapId::kStoppedLoad,
                                    .text = "the effect of a fault or failover on metadata operations. It began after "
                                            "the last request (create_topics.until)."});
 }

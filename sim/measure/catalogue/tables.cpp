@@ -1,10 +1,10 @@
 // One entry per table, in the order in which they are listed. A column is a function from a row to its value.
-#include "sim/measure/tables.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 
 #include <algorithm>
 
 #include "core/base/check.hpp"
-#include "sim/measure/client_tables.hpp"
+#include "sim/measure/catalogue/client_tables.hpp"
 #include "sim/measure/jmx.hpp"
 
 namespace kraftsim::measure {
@@ -177,10 +177,10 @@ std::vector<TableCard> make_tables() {
       client_stalls_table(),
       {.name = "unavailable",
        .per = "stretch",
-       .what = "outages of the controller, metadata operations, partition leaders, "
+       .what = "outages of the controller, metadata operations, partition leaders, acks=all writes, "
                "producers and consumers",
        .rows = rows<Missed, &Measures::missed>,
-       .columns = {{"what", Unit::kNone, "controller, changes, partitions, writing or reading",
+       .columns = {{"what", Unit::kNone, "controller, changes, partitions, acks_all, writing or reading",
                     +[](const Measures& m, std::size_t i) { return line(m.missed[i].what); }},
                    {"from_ns", Unit::kNanoseconds, kFrom,
                     +[](const Measures& m, std::size_t i) { return time(m.missed[i].from); }},

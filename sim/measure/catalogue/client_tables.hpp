@@ -2,7 +2,7 @@
 // Results that release 0.4.0 or older has saved have no rows in them.
 #pragma once
 
-#include "sim/measure/tables.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 
 namespace kraftsim::measure {
 
