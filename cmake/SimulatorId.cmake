@@ -10,7 +10,7 @@ file(GLOB_RECURSE inputs ${watch} ${root}/core/*.?pp ${root}/sim/*.?pp ${root}/s
 set(simulator_sources)
 foreach(path IN LISTS inputs)
   file(RELATIVE_PATH name ${root} ${path})
-  if(NOT name MATCHES "^sim/(assess|cli|experiment|explain|ops|output|report|web)/|/\\.|\\.(md|class|jar)$|~$")
+  if(NOT name MATCHES "^sim/(assess|cli|experiment|explain|ops|output|report|search|web)/|/\\.|\\.(md|class|jar)$|~$")
     list(APPEND simulator_sources ${path})
   endif()
 endforeach()

@@ -15,6 +15,7 @@
 #include "sim/run/run.hpp"
 #include "sim/run/seed_list.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/stats/quantile_interval.hpp"
 
 namespace kraftsim::python {
 
@@ -23,6 +24,10 @@ using ScenarioPtr = std::shared_ptr<const scenario::Scenario>;
 /// Ranges of seeds as Python passes them, both ends included.
 using SeedRanges = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
 [[nodiscard]] std::vector<scenario::SeedRange> ranges_of(const SeedRanges& seeds);
+
+/// For each run, pairs of a value and whether it is only a lower bound.
+using ObservedByRun = std::vector<std::vector<std::pair<std::int64_t, bool>>>;
+[[nodiscard]] measure::SamplesByRun samples_by_run(const ObservedByRun& runs);
 
 struct Column {
   ColumnData data;

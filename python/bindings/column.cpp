@@ -321,6 +321,12 @@ void bind_column(py::module_& module) {
   module.def("column", &made, py::arg("name"), py::arg("unit"), py::arg("what"), py::arg("values"),
              py::arg("rows") = 1, "A column of int and None, or of str, each in so many rows.");
   module.def(
+      "seed_column",
+      [](const std::string& name, const std::string& what, Data::Seeds seeds) {
+        return as_python(Data{.name = name, .unit = {}, .what = what, .values = std::move(seeds)});
+      },
+      "A column of unsigned integers.");
+  module.def(
       "arrow_stream",
       [](const std::vector<Column>& columns) {
         std::vector<ColumnData> data;

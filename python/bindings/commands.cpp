@@ -1,4 +1,4 @@
-// The commands tune, diff, replay, explain sweep, import, calibrate and plan, and the export of traces.
+// The commands tune, diff, replay, explain sweep, import, quorum, calibrate and plan, and the export of traces.
 // Each binding converts its arguments and calls the same function as the command line, without the GIL.
 #include <fmt/format.h>
 #include <pybind11/stl.h>
@@ -7,9 +7,11 @@
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
 #include "sim/ops/calibrate/calibrate.hpp"
+#include "sim/ops/import/diagnosis.hpp"
 #include "sim/ops/import/import_files.hpp"
 #include "sim/ops/migration/plan_simulation.hpp"
 #include "sim/ops/migration/render.hpp"
+#include "sim/ops/quorum/quorum_report.hpp"
 #include "sim/output/output_file.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/report/saved_digest.hpp"
@@ -135,6 +137,16 @@ py::tuple import_files(const std::vector<std::string>& paths, bool anonymise, co
   return py::make_tuple(imported.scenario, imported.notes, problems);
 }
 
+py::tuple describe_quorum(const std::vector<std::string>& paths) {
+  using enum scenario::Verdict;
+  const tools::Diagnosis found = away_from_python([&](Going) { return tools::diagnose(paths); }, [] {});
+  return py::make_tuple(found.description() + found.findings(),
+                        tools::diagnosis_json(found.quorum, found.problems, found.coverage),
+                        line(found.has_problem()      ? kViolated
+                             : found.has_newer_format ? kInconclusive
+                                                      : kHeld));
+}
+
 py::tuple calibrate_profile(const OptionalText& rtt, const OptionalText& fsync, const std::vector<std::string>& gc_logs,
                             const std::string& unit, const std::string& base, const std::string& rtt_column,
                             const std::string& fsync_column) {
@@ -193,6 +205,7 @@ void bind_commands(py::module_& module) {
   module.def("export_trace", &export_trace, "Repeats a run with JMX samples, for Perfetto or as OpenMetrics.");
   module.def("explain_sweep", &explain_seeds, "The report as text and as JSON. There must be at least one seed.");
   module.def("import_cluster", &import_files, "The text of the scenario, notes, and the problems of the cluster.");
+  module.def("describe_quorum", &describe_quorum, "The report as text and as JSON, and the verdict.");
   module.def("calibrate", &calibrate_profile, "The text of the profile, findings and warnings.");
   module.def("plan_migration", &plan_cluster, "The plan as text, JSON and Markdown, and the number of failed runs.");
 }

@@ -10,6 +10,7 @@
 #include "python/bindings/sides.hpp"
 #include "sim/experiment/comparison_runner.hpp"
 #include "sim/report/comparison_notes.hpp"
+#include "sim/report/data/json.hpp"
 #include "sim/report/html/page.hpp"
 
 namespace kraftsim::python {
@@ -128,7 +129,14 @@ py::tuple compared_verdict(const Sides& sides, const Analysis& analysis) {
   py::list limits;
   for (const report::LimitKept& kept : comparison.limits)
     limits.append(py::make_tuple(kept.side, kept.limit, kept.held));
-  return py::make_tuple(line(comparison_conclusion(sides.summaries(), comparison, {}).verdict), limits);
+  return py::make_tuple(conclusion_json(comparison_conclusion(sides.summaries(), comparison, sides.rule())), limits);
+}
+
+std::string compared_result(const Sides& sides, const py::list& given, const SeedRanges& seeds,
+                            const Analysis& analysis, const py::object& samples) {
+  const report::SweepFacts facts{.seeds = scenario::SeedList::of(ranges_of(seeds)), .rule = sides.rule()};
+  return report::compare_json(report::this_build(), facts, sides.with_runs(given)->summaries,
+                              analyse(sides, analysis, samples));
 }
 
 py::tuple compare_sides(const Sides& sides, const Analysis& analysis) {
@@ -167,13 +175,14 @@ std::optional<bool> within_limit(const Sides& sides, std::size_t side, const std
 }
 
 std::string sweep_page(const Sides& sides, const Texts& engine_notes, const Texts& code,
-                       const std::optional<Analysis>& analysis, const py::object& samples) {
+                       const std::optional<Analysis>& analysis, const py::object& samples, bool shuffle_ties) {
   const report::Comparison comparison = analysis ? analyse(sides, *analysis, samples) : report::Comparison();
   return away_from_python(
       [&](const std::atomic<bool>& going) {
         const auto rerun = [&](const report::Summary& summary, std::size_t place) {
-          return scenario::run(*summary.side->scenario, summary.side->coordination, summary.values[place].seed,
-                               {.keep_going = [&](std::uint64_t, kraft::Time) { return going.load(); }});
+          return scenario::run(
+              *summary.side->scenario, summary.side->coordination, summary.values[place].seed,
+              {.shuffle_ties = shuffle_ties, .keep_going = [&](std::uint64_t, kraft::Time) { return going.load(); }});
         };
         return report::page(sides.summaries(), "", analysis ? &comparison : nullptr,
                             {.run_at = rerun, .engine_notes = engine_notes, .code = code});
@@ -202,7 +211,8 @@ void bind_comparison(py::module_& module) {
   module.def("run_comparison", &run_looks, py::arg("analysis"), py::arg("most"), py::arg("stops_early"),
              py::arg("run_seeds"), "Calls run_seeds(count), which returns Sides, for each analysis. Returns those.");
   module.def("compared_verdict", &compared_verdict, py::arg("sides"), py::arg("analysis"),
-             "The verdict, and for each limit its side, its text and whether it passed.");
+             "The conclusion as JSON, and for each limit its side, its text and whether it passed.");
+  module.def("compared_json", &compared_result, "The output of `kraftsim compare --format json`.");
   module.def("compare", &compare_sides, py::arg("sides"), py::arg("analysis"),
              "Findings, outcomes, interim analyses, whether to stop, and the error rate of the intervals.");
   module.def("compared_quantiles", &compared_quantiles, py::arg("sides"), py::arg("analysis"), py::arg("samples"),
@@ -215,7 +225,8 @@ void bind_comparison(py::module_& module) {
   module.def("within_limit", &within_limit, py::arg("sides"), py::arg("side"), py::arg("metric"), py::arg("share"),
              py::arg("error"), "Whether the side is worse by at most this fraction; None if that is inconclusive.");
   module.def("sweep_page", &sweep_page, py::arg("sides"), py::arg("engine_notes"), py::arg("code"), py::arg("analysis"),
-             py::arg("samples") = py::none(), "The HTML report of a sweep, or of a comparison if `analysis` is given.");
+             py::arg("samples") = py::none(), py::arg("shuffle_ties") = false,
+             "The HTML report of a sweep, or of a comparison if `analysis` is given.");
   module.def("judge", &judge, py::arg("family"), py::arg("looks"), py::arg("seeds"), py::arg("matters"),
              py::arg("last"), "Evaluates paired numbers: findings, the interim analyses, and whether to stop.");
   module.def(

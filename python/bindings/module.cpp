@@ -5,6 +5,7 @@
 #include "core/base/check.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/search.hpp"
 #include "python/bindings/sides.hpp"
 #include "sim/report/build.hpp"
 
@@ -29,6 +30,7 @@ PYBIND11_MODULE(_core, module) {
   kraftsim::python::bind_files(module);
   kraftsim::python::bind_scenario(module);
   kraftsim::python::bind_run(module);
+  kraftsim::python::bind_search(module);
   kraftsim::python::bind_sweep(module);
   kraftsim::python::bind_commands(module);
   kraftsim::python::bind_assess(module);

@@ -22,16 +22,20 @@ namespace py = pybind11;
 using scenario::RunResult;
 
 py::tuple run(const ScenarioPtr& scenario, std::uint64_t seed, const std::optional<std::string>& coordination,
-              bool trace, const std::optional<std::string>& engine_log) {
+              bool trace, const std::optional<std::string>& engine_log, bool shuffle_ties) {
   const external::LogLevel level = log_level_named(engine_log);
   const scenario::Coordination chosen = choose(*scenario, coordination);
   const RunResult result = away_from_python(
       [&](const std::atomic<bool>& going) {
         const auto keep_going = [&going](std::uint64_t, kraft::Time) { return going.load(); };
-        return scenario::run(*scenario, chosen, seed, {.trace = trace, .keep_going = keep_going, .engine_log = level});
+        return scenario::run(*scenario, chosen, seed,
+                             {.shuffle_ties = shuffle_ties, .trace = trace, .keep_going = keep_going, .engine_log = level});
       },
       [] {});
-  return shown(*scenario, result);
+  if (!shuffle_ties) return shown(*scenario, result);
+  scenario::Scenario shuffled = *scenario;
+  shuffled.arguments += " --shuffle-ties";
+  return shown(shuffled, result);
 }
 
 }  // namespace
@@ -51,7 +55,7 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
 
 void bind_run(py::module_& module) {
   module.def("run", &run, py::arg("scenario"), py::arg("seed"), py::arg("coordination"), py::arg("trace"),
-             py::arg("engine_log"),
+             py::arg("engine_log"), py::arg("shuffle_ties"),
              "Returns the result as JSON, the command that reproduces the run, its tables, its timeline as text, "
              "its events for the HTML report if it was traced, and what the engine reported.");
   module.def(

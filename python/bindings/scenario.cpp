@@ -99,6 +99,7 @@ void bind_scenario(py::module_& module) {
       .def_property_readonly("engine", &kraft_engine)
       .def_property_readonly("engine_releases", &scenario::engine_releases)
       .def_property_readonly("hash", [](const Scenario& s) { return kraft::hex(s.hash); })
+      .def_property_readonly("value_hash", [](const Scenario& s) { return kraft::hex(s.value_hash); })
       .def_property_readonly("duration_ns", [](const Scenario& s) { return s.duration.count(); })
       .def_property_readonly("coordination", [](const Scenario& s) { return py::tuple(py::cast(coordinations(s))); })
       .def_property_readonly("timer_phase", [](const Scenario& s) { return line(s.timer_phase); })
@@ -120,13 +121,14 @@ void bind_scenario(py::module_& module) {
   module.def(
       "read",
       [](const std::string& text, const std::string& path, const Settings& settings,
-         const std::optional<std::pair<std::string, std::string>>& home) {
+         const std::optional<std::pair<std::string, std::string>>& home, bool side_files) {
         scenario::ReadOptions options;
+        options.side_files = side_files;
         options.overrides = overrides_of(settings);
         if (home) options.overrides.push_back(scenario::kafka_home_override(home->second, home->first));
         return scenario::read_text(text, path, options);
       },
-      py::arg("text"), py::arg("path"), py::arg("settings"), py::arg("home") = py::none(),
+      py::arg("text"), py::arg("path"), py::arg("settings"), py::arg("home") = py::none(), py::arg("side_files") = true,
       "Checks a scenario. `settings` are put in the places that JSON pointers name, as JSON.");
   module.def(
       "document",

@@ -8,7 +8,10 @@
 #include <tuple>
 
 #include "core/base/digest.hpp"
+#include "python/bindings/outline.hpp"
 #include "sim/experiment/compared_metrics.hpp"
+#include "sim/report/conclusion.hpp"
+#include "sim/report/data/json.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/run/expect.hpp"
@@ -75,8 +78,7 @@ report::MetricMeans decode_means(const ValuesJson& json) {
           json.at(2).is_null() ? std::nullopt : std::optional(json.at(2).get<double>())};
 }
 
-report::RunValues decode_run_values(const std::string& text) {
-  const ValuesJson json = ValuesJson::parse(text);
+report::RunValues decode_run_values(const ValuesJson& json) {
   report::RunValues values;
   json.at("seed").get_to(values.seed);
   if (json.contains("failure")) values.failure = json.at("failure").get<std::string>();
@@ -100,7 +102,8 @@ std::string encode_run_values(const scenario::RunResult& run) {
                   {"failovers", values.failovers},
                   {"ends_in_failover", values.ends_in_failover},
                   {"live_brokers_fenced", values.live_brokers_fenced},
-                  {"means", ValuesJson::object()}};
+                  {"means", ValuesJson::object()},
+                  {"outline", encode_outline(run)}};
   if (values.failure) json["failure"] = *values.failure;
   if (values.data_loss) json["loss_observed"] = values.data_loss == measure::DataLoss::kObserved;
   for (const measure::Metric& metric : measure::metrics()) {
@@ -125,15 +128,27 @@ void read_verdicts(const py::handle& side, report::Summary& summary) {
     summary.verdicts.violated += verdict == line(scenario::Verdict::kViolated) ? 1U : 0U;
   }
   summary.verdicts.inconclusive = digests.size() - summary.verdicts.held - summary.verdicts.violated;
-  if (summary.verdicts.inconclusive > 0) summary.verdicts.reasons[{}] = summary.verdicts.inconclusive;
   summary.digest = report::digest_of(digests);
 }
 
 void read_values(const py::handle& side, report::Summary& summary) {
+  std::uint64_t without_reason = summary.verdicts.inconclusive;  // in a sweep that an earlier release pickled
   for (const auto& [seed, text] : rows_of<std::string>(side, "_run_values")) {
+    const ValuesJson json = ValuesJson::parse(text);
+    if (json.contains("outline") && json.at("outline").contains("reason")) {
+      ++summary.verdicts.reasons[decode_outline(json.at("outline")).reason];
+      --without_reason;
+    }
     const bool is_repeated = !summary.values.empty() && summary.values.back().seed == seed;
-    if (!is_repeated) summary.values.push_back(decode_run_values(text));
+    if (!is_repeated) summary.values.push_back(decode_run_values(json));
   }
+  if (without_reason > 0) summary.verdicts.reasons[{}] += without_reason;
+}
+
+report::Samples read_samples(const py::handle& side, const measure::Metric& metric) {
+  auto [all, observed, recorded] =
+      side.attr("samples")(metric.name).cast<std::tuple<std::vector<std::int64_t>, ObservedByRun::value_type, bool>>();
+  return {&metric, measure::Sorted(std::move(all)), measure::Censored(samples_by_run({observed}).front()), recorded};
 }
 
 void read_caveats(const py::handle& side, report::Summary& summary) {
@@ -177,12 +192,13 @@ py::list expectations_of(const Sides& sides, std::size_t side) {
   return results;
 }
 
-std::vector<std::string> unmet_names(const std::vector<report::Summary>& summaries) {
-  std::vector<std::string> names;
-  for (const report::Summary& summary : summaries) {
-    for (const check::Marker marker : summary.unmet) names.push_back(line(marker));
-  }
-  return names;
+std::string sweep_result(const Sides& sides, const py::list& given, const SeedRanges& seeds,
+                         const std::string& recorded_by, std::optional<bool> is_precise) {
+  const report::SweepFacts facts{.seeds = scenario::SeedList::of(ranges_of(seeds)),
+                                 .rule = sides.rule(),
+                                 .recorded_by = recorded_by,
+                                 .is_precise = is_precise};
+  return report::sweep_json(report::this_build(), facts, sides.with_runs(given)->summaries);
 }
 
 std::vector<std::string> side_digests(const std::vector<report::Summary>& summaries) {
@@ -237,7 +253,7 @@ std::vector<report::Frame> private_frames(const scenario::Scenario& scenario,
   return {caveats.take(), roles.take(), samples.take(), values.take(), engines.take(), markers.take()};
 }
 
-Sides::Sides(const py::list& sides) {
+Sides::Sides(const py::list& sides, double max_inconclusive) : max_inconclusive_(max_inconclusive) {
   for (const py::handle& side : sides) {
     const auto& subject = scenarios_.emplace_back(side.attr("scenario").attr("_checked").cast<ScenarioPtr>());
     report::Side& labelled = sides_.emplace_back();
@@ -245,9 +261,9 @@ Sides::Sides(const py::list& sides) {
     labelled.scenario = subject.get();
     labelled.coordination = choose(*subject, side.attr("coordination").cast<std::string>());
     labelled.complete = side.attr("is_complete").cast<bool>();
-    for (const auto& [name, value] :
-         side.attr("grid_values").cast<std::vector<std::pair<std::string, std::string>>>()) {
-      labelled.point.push_back({.name = name, .pointer = {}, .value = value});
+    using GridValue = std::tuple<std::string, std::string, std::string>;
+    for (const auto& [name, pointer, value] : side.attr("grid_values").cast<std::vector<GridValue>>()) {
+      labelled.point.push_back({name, pointer, value});
     }
     report::Summary& summary = summaries_.emplace_back();
     summary.side = &labelled;
@@ -258,20 +274,59 @@ Sides::Sides(const py::list& sides) {
   }
 }
 
+scenario::PassRule Sides::rule() const {
+  const bool is_complete = std::ranges::all_of(sides_, &report::Side::complete);
+  return {max_inconclusive_, is_complete ? scenario::Ending::kComplete : scenario::Ending::kPartsMissing};
+}
+
+std::unique_ptr<Sides::WithRuns> Sides::with_runs(const py::list& sides) const {
+  auto all = std::make_unique<WithRuns>();
+  for (std::size_t i = 0; i < summaries_.size(); ++i) {
+    report::Side& side = all->sides.emplace_back(sides_[i]);
+    const auto runs = rows_of<std::string, std::string>(sides[i], "runs");
+    const auto values = rows_of<std::string>(sides[i], "_run_values");
+    for (std::size_t row = 0; row < runs.size(); ++row) {
+      const ValuesJson json = row < values.size() ? ValuesJson::parse(std::get<1>(values[row])) : ValuesJson();
+      if (!json.contains("outline"))
+        throw py::value_error("this sweep was saved by an earlier version of kraftsim; run it again");
+      scenario::RunResult& run = all->outlines.emplace_back(decode_outline(json.at("outline")));
+      run.coordination = side.coordination;
+      run.seed = std::get<0>(runs[row]);
+      run.digest = std::stoull(std::get<2>(runs[row]), nullptr, 16);
+      side.runs.push_back(&run);
+    }
+    const report::Summary of_outlines = report::summarise(side);
+    report::Summary& summary = all->summaries.emplace_back(summaries_[i]);
+    summary.side = &side;
+    summary.events = of_outlines.events;
+    summary.markers = of_outlines.markers;
+    summary.happened = of_outlines.happened;
+    for (const measure::Metric& metric : measure::metrics()) summary.metrics.push_back(read_samples(sides[i], metric));
+  }
+  return all;
+}
+
+std::string conclusion_json(const scenario::Conclusion& conclusion) {
+  scenario::Document json;
+  report::add_conclusion_keys(conclusion, json);
+  return json.dump(-1, ' ', false, scenario::Document::error_handler_t::replace);
+}
+
 void bind_sides(py::module_& module) {
   py::class_<Sides>(module, "Sides", "The summaries of the sides of a sweep or a comparison.")
-      .def(py::init<const py::list&>())
+      .def(py::init<const py::list&, double>())
+      .def("json", &sweep_result, "The output of `kraftsim sweep --format json`.")
       .def("expectations", &expectations_of, "Of one side: held, observed_ns, lower_bound and a sentence for each.")
       .def_property_readonly("caveats", of_summaries(&report::caveat_sentences))
       .def_property_readonly("different_roles", of_summaries(&report::role_sentences))
       .def_property_readonly("default_metrics", of_summaries(&default_metric_names))
       .def_property_readonly("varying_metric", of_summaries([](auto& all) { return report::varying_metric(all).name; }))
-      .def_property_readonly("unmet_markers", of_summaries(&unmet_names))
       .def_property_readonly("side_digests", of_summaries(&side_digests))
       .def_property_readonly("passes_with_loss", of_summaries([](auto& all) { return report::passes_with_loss(all); }))
       .def_property_readonly("digest", of_summaries([](auto& all) { return kraft::hex(report::digest_of(all)); }))
-      .def_property_readonly("verdict",
-                             of_summaries([](auto& all) { return line(report::sweep_conclusion(all, {}).verdict); }));
+      .def_property_readonly("conclusion", [](const Sides& sides) {
+        return conclusion_json(report::sweep_conclusion(sides.summaries(), sides.rule()));
+      });
   module.def(
       "has_sweep_expectations",
       [](const ScenarioPtr& scenario, const std::string& coordination) {

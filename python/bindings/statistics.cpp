@@ -12,7 +12,13 @@ namespace kraftsim::python {
 namespace {
 
 namespace py = pybind11;
-using ObservedByRun = std::vector<std::vector<std::pair<std::int64_t, bool>>>;
+
+double checked_quantile(double quantile) {
+  if (quantile > 0 && quantile < 1) return quantile;
+  throw py::value_error(fmt::format("quantile: expected a value between 0 and 1, such as 0.5, got {}", quantile));
+}
+
+}  // namespace
 
 measure::SamplesByRun samples_by_run(const ObservedByRun& runs) {
   measure::SamplesByRun samples;
@@ -22,13 +28,6 @@ measure::SamplesByRun samples_by_run(const ObservedByRun& runs) {
   }
   return samples;
 }
-
-double checked_quantile(double quantile) {
-  if (quantile > 0 && quantile < 1) return quantile;
-  throw py::value_error(fmt::format("quantile: expected a value between 0 and 1, such as 0.5, got {}", quantile));
-}
-
-}  // namespace
 
 void bind_statistics(py::module_& module) {
   module.def(

@@ -24,8 +24,8 @@ from ._core import Column
 from .arguments import seconds
 from .assessing import assess
 from .assessments import AssessedFailure, Assessment, FailureImpact, Suggestion
-from .commands import (Calibration, ImportedCluster, MigrationPlan, Replay, Report, RunDiff, Tuning, calibrate, diff,
-                       explain_sweep, import_cluster, plan_migration, replay, tune)
+from .commands import (Calibration, ImportedCluster, MigrationPlan, QuorumDescription, Replay, Report, RunDiff, Tuning,
+                       calibrate, describe_quorum, diff, explain_sweep, import_cluster, plan_migration, replay, tune)
 from .comparison import Comparison, Difference, compare
 from .engine import EngineError
 from .explaining import Explanation, explain
@@ -33,14 +33,16 @@ from .explorations import Exploration, FailingWindow, FailureGroup, WorstInstant
 from .exploring import explore
 from .failures import CheckFailed, NotHeld
 from .incidents import Disruption, Incident, InferredFault, LeaderChange, LoggedError, incident
+from .interface import Reason, Result
 from .merging import merge
 from .results import Interrupted, Run
 from .scenarios import Diagnostic, Scenario, ScenarioError, load
+from .searching import Unfinished
 from .shrinking import Shrunk, materialise, shrink
 from .simulate import Metric, metrics, run, sweep
 from .simulation import Node, Partition, Simulation
 from .swarms import Swarm, swarm
-from .sweeps import Sweep, Unfinished
+from .sweeps import Sweep
 from .tables import Table, Timeline
 from .testing import check
 
@@ -55,4 +57,5 @@ __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "I
            "tune", "CheckFailed", "AssessedFailure", "Assessment", "FailureImpact", "Suggestion", "assess",
            "EngineError", "engine", "Incident", "InferredFault", "LeaderChange", "Disruption", "LoggedError",
            "incident", "spec", "seconds",
-           "Exploration", "FailingWindow", "FailureGroup", "WorstInstant", "explore"]
+           "Exploration", "FailingWindow", "FailureGroup", "WorstInstant", "explore",
+           "Result", "Reason", "QuorumDescription", "describe_quorum"]

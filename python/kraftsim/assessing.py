@@ -14,7 +14,7 @@ from .commands import FilePath
 from .plan import seed_ranges
 from .results import Interrupted
 from .scenarios import Source, load
-from .simulate import checked_jobs
+from .searching import checked_jobs
 from .spec import Mode
 
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core
 from .commands import FilePath, Report
-from .results import Shown
+from .tables import Field, Timeline, table_from
 
 if TYPE_CHECKING:
     import pandas
@@ -95,6 +95,26 @@ class Assessment(Report):
         """Whether the command would exit with 0."""
         return self.verdict == "pass" and not self.interrupted
 
+    @property
+    def tables(self) -> Timeline:
+        """The tables "failures", with the worst value of each figure, and "suggestions"."""
+        texts = ("coordination", "id", "title", "severity", "breaches", "causes")
+        figures = [field.name for field in dataclasses.fields(FailureImpact) if "tuple" not in str(field.type)]
+        failures = [
+            *(Field(name, "text", f"see AssessedFailure.{name}") for name in texts),
+            *(Field(name, "ns" if name.endswith("_ns") else "count", f"see FailureImpact.{name}") for name in figures),
+        ]
+        names = ("coordination", "title", "changes", "verdict", "trade_off")
+        suggestions = [Field(name, "text", f"see Suggestion.{name}") for name in names]
+        return Timeline(
+            [
+                table_from(
+                    "failures", "the assessed failures", failures, (vars(row) | vars(row.worst) for row in self.rows)
+                ),
+                table_from("suggestions", "the changes that help", suggestions, map(vars, self.suggestions)),
+            ]
+        )
+
     def to_pandas(self) -> pandas.DataFrame:
         """Returns one row per failure, with the worst value of each figure. Raises ImportError without pandas."""
         import pandas
@@ -132,10 +152,6 @@ class Assessment(Report):
         if not files:
             raise ValueError("expected at least one of html, junit and json")
         _core.write_files(files)
-
-    def show(self, height: int = 700) -> Shown:
-        """Displays the HTML report in a notebook cell, `height` pixels high."""
-        return Shown(self._page, height)
 
     def _repr_html_(self) -> str:
         return self.show()._repr_html_()

@@ -1,4 +1,4 @@
-"""The commands `tune`, `diff`, `replay`, `explain sweep`, `import`, `calibrate` and `plan migration` as functions."""
+"""The smaller commands as functions: `tune`, `diff`, `replay`, `import`, `quorum describe` and others."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ from . import _core
 from .arguments import SECOND_NS, Duration, nanoseconds
 from .engine import EngineError
 from .engine_choice import choose, engine_for, load_to_run, one_mode, with_result
+from .interface import Result, Verdict
 from .kafka_home import Directory
 from .plan import checked, seed_ranges
 from .results import Interrupted, Run
 from .scenarios import Scenario, Source, load_for
-from .simulate import checked_jobs
+from .searching import FilePath, checked_jobs
 from .spec import Mode
+from .tables import Field, Timeline, table_from
 
-FilePath = str | os.PathLike[str]
 
-
-class Report:
+class Report(Result):
     """The result of a command. `str()` gives the text that the command prints."""
 
     def __init__(self, text: str, result: str) -> None:
@@ -59,6 +59,36 @@ class MigrationPlan(Report):
         return self._markdown
 
     _repr_markdown_ = to_markdown
+
+
+class QuorumDescription(Report):
+    """The result of `describe_quorum`."""
+
+    verdict: Verdict  #: "violated" if there is a problem, and "inconclusive" if the files have a newer format
+
+    def __init__(self, text: str, result: str, verdict: Verdict) -> None:
+        super().__init__(text, result)
+        self.verdict = verdict
+
+    @property
+    def passed(self) -> bool:
+        """Whether the command would exit with 0."""
+        return self.verdict == "held"
+
+    @property
+    def problems(self) -> list[dict[str, Any]]:
+        """The problems and warnings, as in `to_dict`. Each has a stable "code"."""
+        return list(self.to_dict()["problems"])
+
+    @property
+    def tables(self) -> Timeline:
+        """The table "problems"."""
+        fields = [
+            Field("code", "text", "a stable name"),
+            Field("severity", "text", "problem or warning"),
+            Field("message", "text", "a description"),
+        ]
+        return Timeline([table_from("problems", "what the checks found", fields, self.problems)])
 
 
 class RunDiff(NamedTuple):
@@ -204,6 +234,13 @@ def import_cluster(
     target = _json_path(out)
     text, notes, problems = _core.import_cluster([os.fspath(one) for one in (path, *more)], anonymise, target)
     return ImportedCluster(Scenario(text, target or "<imported>"), notes, problems)
+
+
+def describe_quorum(path: FilePath, *more: FilePath) -> QuorumDescription:
+    """Diagnoses a controller quorum from its nodes' log directories and configuration files, as
+    `kraftsim quorum describe` does. Raises OSError if a file cannot be used.
+    """
+    return QuorumDescription(*_core.describe_quorum([os.fspath(one) for one in (path, *more)]))
 
 
 def calibrate(

@@ -2,21 +2,22 @@
 from __future__ import annotations
 
 import html
+import json
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core, deprecated, sides
 from .bounds import Observed, observed
 from .engine_choice import all_modes, choose, engine_for, one_mode
+from .interface import Concluded
 from .kafka_home import Directory
 from .plan import seed_ranges
-from .results import Shown
 from .scenarios import Scenario, Source, load, load_for
 from .simulate import sweep
 from .spec import Mode
 from .sweeps import Sweep
-from .tables import Table, known_metric
+from .tables import Table, Timeline, known_metric
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
@@ -77,7 +78,7 @@ class LimitResult(NamedTuple):
     passed: bool | None  #: None if the result is inconclusive
 
 
-class Comparison:
+class Comparison(Concluded):
     """The result of `compare`: a sweep for each configuration, and the differences from the first, the baseline.
 
         comparison.findings.to_pandas()              better, worse, equivalent or inconclusive, by metric
@@ -154,9 +155,19 @@ class Comparison:
         return [LimitResult([*self.designs][side], text, passed) for side, text, passed in limits]
 
     @property
-    def verdict(self) -> Literal["held", "violated", "inconclusive"]:
-        """The verdict over all runs, expectations and `limits`, for which `kraftsim compare` exits with 0, 1 or 4."""
-        return _core.compared_verdict(self._summaries, self._analysis)[0]
+    def _conclusion(self) -> dict[str, Any]:
+        return json.loads(_core.compared_verdict(self._summaries, self._analysis)[0])
+
+    def to_dict(self) -> dict[str, Any]:
+        """Returns the output of `kraftsim compare --format json`."""
+        compared = [side for _, side in self._sides()]
+        return json.loads(_core.compared_json(self._summaries, compared, self.a.plan.stretches, self._analysis,
+                                              self._samples))
+
+    @property
+    def tables(self) -> Timeline:
+        """`findings`, `quantiles`, `differences` and `outcomes`, by name."""
+        return Timeline([self.findings, self.quantiles, self.differences, self.outcomes])
 
     def _sides(self) -> list[tuple[str, sides.Side]]:
         return [(name, sweep._sides[0]) for name, sweep in self.designs.items()]
@@ -275,10 +286,12 @@ class Comparison:
                       [median.value if median.lower_bound else None for median in some])
               for name, some in medians.items())])
 
-    def plot(self, metric: str = "unavailable_controller", *, ax: Axes | None = None) -> Axes:
-        """Plots the distribution of a metric, with one line per configuration. See `Sweep.plot`."""
+    def plot(self, metric: str | None = None, *, ax: Axes | None = None) -> Axes:
+        """Plots the distribution of a metric, by default one that varies, with one line per configuration. See
+        `Sweep.plot`.
+        """
         from .distributions import plot_designs
-        return plot_designs(self.designs, metric, ax)
+        return plot_designs(self.designs, metric or self._summaries.varying_metric, ax)
 
     def to_html(self) -> str:
         """Returns the HTML report that `kraftsim compare --html` writes: the findings, every run and example runs."""
@@ -286,10 +299,6 @@ class Comparison:
                 for name, side in self._sides()]
         with engine_for(*(one_mode(side.scenario, side.coordination) for _, side in self._sides())):
             return _core.sweep_page(self._summaries, self._engine_notes, code, self._analysis, self._samples)
-
-    def show(self, height: int = 700) -> Shown:
-        """Displays the HTML report in a notebook cell, `height` pixels high."""
-        return Shown(self.to_html(), height)
 
     @property
     def _notes(self) -> list[str]:
@@ -307,18 +316,20 @@ class Comparison:
 
 
 def _summaries_of(sweeps: Iterable[Sweep], labels: list[str]) -> _core.Sides:
+    sweeps = list(sweeps)
     compared = [sides.sides_of(sweep)[0] for sweep in sweeps]
     for side, label in zip(compared, labels):
         side.expect_values()
         side.name, side.grid_values = label, []
-    return _core.Sides(compared)
+    return _core.Sides(compared, sweeps[0].max_inconclusive)
 
 
 def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: Iterable[int] | str | None = None, *,
             coordination: Mode | None = None, find: float = 0.1, jobs: int | None = None, executor: Executor | None = None,
             progress: Callable[[int, int], object] | None = None, engine: str | None = None,
             kafka_home: Directory | None = None, metrics: Iterable[str] | str = (),
-            limits: Iterable[str] | str = ()) -> Comparison:
+            limits: Iterable[str] | str = (), effect_size: float | None = None,
+            max_inconclusive: float = 0) -> Comparison:
     """Compares variants with a baseline over the same seeds, as `kraftsim compare` does.
 
         kraftsim.compare("demo")["controller_failover"].mean
@@ -327,14 +338,16 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
 
     - a: the baseline, as any source that `load` accepts.
     - b: a variant, or a mapping of names to variants. Default: compare the metadata modes of `a`.
-    - seeds: as for `sweep`. Default: add seeds, up to 1,000, until a difference of `find` would be detected with 80 %
-      power.
-    - find: the smallest relevant difference, as a fraction of the mean.
+    - seeds: as for `sweep`. Default: add seeds, up to 1,000, until a difference of `effect_size` would be detected
+      with 80 % power.
+    - effect_size: the smallest relevant difference, as a fraction of the mean. Default: 0.1.
+    - find: an earlier name for `effect_size`.
     - coordination: the metadata mode. Default: every mode of each scenario is a configuration of its own.
-    - metrics: the metrics to compare. Default: client-visible impact, and latencies if there are metadata writes.
+    - metrics: the metrics to compare. Default: each loss, outage and recovery that occurs, and latencies if there are
+      metadata writes.
     - limits: the largest acceptable regressions, as for `--limit`: "unavailable_controller=10%", "commit_latency=5ms" or
       "records_lost=0". `Comparison.limits` and `Comparison.verdict` have the results.
-    - jobs, executor, progress: as for `sweep`. `progress` counts each configuration separately.
+    - jobs, executor, progress, max_inconclusive: as for `sweep`. `progress` counts each configuration separately.
     - engine, kafka_home: as for `run`, for every KRaft configuration. To compare engines or releases, make the variants
       with `Scenario.with_engine`.
 
@@ -342,8 +355,9 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
     """
     metrics = [known_metric(name) for name in ([metrics] if isinstance(metrics, str) else metrics)]
     limits = [limits] if isinstance(limits, str) else list(limits)
+    name, find = ("find", find) if effect_size is None else ("effect_size", effect_size)
     if not find >= 0:
-        raise ValueError(f"find: expected a non-negative fraction such as 0.1, got {find!r}")
+        raise ValueError(f"{name}: expected a non-negative fraction such as 0.1, got {find!r}")
     given = _configurations(load(a), b, coordination)
     chosen = choose([all_modes(load_for(one, coordination), coordination) for one in given.values()], engine, kafka_home)
     labels, varied = _core.compared_sides(
@@ -361,7 +375,8 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
 
     def run_seeds(count: int) -> _core.Sides:
         sweeps[:] = [sweep(one, stated or f"1-{count}", coordination=mode, jobs=jobs, executor=executor,
-                           progress=progress, resume=sweeps[number] if sweeps else None)
+                           progress=progress, resume=sweeps[number] if sweeps else None,
+                           max_inconclusive=max_inconclusive)
                      for number, (_, one, mode) in enumerate(planned)]
         return _summaries_of(sweeps, labels)
 

@@ -12,6 +12,17 @@ from .tables import Table, Timeline
 from .views import SweepView
 
 
+#: What `Exploration.worst` returns by default. It was the first of the default metrics when there were only four.
+DEFAULT_WORST_METRIC = "unavailable_controller_longest"
+
+
+class PickledRecord(tuple[Any, ...]):
+    """Stands for a private named tuple in the pickles of an earlier release."""
+
+    def __new__(cls, *fields: Any) -> PickledRecord:
+        return super().__new__(cls, fields)
+
+
 def _warn(name: str, replacement: str, stacklevel: int = 4) -> None:
     warnings.warn(f"{name} is deprecated; use {replacement}", DeprecationWarning, stacklevel=stacklevel)
 

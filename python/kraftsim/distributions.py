@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 STYLES = (  # as many as can be told apart
     ("#0072b2", "-"), ("#d55e00", "--"), ("#009e73", "-."), ("#cc79a7", ":"), ("#555555", (0, (6, 1, 1, 1, 1, 1))),
     ("#e69f00", (0, (8, 2))), ("#56b4e9", (0, (3, 1, 1, 1))), ("black", (0, (1, 3))))
+MOST_LINES_WITH_LABELS = 4  # the labels of more would cover the curves, so they get a legend
 LEAST_RUNS_FOR_BAND = 50  # with fewer, a band covers over 40 % of the height and hides other lines
 
 
@@ -91,7 +92,7 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
     runs = f" in {lines[0].runs} runs" if len({line.runs for line in lines}) == 1 else ""
     with plt.rc_context({"font.size": TEXT, "axes.linewidth": 0.6, "xtick.major.width": 0.6, "ytick.major.width": 0.6}):
         if axes is None:
-            axes = plt.subplots(figsize=(3.4, 2.4), layout="constrained")[1]
+            axes = plt.subplots(figsize=(3.4 if len(lines) <= MOST_LINES_WITH_LABELS else 5.2, 2.4), layout="constrained")[1]
         most = finite.max()
         if 0 < finite.min() and most > 30 * min(line.quantile(0.5) for line in lines):
             axes.set(xscale="log", xlim=(finite.min() / 1.3, most * 1.3))
@@ -112,7 +113,12 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
                 draw_median_interval(axes, line, colour, 0.5 + 0.025 * (number - (len(lines) - 1) / 2))
         axes.figure.draw_without_rendering()  # only now is known how large the axes are
         never = "failed" if per == "operation" else "not reached"
-        place_names(axes, lines, [says(line, unit, never, brief=len(lines) > 3, runs=not runs) for line in lines])
+        texts = [says(line, unit, never, brief=len(lines) > 3, runs=not runs) for line in lines]
+        if len(lines) <= MOST_LINES_WITH_LABELS:
+            place_names(axes, lines, texts)
+        else:
+            axes.legend(axes.get_legend_handles_labels()[0], [forms[0].replace("\n", ": ") for forms in texts],
+                        loc="upper left", bbox_to_anchor=(1, 1), frameon=False)
     return axes
 
 

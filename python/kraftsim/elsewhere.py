@@ -43,10 +43,9 @@ def work(version: str, function: Callable[..., Any], arguments: tuple[Any, ...],
     return function(*arguments), time.monotonic_ns() - began
 
 
-def fill(executor: Executor, gaps: list[Gap], function: Callable[..., Any],
-         arguments_of: Callable[[Gap], tuple[Any, ...]], collect: Callable[[Gap, Any], object],
-         end: Callable[[], float] = lambda: math.inf) -> None:
-    """Divides the gaps into units, calls `function(*arguments_of(unit))` in a worker for each, and passes the results
+def fill(executor: Executor, gaps: list[Gap], task: Callable[[Gap], tuple[Callable[..., Any], tuple[Any, ...]]],
+         collect: Callable[[Gap, Any], object], end: Callable[[], float]) -> None:
+    """Divides the gaps into units, calls the function of `task(unit)` with its arguments in a worker, and passes the results
     to `collect` in any order. Units that start at position `end()` or later are cancelled; it must not increase.
 
     Raises ExecutorError, EngineError, and whatever `collect` does.
@@ -60,7 +59,7 @@ def fill(executor: Executor, gaps: list[Gap], function: Callable[..., Any],
 
     def submit(unit: Gap, attempt: int) -> None:
         try:
-            future = executor.submit(work, _BUILD, function, arguments_of(unit), uuid.uuid4().hex)
+            future = executor.submit(work, _BUILD, *task(unit), uuid.uuid4().hex)
         except Exception as error:
             raise ExecutorError(f"the executor rejected a task: {error!r}") from error
         under_way[future] = unit, attempt

@@ -90,6 +90,7 @@ def engine_for(*planned: Planned) -> Iterator[None]:
     """Makes the engine of these runs ready, if they need one. Raises EngineError if it is unavailable."""
     with ExitStack() as stack:
         for one in planned:
+            one.scenario._expect_runnable()
             stack.enter_context(ready(one.releases, one.scenario._home))
         yield
 

@@ -3,23 +3,23 @@ from __future__ import annotations
 
 import itertools
 import json
-import os
 from collections.abc import Callable
 from typing import Any
 
 from . import _core
 from .arguments import SECOND_NS, Duration, nanoseconds
 from .engine_choice import engine_for, load_to_run, one_mode
+from .interface import Result
 from .kafka_home import Directory
 from .plan import checked
 from .plots import pyplot
 from .results import Interrupted
 from .scenarios import Source
-from .simulate import checked_jobs
+from .searching import checked_jobs
 from .spec import Mode
 
 
-class Explanation:
+class Explanation(Result):
     """The result of `explain`: the faults, settings or timing that caused a symptom. `str()` gives the report."""
 
     def __init__(self, text: str, result: str, page: str = "") -> None:
@@ -62,13 +62,12 @@ class Explanation:
         """Returns the self-contained HTML report that `--html` writes."""
         return self._page
 
-    def save_html(self, path: str | os.PathLike[str]) -> None:
-        """Writes the HTML report atomically. Raises OSError if the path is one of the inputs or is read-only."""
-        _core.write_files([(os.fspath(path), self._page)])
-
     def to_dict(self) -> dict[str, Any]:
         """Returns the output of `kraftsim explain --format json`: the symptom, its causal chain and the reruns."""
         return json.loads(self._result)
+
+    def _repr_html_(self) -> str:
+        return self.show()._repr_html_()
 
     def __str__(self) -> str:
         return self._text
@@ -81,18 +80,19 @@ def explain(scenario: Source, seed: int | None = None, *, what: str | None = Non
             metric: str | None = None, coordination: Mode | None = None, reruns: int | None = None,
             lucks: int | None = None, jobs: int | None = None, engine: str | None = None,
             kafka_home: Directory | None = None, progress: Callable[[int, int], object] | None = None,
-            forks: int | None = None) -> Explanation:
+            forks: int | None = None, event: str | None = None) -> Explanation:
     """Finds the causes of a symptom in a run by rerunning the scenario with one change at a time.
 
         print(kraftsim.explain("demo", seed=7, coordination="kraft"))
 
     By default the symptom is a violation, a loss, a rolling restart that gave up, an open outage or the longest one, in
-    that order. `at`, `what` and `metric` select a different one.
+    that order. `at`, `event` and `metric` select a different one.
 
     - scenario: any source that `load` accepts.
     - seed: the seed of the run. Default: the run in the scenario's "replay" section, or seed 1.
     - at: explain the symptom at this time ("11s", a timedelta or seconds).
-    - what: explain an entry of this kind in the event narrative, such as "controller_lost".
+    - event: explain an entry of this kind in the event narrative, such as "controller_lost".
+    - what: an earlier name for `event`.
     - metric: explain the worst value of this metric.
     - coordination: the metadata mode, "kraft", "zookeeper" or "migration". Default: the scenario's first mode.
     - reruns: the number of additional seeds for each counterfactual. Default: 20 to 320, until it is decided.
@@ -103,11 +103,14 @@ def explain(scenario: Source, seed: int | None = None, *, what: str | None = Non
     - engine, kafka_home: as for `run`. On the Kafka engine, every rerun starts from the beginning.
     - progress: called with the completed and the planned reruns of the current batch.
 
-    Raises ValueError if the run has no such symptom, TypeError if both `reruns` and `lucks` are given, and
+    Raises ValueError if the run has no such symptom, TypeError if an argument and its alias are given, and
     ScenarioError for an invalid scenario. Ctrl-C raises Interrupted with the partial explanation.
     """
     if reruns is not None and lucks is not None:
         raise TypeError("expected either reruns or its alias lucks, got both")
+    if event is not None and what is not None:
+        raise TypeError("expected either event or its alias what, got both")
+    what = what if event is None else event
     reruns = lucks if reruns is None else reruns
     for name, count in (("reruns", reruns), ("forks", forks)):
         if count is not None and count < 0:

@@ -3,15 +3,37 @@
 from __future__ import annotations
 
 import json
-import os
-from typing import Any, Literal, NamedTuple
+from typing import Any, NamedTuple
 
-from . import _core
-from .kafka_home import KafkaHome
+from . import _core, deprecated
 from .plots import pyplot
-from .properties import Property
-from .results import Shown
 from .scenarios import Scenario
+from .searching import Summed
+from .tables import Field, Timeline, table_from
+
+Planned = deprecated.PickledRecord
+
+_MODE = Field("coordination", "text", "the metadata mode")
+_METRIC = [Field("metric", "text", "the metric's name"), _MODE, Field("unit", "text", "the unit of the value")]
+_VALUE = [Field("value", "", "the largest value"), Field("lower_bound", "count", "1 if the true value may be larger")]
+_RUN = [Field("seed", "seed", "the seed of the first such run"), Field("faults", "text", "its placed faults")]
+_FAILURE = [
+    Field("invariant", "text", "the violated invariant"),
+    _MODE,
+    Field("known_bug", "text", "the known Kafka bug that explains it"),
+    Field("placements", "count", "the placements that fail for this cause"),
+    Field("detail", "text", "a description of the first"),
+    *_RUN,
+]
+_WINDOW = [
+    *_FAILURE[:2],
+    Field("fault", "text", "the placed fault"),
+    Field("seed", "seed", "the seed of the runs"),
+    Field("from_ns", "ns", "the first failing instant"),
+    Field("width_ns", "ns", "the time until the last"),
+    Field("after", "text", "at depth 2, the first fault"),
+]
+_POINT = [*_METRIC, Field("type", "text", "the fault type"), Field("at_ns", "ns", "the time of the fault"), *_VALUE]
 
 
 class FailingWindow(NamedTuple):
@@ -51,51 +73,30 @@ class WorstInstant(NamedTuple):
     scenario: Scenario
 
 
-class Planned(NamedTuple):
-    """Everything that determines the runs of an exploration. Parts are combined only if this is equal."""
-
-    arguments: tuple[Any, ...]  # as python/bindings/explore.cpp takes them
-    plan: str  # as sim/explore/saved.hpp writes it
-    command: str
-    path: str
-    releases: tuple[str, ...]  # of the Kafka engine
-    home: KafkaHome | None
-    simulator: str = _core.SIMULATOR
-
-
-class Exploration:
+class Exploration(Summed):
     """The result of `explore`. `str()` gives the report of `kraftsim explore`, and a notebook shows the HTML report."""
 
-    def __init__(
-        self,
-        planned: Planned,
-        partial: _core.PartialExploration,
-        checked: Property | None,
-        wall_ns: int,
-        *,
-        interrupted: bool = False,
-        is_timed: bool = False,
-    ) -> None:
-        self._planned, self._parts, self._property = planned, partial.parts, checked
-        result, self._text, self._page = partial.report(planned.command, wall_ns, interrupted, is_timed)
-        self._result: dict[str, Any] = json.loads(result)
+    def __init__(self, core: _core.ExplorationSearch, wall_ns: int) -> None:
+        result, self._text, self._page = core.report(wall_ns)
+        self._result = json.loads(result)
 
     def _scenario(self, example: dict[str, Any]) -> Scenario:
-        # It is in no file, but its relative paths start from the folder of the given scenario.
-        path = os.path.join(os.path.dirname(self._planned.path), "<explore>")
-        return Scenario(json.dumps(example["scenario"]), path, home=self._planned.home)
-
-    def to_dict(self) -> dict[str, Any]:
-        """Returns the output of `kraftsim explore --format json`."""
-        return self._result
+        return Scenario(json.dumps(example["scenario"]), self._scenario_path("<explore>"), home=self._home)
 
     @property
-    def verdict(self) -> Literal["held", "violated", "inconclusive"]:
-        """The verdict for which `kraftsim explore` exits with 0, 1 or 4. An exploration that lacks runs, such as a
-        shard, does not pass.
-        """
-        verdict: Literal["held", "violated", "inconclusive"] = self._result["verdict"]
-        return verdict
+    def tables(self) -> Timeline:
+        """The tables "failures", "windows", "worst" and "points"."""
+        failures, worst = self._result["failures"], self._result["worst"]
+        windows = (group | window for group in failures for window in group["windows"])
+        points = (metric | point for metric in worst for point in metric["points"])
+        return Timeline(
+            [
+                table_from("failures", "the failing placements, by cause", _FAILURE, failures),
+                table_from("windows", "consecutive placements of one fault that fail", _WINDOW, windows),
+                table_from("worst", "the maximum of each metric", [*_METRIC, *_VALUE, *_RUN], worst),
+                table_from("points", "each metric by the type and the time of a single fault", _POINT, points),
+            ]
+        )
 
     @property
     def complete(self) -> bool:
@@ -149,15 +150,26 @@ class Exploration:
         """A hash of all runs, as 16 hex digits."""
         return str(self._result["digest"])
 
-    def _measured(self, metric: str | None, coordination: str | None) -> dict[str, Any]:
-        for one in self._result["worst"]:
+    def _measured(
+        self, metric: str | None, coordination: str | None, *, prefers_varying: bool = False
+    ) -> dict[str, Any]:
+        has_defaults = json.loads(self._header or "{}").get("plan", {}).get("has_default_metrics")
+
+        def rank(one: dict[str, Any]) -> tuple[bool, bool]:
+            is_constant = len({point["value"] for point in one["points"]}) < 2
+            return prefers_varying and is_constant, bool(has_defaults) and one[
+                "metric"
+            ] != deprecated.DEFAULT_WORST_METRIC
+
+        for one in sorted(self._result["worst"], key=rank):
             if metric in (None, one["metric"]) and coordination in (None, one["coordination"]):
                 return dict(one)
         measured = ", ".join(f"{one['metric']} ({one['coordination']})" for one in self._result["worst"]) or "none"
         raise KeyError(f"expected a metric that some run measured ({measured}); name others in explore(metrics=...)")
 
     def worst(self, metric: str | None = None, coordination: str | None = None) -> WorstInstant:
-        """Returns the maximum of a metric, by default the first in alphabetical order of mode and name.
+        """Returns the maximum of a metric, by default the longest controller outage, or the first of the `metrics` that
+        `explore` was given, in alphabetical order of mode and name.
 
         Raises KeyError if no run measured it.
         """
@@ -175,10 +187,10 @@ class Exploration:
     def plot(self, metric: str | None = None, coordination: str | None = None, ax: Any = None) -> Any:
         """Plots a metric against the time of a single fault, with one series for each fault type.
 
-        The metric is chosen as for `worst`. Each point is the largest value in 1/300 of the window, and a hollow point
-        is a lower bound. Returns the Matplotlib figure. Raises ImportError without Matplotlib.
+        The default metric is one that varies. Each point is the largest value in 1/300 of the window, and a hollow
+        point is a lower bound. Returns the Matplotlib figure. Raises ImportError without Matplotlib.
         """
-        one = self._measured(metric, coordination)
+        one = self._measured(metric, coordination, prefers_varying=True)
         axes = ax if ax is not None else pyplot().subplots(figsize=(8, 3.6), layout="constrained")[1]
         unit, scale = one["unit"].replace("ns", "s"), 1e9 if one["unit"].endswith("ns") else 1
         types = dict.fromkeys(point["type"] for point in one["points"])
@@ -203,12 +215,8 @@ class Exploration:
         """Returns the self-contained HTML report that `--html` writes."""
         return self._page
 
-    def save_html(self, path: str | os.PathLike[str]) -> None:
-        """Writes the HTML report atomically. Raises OSError if the path is one of the inputs or is read-only."""
-        _core.write_files([(os.fspath(path), self._page)])
-
     def _repr_html_(self) -> str:
-        return Shown(self._page, 700)._repr_html_()
+        return self.show()._repr_html_()
 
     def __str__(self) -> str:
         return self._text

@@ -8,6 +8,7 @@ import shlex
 import sys
 
 from .commands import replay
+from .interface import Result
 from .properties import Property
 from .results import Run
 from .scenarios import Scenario, load
@@ -54,6 +55,30 @@ class NotHeld(AssertionError):
 
 
 CheckFailed = NotHeld
+
+
+class NotPassed(NotHeld):
+    """A result did not pass, and no single run shows why. `result` is that result, and `run` is None."""
+
+    def __init__(self, result: Result, text: str) -> None:
+        AssertionError.__init__(self, result, text)
+        self.result, self.text = result, text
+        self.run = None  # type: ignore[assignment]
+
+    def __str__(self) -> str:
+        return self.text
+
+
+class PropertyUndecided(NotHeld):
+    """A run has a user's property only if its lower bounds are exact."""
+
+    def __init__(self, run: Run, detail: str, others: str = "") -> None:
+        super().__init__(run, others)
+        self.args = run, detail, others
+        self.detail = detail
+
+    def _headline(self) -> str:
+        return f"Inconclusive: {self.detail}"
 
 
 class SweepNotHeld(NotHeld):

@@ -80,11 +80,17 @@ def data_frame(columns: Iterable[Column], parameters: Collection[str], durations
         raise ValueError(f"durations: expected one of {', '.join(get_args(Durations))}, got {durations!r}")
     columns = list(columns)
     taken = {column.name for column in columns}
-    frame = {}
+    frame, units = {}, {}
     for column in columns:
         name = column.name
         if name.endswith("_ns") and column.unit.endswith("ns"):
             name = name.removesuffix("_ns") + _SUFFIXES[durations]
         is_label = column.name in parameters and column.dtype == "str"
-        frame[column.name if name in taken else name] = (_parameter_values if is_label else _values)(column, durations)
-    return pandas.DataFrame(frame)
+        name = column.name if name in taken else name
+        frame[name] = (_parameter_values if is_label else _values)(column, durations)
+        if column.unit.endswith("ns"):
+            unit = "seconds" if column.unit != "ns" and durations == "timedelta" else durations
+            units[name] = column.unit.removesuffix("ns") + unit
+    converted = pandas.DataFrame(frame)
+    converted.attrs["units"] = units
+    return converted

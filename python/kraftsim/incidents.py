@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any
 from . import _core
 from .commands import FilePath, Report
 from .plan import seed_ranges
-from .results import Shown
 from .scenarios import Scenario, load
-from .simulate import checked_jobs
+from .searching import checked_jobs
+from .tables import Field, Timeline, table_from
 
 if TYPE_CHECKING:
     import pandas
@@ -97,6 +97,25 @@ class Incident(Report):
         self.reproduced = replay["verdict"] == "reproduced" if replay and replay["compared"] else None
 
     @property
+    def passed(self) -> bool:
+        """True if the verdict is "all_clear"."""
+        return self.verdict == "all_clear"
+
+    @property
+    def tables(self) -> Timeline:
+        """The tables "story" and "disruptions"."""
+        kind, text = Field("kind", "text", "the type of the entry"), Field("text", "text", "a description")
+        at, until = Field("at", "text", "the time in UTC"), Field("until", "text", "its end, if the logs have one")
+        found = self.to_dict()
+        story = [at, kind, text, Field("duration_ns", "ns", "its duration")]
+        return Timeline(
+            [
+                table_from("story", "the timeline", story, found["story"]),
+                table_from("disruptions", "what did not work", [at, until, kind, text], found["disruptions"]),
+            ]
+        )
+
+    @property
     def scenario(self) -> Scenario:
         """The scenario with the incident's cluster and faults. Raises ValueError without `replay` or `out`."""
         if not self._scenario:
@@ -114,10 +133,6 @@ class Incident(Report):
     def to_html(self) -> str:
         """Returns the self-contained HTML report that `--html` writes."""
         return self._page
-
-    def show(self, height: int = 700) -> Shown:
-        """Displays the HTML report in a notebook cell, `height` pixels high."""
-        return Shown(self._page, height)
 
     def _repr_html_(self) -> str:
         return self.show()._repr_html_()

@@ -5,12 +5,12 @@ import copy
 import json
 import re
 import numbers
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from . import _core
 from .arguments import plain
-from .scenarios import Scenario
+from .scenarios import Scenario, saved_scenario
 from .tables import Table, beside_parameters
 
 Grid = Mapping[str, Iterable[Any]]
@@ -48,11 +48,14 @@ class Plan:
     """Every run of a sweep, each with its place: the number of its point, and that of its seed within it."""
 
     simulator = ""  #: identifies the simulator that makes the runs; empty in a plan that an earlier release pickled
+    shuffle_ties = False
+    recorded_by = ""  #: the build that saved the runs, if its simulator is not this one
+    not_recorded: Sequence[str] = ()  #: the metrics and columns that this build did not save
 
     def __init__(self, scenario: Scenario | Callable[..., Scenario], grid: Grid | None, seeds: Iterable[int] | str,
-                 coordination: str | None) -> None:
+                 coordination: str | None, shuffle_ties: bool = False) -> None:
         """A function gets the values of each point as keyword arguments."""
-        self.coordination = coordination
+        self.coordination, self.shuffle_ties = coordination, shuffle_ties
         self.simulator = _core.SIMULATOR
         given: dict[str, list[Any]] = {}
         for name, values in (grid or {}).items():
@@ -75,9 +78,44 @@ class Plan:
             self.points.append(Point(chosen, settings, dict(zip(names, settings.values()))))
         self.scenario = self.points[0].scenario if callable(scenario) else scenario
 
+    @staticmethod
+    def saved(core: _core.SweepSearch, header: Mapping[str, Any]) -> Plan:
+        """The plan of a results file."""
+        plan = Plan.__new__(Plan)
+        base, sources, grid, plan.coordination, plan.shuffle_ties, plan.stretches = core.plan
+        plan.seeds = _count(plan.stretches)
+        plan.simulator = header.get("simulator", header["kraftsim"])
+        plan.recorded_by, plan.not_recorded = core.recorded_by, core.not_recorded
+        plan.grid = {key: [json.loads(value) for value in values] for key, values in grid}
+        keys = list(plan.grid)
+        names = _core.column_names(keys) if all(key.startswith("/") for key in keys) else keys
+        plan.points = []
+        for source, indices in zip(sources, _core.grid_indices([len(values) for values in plan.grid.values()])):
+            values = [plan.grid[key][index] for key, index in zip(keys, indices)]
+            scenario = saved_scenario(source, plan.coordination)
+            plan.points.append(Point(scenario, dict(zip(keys, values)), dict(zip(names, values))))
+        try:
+            plan.scenario = saved_scenario(base, plan.coordination)
+        except ValueError:  # only the values of the grid complete it
+            plan.scenario = plan.points[0].scenario
+        return plan
+
+    def search(self, options: dict[str, list[str]]) -> _core.SweepSearch:
+        """The sweep in the compiled module, without runs."""
+        grid = [(key, [_as_option(value) for value in values]) for key, values in self.grid.items()]
+        sources = [point.scenario._source for point in self.points]
+        return _core.SweepSearch(
+            (self.scenario._source, sources, grid, self.coordination, self.shuffle_ties, self.stretches),
+            [point.scenario._checked for point in self.points], options)
+
+    def expect_ascending_seeds(self) -> None:
+        """Raises ValueError unless the seeds are as a results file has them."""
+        if any(earlier[1] >= later[0] for earlier, later in zip(self.stretches, self.stretches[1:])):
+            raise ValueError("seeds: expected ascending seeds without repetition, because a results file has no order")
+
     def _use_seeds(self, seeds: Iterable[int] | str) -> None:
         self.stretches = list(stretches(seeds))
-        self.seeds = sum(last - first + 1 for first, last in self.stretches)
+        self.seeds = _count(self.stretches)
         if not self.seeds:
             raise ValueError(f"seeds: expected at least one seed, got {seeds!r}")
 
@@ -85,7 +123,9 @@ class Plan:
         """Keyword arguments as values of columns: `for_` names the column "for", and a timedelta is its text."""
         labels = self.points[0].labels
         columns = {f"{name}_": name for name in labels} | self.aliases() | {name: name for name in labels}
-        return {columns.get(name, name): plain(value) for name, value in where.items()}
+        values = dict(zip(labels, self.grid.values()))
+        chosen = {columns.get(name, name): plain(value) for name, value in where.items()}
+        return {name: _label(value, values[name]) if name in values else value for name, value in chosen.items()}
 
     def aliases(self) -> dict[str, str]:
         """The columns of grid parameters, by the other name that an earlier release gave them."""
@@ -101,15 +141,19 @@ class Plan:
         """How many they are: one per seed and coordination."""
         return (gap.last - gap.first) * (1 if self.coordination else len(self.points[gap.point].scenario.coordination))
 
-    def shard(self, number: int, of: int) -> list[Gap]:
-        """One of so many parts that are as equal as can be."""
-        return shard_gaps(len(self.points), self.seeds, number, of)
-
     def upto(self, seeds: int) -> Plan:
         """The same with the first so many seeds."""
         shorter = copy.copy(self)
-        shorter._use_seeds([seed for low, high in self.some(Gap(0, 0, seeds)) for seed in range(low, high + 1)])
+        shorter.stretches, shorter.seeds = self.some(Gap(0, 0, seeds)), seeds
         return shorter
+
+    def only(self, gap: Gap) -> Plan:
+        """A plan of just these runs, without a grid."""
+        part = copy.copy(self)
+        part.scenario, part.grid = self.points[gap.point].scenario, {}
+        part.points = [Point(part.scenario, {}, {})]
+        part.stretches, part.seeds = self.some(gap), gap.last - gap.first
+        return part
 
     def some(self, gap: Gap) -> list[Stretch]:
         """Its seeds."""
@@ -118,10 +162,7 @@ class Plan:
     def labelled(self, point: int, frames: list[tuple[str, str, list[_core.Column]]]) -> list[Table]:
         """The frames as tables. The public ones start with the values of the grid point."""
         def label(pointer: str, name: str, rows: int) -> _core.Column:
-            values = self.grid[pointer]
-            value = self.points[point].settings[pointer]
-            if not all(type(one) is int for one in values) and not isinstance(value, str):
-                value = json.dumps(value)
+            value = _label(self.points[point].settings[pointer], self.grid[pointer])
             return _core.column(name, "", f"the scenario's {pointer}", [value], rows)
 
         tables = []
@@ -144,15 +185,33 @@ class Plan:
             raise ValueError("cannot combine runs from different versions of the simulator")
 
     def _same_question(self, other: Plan) -> bool:
-        return (self.grid == other.grid and self.coordination == other.coordination
-                and [point.scenario for point in self.points] == [point.scenario for point in other.points])
+        return self.grid == other.grid and self.shuffle_ties == other.shuffle_ties and self._runs() == other._runs()
+
+    def _runs(self) -> list[tuple[Any, ...]]:
+        """What determines the runs of each point, however its scenario is written."""
+        return [(one._checked.value_hash, one._home, (self.coordination,) if self.coordination else one.coordination)
+                for one, *_ in self.points]
 
 
-def shard_gaps(points: int, seeds: int, number: int, of: int) -> list[Gap]:
-    """One shard of so many points with so many seeds each. Raises ValueError."""
-    if not 1 <= number <= of:
-        raise ValueError(f"shard: expected (i, n) with i from 1 to n, got ({number}, {of})")
-    return [Gap(*gap) for gap in _core.shard(points, seeds, number, of)]
+def _as_option(value: Any) -> str:
+    """As `--grid` takes it: JSON, but a string has no quotes unless it would then be another value."""
+    if isinstance(value, str):
+        try:
+            json.loads(value)
+        except ValueError:
+            return value
+    return json.dumps(value, default=repr)
+
+
+def _label(value: Any, values: list[Any]) -> Any:
+    """A grid parameter's value in its column, which has texts unless all `values` are integers."""
+    if isinstance(value, str) or all(type(one) is int for one in values):
+        return value
+    return json.dumps(next((one for one in values if one == value and isinstance(one, bool) == isinstance(value, bool)), value))
+
+
+def _count(ranges: Iterable[Stretch]) -> int:
+    return sum(last - first + 1 for first, last in ranges)
 
 
 def expect_grid_replaces_nothing(grid: Grid, settings: list[str]) -> None:
@@ -201,7 +260,7 @@ def stretches(seeds: Iterable[int] | str) -> Iterator[Stretch]:
 def seed_ranges(seeds: Iterable[int] | str, most: int | None = None) -> list[Stretch]:
     """The ranges of consecutive seeds. Raises ValueError if there are no seeds, or more than `most`."""
     ranges = list(stretches(seeds))
-    count = sum(last - first + 1 for first, last in ranges)
+    count = _count(ranges)
     if most is not None and not 1 <= count <= most:
         raise ValueError(f"seeds: expected 1 to {most} seeds, got {count}")
     if not count:

@@ -210,6 +210,12 @@ def lanes_of(run: RunView, start: float, end: float) -> dict[str, list[Bar]]:
             lane = lanes if node in lanes else brokers
             lane[node] = covered(lane.get(node, [Bar(start, end, "waiting")]), over_it)
 
+    for row in tables.faults.to_dicts():  # a slow link or disk changes no state, but its broker is of interest
+        if row["at_ns"] / 1e9 <= end and seconds(row["to_ns"], over) >= start:
+            for node in re.findall(r"broker \d+", row["nodes"] or ""):
+                if node not in lanes:
+                    brokers.setdefault(node, [Bar(start, end, "waiting")])
+
     def least_to_tell(node: str) -> tuple[bool, float]:
         looks = [bar.look for bar in brokers[node]]
         return "active" not in looks, -sum(bar.end - bar.start for bar in brokers[node] if bar.look != "waiting")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dis
 import functools
 import inspect
@@ -14,6 +15,7 @@ from . import _core
 from .kafka_home import KafkaHome
 from .results import Run
 from .scenarios import Scenario
+from .worst_case import worst_case
 
 Predicate = Callable[[Run], object]
 
@@ -55,6 +57,16 @@ class Property:
             return None
         return f"{self.name} returned {result}"
 
+    def doubt(self, run: Run) -> str | None:
+        """For a run that has the property: why that is inconclusive, or None if no lower bound decides it."""
+        if (worst := worst_case(run)) is None:
+            return None
+        with contextlib.suppress(Exception):  # the predicate has accepted the real values
+            if self.failure(worst) is None:
+                return None
+        names = f" ({', '.join(run.lower_bounds)})" * bool(run.lower_bounds)
+        return f"{self.name} passes only if values that are lower bounds are exact{names}"
+
     @property
     def arguments(self) -> dict[str, Predicate]:
         """The inverse of `of`."""
@@ -63,16 +75,35 @@ class Property:
     def for_core(self, home: KafkaHome | None) -> _core.Property:
         """As the compiled module calls it."""
 
-        def failure(text: str, path: str, data: _core.RunData) -> tuple[bool | None, str]:
-            scenario = Scenario(text, path, home=home)
-            detail = self.failure(Run(scenario, *data, shuffle_ties=scenario._checked.replay_shuffles_ties))
+        def evaluate(text: str, path: str, data: _core.RunData) -> tuple[bool | None, str]:
+            run = _run_of(text, path, data, home)
+            if (detail := self.failure(run)) is not None:
+                return False, detail
+            return (True, "") if (doubt := self.doubt(run)) is None else (None, doubt)
+
+        return self.name, evaluate
+
+    def for_shrinking(self, home: KafkaHome | None) -> _core.Property:
+        """The same, but a smaller run on which the predicate raises an exception does not have the failure."""
+        is_original = True
+
+        def evaluate(text: str, path: str, data: _core.RunData) -> tuple[bool | None, str]:
+            nonlocal is_original
+            detail, was_original, is_original = None, is_original, False
+            with contextlib.suppress(*[Exception] * (not was_original)):
+                detail = self.failure(_run_of(text, path, data, home))
             return detail is None, detail or ""
 
-        return self.name, failure
+        return self.name, evaluate
 
     def __getstate__(self) -> dict[str, Any]:
         """A result that refers to its property can be pickled, which a lambda cannot."""
         return {"name": self.name}
+
+
+def _run_of(text: str, path: str, data: _core.RunData, home: KafkaHome | None) -> Run:
+    scenario = Scenario(text, path, home=home)
+    return Run(scenario, *data, shuffle_ties=scenario._checked.replay_shuffles_ties)
 
 
 def _is_always_true(result: object) -> bool:

@@ -26,7 +26,7 @@ import pytest
 
 import kraftsim
 from kraftsim import _core, engine_choice, kafka_home, saving
-from kraftsim.failures import REPLAY_VARIABLE, PropertyFailed
+from kraftsim.failures import REPLAY_VARIABLE, NotPassed, PropertyFailed
 from kraftsim.plan import stretches
 from kraftsim.status import Status
 
@@ -172,6 +172,8 @@ class Session:
         """Looks for a smaller scenario that fails in the same way, and writes down what there is to see. Of a folder that
         cannot be written the failure itself tells."""
         test = shlex.join([sys.executable, "-m", "pytest", item.config.cwd_relative_nodeid(item.nodeid)])
+        if isinstance(failure, NotPassed):  # there is no run to save
+            return
         if isinstance(failure, PropertyFailed) and failure.replayed_from:  # keep the files of the original failure
             failure.commands = [f"{REPLAY_VARIABLE}={shlex.quote(failure.replayed_from)} {test}"]
             return
@@ -262,9 +264,6 @@ class ScenarioTest(pytest.Item):
                 self.user_properties.append((name, " ".join(values)))
         self.user_properties += [("caveat", caveat) for caveat in sweep.caveats]
         kraftsim.check(sweep)
-        if missing := sweep._summaries.unmet_markers:
-            pytest.fail(f"Inconclusive: no run with seeds {_text(self.seeds)} hit these coverage markers, which the "
-                        f"scenario lists under \"sometimes\": {', '.join(missing)}", pytrace=False)
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         if not isinstance(excinfo.value, (kraftsim.NotHeld, kraftsim.EngineError, kraftsim.ScenarioError)):

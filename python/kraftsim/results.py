@@ -12,6 +12,7 @@ from . import _core, deprecated, kafka_home
 from .arguments import Duration, in_seconds
 from .engine import KnownBug, LogLine
 from .engine_choice import engine_for, one_mode
+from .interface import Concluded
 from .scenarios import Scenario
 from .tables import Column, Table, Timeline
 
@@ -47,18 +48,7 @@ class Interrupted(KeyboardInterrupt):
         return f"{self.args[0]} (the partial result is the exception's .result; in a notebook, sys.last_value.result)"
 
 
-class Shown:
-    """An HTML report that a notebook displays in a cell."""
-
-    def __init__(self, page: str, height: int) -> None:
-        self.page, self.height = page, height
-
-    def _repr_html_(self) -> str:
-        return (f'<iframe srcdoc="{html.escape(self.page)}" style="width: 100%; height: {self.height}px; border: 0">'
-                "</iframe>")
-
-
-class Run:
+class Run(Concluded):
     """The result of one run. Except for `wall_ns`, it depends only on the scenario, the metadata mode and the seed.
 
         print(run)                     the verdict, the impact table and the event narrative
@@ -123,14 +113,15 @@ class Run:
         return int(self.to_dict()["seed"])
 
     @property
-    def verdict(self) -> Literal["held", "violated", "inconclusive"]:
-        """The verdict: "held" (the run passed), "violated" or "inconclusive"."""
-        return self._facts["verdict"]
+    def _conclusion(self) -> dict[str, Any]:
+        code = self._facts.get("reason")
+        reasons = [{"code": code, "subject": "", "runs": 1, "text": self.detail}] if code else []
+        return {"verdict": self._facts["verdict"], "reasons": reasons}
 
     @property
-    def passed(self) -> bool:
-        """True if the verdict is "held"; False if the run has a violation or is inconclusive."""
-        return self.verdict == "held"
+    def tables(self) -> Timeline:
+        """The same as `timeline`."""
+        return self.timeline
 
     @property
     def invariant(self) -> str | None:
@@ -298,10 +289,6 @@ class Run:
     def _export(self, perfetto: bool) -> str:
         with engine_for(one_mode(self.scenario, self.coordination)):
             return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, perfetto)
-
-    def show(self, height: int = 700) -> Shown:
-        """Displays the HTML report in a notebook cell, `height` pixels high."""
-        return Shown(self.to_html(), height)
 
     @property
     def reproduce(self) -> str:

@@ -1,6 +1,7 @@
 """Loading, validating and modifying scenarios."""
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
@@ -64,6 +65,13 @@ class Scenario:
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Scenario, (self._text, self._path, self._settings, *([self._home] if self._home else []))
+
+    @property
+    def _source(self) -> _core.Source:
+        return self._text, self._path, self._settings, self._home
+
+    def _expect_runnable(self) -> None:
+        """Raises ScenarioError if it only describes saved results."""
 
     @property
     def _all_settings(self) -> tuple[tuple[str, str], ...]:
@@ -197,6 +205,38 @@ class Scenario:
     def __repr__(self) -> str:
         engine = f", engine {self.engine}" * (self.engine != "native")
         return f"<scenario {self.name} {self.duration_ns / 1e9:g}s for {', '.join(self.coordination)}{engine}>"
+
+
+class _Described(Scenario):
+    """The scenario of saved results, whose profile or checkpoint is not here. It suffices for reports, but cannot run."""
+
+    def __init__(self, text: str | bytes, path: str, settings: tuple[tuple[str, str], ...], home: KafkaHome | None) -> None:
+        self._text, self._path, self._settings, self._home = text, path, settings, home
+        self._checked = _core.read(text, path, settings, home, side_files=False)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _Described, self._source
+
+    def _expect_runnable(self) -> None:
+        Scenario(*self._source)
+        raise ValueError(f"{self._path}: its profile or checkpoint was missing when the results were read; read them again")
+
+
+def saved_scenario(source: _core.Source, coordination: str | None) -> Scenario:
+    """The scenario in the header of a results file. `coordination` may be one that only an option has selected."""
+    text, path, settings, home = source
+
+    def read(*more: tuple[str, str]) -> Scenario:
+        arguments = text, path, (*settings, *more), KafkaHome(*home) if home else None
+        try:
+            return Scenario(*arguments)
+        except ScenarioError:  # an error that is not about a side file is raised again
+            return _Described(*arguments)
+
+    with contextlib.suppress(*[ScenarioError] * bool(coordination)):
+        if coordination in (None, *(scenario := read()).coordination):
+            return scenario
+    return read(("/coordination", json.dumps(coordination)))
 
 
 def _by_json_key(fields: Mapping[str, Any]) -> dict[str, Any]:

@@ -69,7 +69,8 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     - seconds: the time limit. None continues until nothing more can be removed.
     - engine, kafka_home: as for `run`.
     - fails: a function of a Run that defines the failure, by returning a true value or raising AssertionError. Only
-      faults and load are then reduced; the cluster, the duration and the run's own verdict stay the same.
+      faults and load are then reduced; the cluster, the duration and the run's own verdict stay the same. A smaller
+      scenario on which it raises another exception is not kept.
     - holds: the same with the opposite result, as `check` takes it.
     - progress: called a few times per second with the smallest size so far. Default: a line on stderr every 5 s.
 
@@ -90,7 +91,7 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     tell = progress or Status().shrinking
     with engine_for(planned):
         text, run, before, after, minimal, runs, decided, stopped = _core.shrink(
-            scenario.text, path, seed, coordination, seconds, checked.for_core(home) if checked else None,
+            scenario.text, path, seed, coordination, seconds, checked.for_shrinking(home) if checked else None,
             lambda size: tell(Size(*size)))
     small = Scenario(text, path, home=home)
     judged = Run(small, *run, shuffle_ties=small._checked.replay_shuffles_ties)  # its verdict is the property's

@@ -7,8 +7,9 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
+from .bounds import Observed, at_least_name, observed
 from .scenarios import Scenario
-from .tables import Table
+from .tables import Table, result_name
 from .views import SweepView
 
 TITLES = {"kraft": "KRaft", "zookeeper": "ZooKeeper", "migration": "from ZooKeeper to KRaft"}
@@ -39,7 +40,11 @@ class Side:
         self.scenario: Scenario = sweep.plan.points[point].scenario
         self.settings, labels = sweep.plan.points[point].settings, sweep.plan.points[point].labels
         self.label = ", ".join([TITLES[coordination], *(f"{name} {value}" for name, value in labels.items())])
-        self.grid_values = [(name, one if isinstance(one, str) else json.dumps(one)) for name, one in labels.items()]
+        self.grid_values = [
+            (name, key, one if isinstance(one, str) else json.dumps(one))
+            for (name, one), key in zip(labels.items(), self.settings, strict=True)
+        ]
+        self._parameters, self._not_recorded = list(labels), sweep.plan.not_recorded
         self._tables: list[Table] = [table for part in sweep.parts if part.gap.point == point for table in part.tables]
         self.runs = len(self.rows("runs"))
         earlier = [table for part in sweep.parts if part.gap.point < point for table in part.tables]
@@ -57,6 +62,22 @@ class Side:
             cells = zip(table["coordination"], table["seed"], *columns, strict=True)
             rows += [row[1:] for row in cells if row[0] == self.coordination]
         return rows
+
+    def samples(self, metric: str) -> tuple[list[int], list[Observed], bool]:
+        """The metric's values, the same with its lower bounds, and whether saved results have recorded it."""
+        values: list[int] = []
+        bounded: list[Observed] = []
+        for table in self._tables:
+            names = {name: result_name(table.name, name, self._parameters) for name in (metric, at_least_name(metric))}
+            results = {name: table[column] for name, column in names.items() if column in table}
+            if metric not in results:
+                continue
+            for mode, value, sample in zip(
+                table["coordination"], results[metric], observed(results, metric), strict=True
+            ):
+                values += [value] * (mode == self.coordination and value is not None)
+                bounded += [sample] if mode == self.coordination and sample is not None else []
+        return values, bounded, metric not in self._not_recorded
 
     def expect_values(self) -> None:
         """Raises ValueError unless the side has what a comparison and an HTML report need."""

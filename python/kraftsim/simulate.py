@@ -1,21 +1,20 @@
 """Running a scenario with one seed or many."""
 from __future__ import annotations
 
-import os
 import warnings
 from collections.abc import Callable, Iterable, Mapping
-from itertools import groupby
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from . import _core, deprecated, elsewhere, precision
-from .engine import EngineError
-from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode, with_result
+from . import _core, deprecated
+from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode
 from .kafka_home import Directory
-from .plan import Gap, Grid, Part, Plan, Stretch, checked, expect_grid_replaces_nothing
-from .results import Interrupted, Run
+from .plan import Grid, Plan, checked, expect_grid_replaces_nothing
+from .results import Run
 from .scenarios import Scenario, Source, load, load_for
+from .searching import Course, FilePath
 from .spec import Mode
-from .sweeps import Sweep, Unfinished
+from .sweep_work import run_sweep
+from .sweeps import Sweep
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
@@ -57,7 +56,8 @@ def metrics() -> list[Metric]:
 
 
 def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, trace: bool = False,
-        engine: str | None = None, kafka_home: Directory | None = None, engine_log: str | None = None) -> Run:
+        engine: str | None = None, kafka_home: Directory | None = None, engine_log: str | None = None,
+        shuffle_ties: bool = False) -> Run:
     """Runs a scenario once.
 
     - scenario: any source that `load` accepts.
@@ -69,6 +69,7 @@ def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, tr
       "kafka-raft" (only its Raft client). Default: the scenario's "engine". See `kraftsim.engine`.
     - kafka_home: an unpacked Kafka distribution or a built source tree to use instead of an installed release.
     - engine_log: keep Kafka's log lines up to this level, such as "INFO", in `Run.engine_log`.
+    - shuffle_ties: randomise the order of simultaneous events, based on the seed.
 
     An invariant violation does not raise an exception; check `Run.passed` or `Run.verdict`. Raises ScenarioError for an
     invalid scenario, ValueError for a seed out of range or an unknown metadata mode, and EngineError if the Kafka engine
@@ -80,15 +81,17 @@ def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, tr
                       f"{' or '.join(modes[1:])}. Choose one with coordination=, or use sweep() or compare() for all",
                       stacklevel=2)
     with engine_for(one_mode(scenario, coordination)):
-        return Run(scenario, *_core.run(scenario._checked, checked(seed), coordination, trace, engine_log))
+        data = _core.run(scenario._checked, checked(seed), coordination, trace, engine_log, shuffle_ties)
+    return Run(scenario, *data, shuffle_ties=shuffle_ties)
 
 
 def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str | None = None, *,
           grid: Grid | None = None, jobs: int | None = None, coordination: Mode | None = None,
           progress: Callable[[int, int], object] | None = None,
           until: Mapping[str, float] | None = None, executor: Executor | None = None,
-          shard: tuple[int, int] | None = None, resume: Sweep | None = None, engine: str | None = None,
-          kafka_home: Directory | None = None) -> Sweep:
+          shard: tuple[int, int] | None = None, resume: Sweep | FilePath | None = None, engine: str | None = None,
+          kafka_home: Directory | None = None, save: FilePath | None = None, max_inconclusive: float = 0,
+          shuffle_ties: bool = False) -> Sweep:
     """Runs a scenario with many seeds, optionally for every combination of values in a parameter grid.
 
         kraftsim.sweep("demo", "1-200", grid={"/cluster/controllers/count": [3, 5]})
@@ -105,6 +108,8 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
       another argument has set is an error.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
     - engine, kafka_home: as for `run`. Each job runs its own JVM. The workers of an executor need the same installation.
+    - shuffle_ties: as for `run`.
+    - max_inconclusive: the fraction of runs that may be inconclusive in a sweep that passes, such as 0.1.
     - until: stop when quantiles reach a target precision in every mode and at every grid point.
       `{"controller_failover": 0.05}` requires the median within 5 %, and `{"commit_latency p99": 0.1}` the 99th
       percentile within 10 %. `seeds` is then an upper limit, by default "1-100000". The 95 % confidence level accounts
@@ -116,8 +121,9 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     - executor: any `concurrent.futures.Executor`, such as Dask's `client.get_executor()`. Its workers need the same
       version of kraftsim. The seeds of a failed worker are retried.
     - shard: `(3, 16)` runs the third of 16 shards, for independent machines. `merge` combines the shards.
-    - resume: an earlier, interrupted sweep of the same scenario. Only the missing runs are executed. `seeds` may extend
-      the earlier seeds, but must start with them.
+    - save: a results file, as for `--save`. Each run is appended to it, and those that it has are not run again.
+    - resume: an earlier sweep of the same scenario, or a results file that is only read. Only the missing runs are
+      executed. `seeds` may extend those of an earlier sweep, but must start with them.
 
     `progress(done, planned)` is called a few times per second and at the end. If it raises an exception, the sweep
     stops.
@@ -127,6 +133,8 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     Ctrl-C raises Interrupted, an executor failure Unfinished, and a failure of the Kafka engine EngineError. The
     `result` of each holds the completed runs and can be passed as `resume`.
     """
+    course = Course.of(locals())
+
     def prepared(source: Source) -> Scenario:
         loaded = load_for(source, coordination)
         if coordination is not None and coordination not in loaded.coordination:
@@ -146,97 +154,6 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     deprecated.warn_of_seed_pair(seeds)
     if until and shard:
         raise ValueError("expected either until or shard, got both; until needs the results of all seeds")
-    plan = Plan(base, grid, seeds if seeds is not None else "1-100000" if until else "1-100", coordination)
-    if resume:
-        plan.expect_same_simulator(resume.plan)
-    if resume and not plan.goes_on_from(resume.plan):
-        raise ValueError("resume: expected a sweep with the same scenario, grid and coordination, whose seeds are a "
-                         f"prefix of the new seeds, got {resume!r}")
-    threads = checked_jobs(jobs)
-
-    def complete(plan: Plan, parts: list[Part]) -> Sweep:
-        """With what is missing."""
-        sweep = Sweep(plan, parts)
-        gaps = sweep.gaps() if shard is None else sweep.gaps(plan.shard(*shard))
-        planned = sum(map(plan.runs, gaps)) + len(sweep)
-        done = len(sweep)
-
-        def tell(runs: int) -> None:
-            nonlocal done
-            done += runs
-            if progress:
-                progress(done, planned)
-
-        parts = sweep.parts.copy()
-        try:
-            if executor:
-                _fill_elsewhere(plan, gaps, executor, parts, tell)
-            else:
-                _fill(plan, gaps, threads, parts, tell)
-        except KeyboardInterrupt as stopped:
-            sweep = Sweep(plan, parts)
-            raise Interrupted(f"{len(sweep):,} of {planned:,} runs completed", sweep) from stopped
-        except EngineError as error:
-            sweep = Sweep(plan, parts)
-            raise with_result(error, f"{len(sweep):,} of {planned:,} runs completed", sweep) from None
-        except elsewhere.ExecutorError as error:
-            sweep = Sweep(plan, parts)
-            raise Unfinished(f"{error}; {len(sweep):,} of {planned:,} runs completed; missing {sweep.missing_text()}",
-                             sweep) from error
-        return Sweep(plan, parts)
-
-    earlier = resume.parts if resume else []
-    return precision.reach(plan, earlier, until, complete) if until else complete(plan, earlier)
-
-
-def _fill(plan: Plan, gaps: list[Gap], jobs: int, parts: list[Part], tell: Callable[[int], object]) -> None:
-    """Makes these runs here and adds them to `parts`. Raises what interrupts it, and what `tell` does."""
-    planned = [all_modes(point.scenario, plan.coordination) for point in plan.points]
-    for point in dict.fromkeys(gap.point for gap in gaps):
-        with engine_for(planned[point]):
-            pass  # an unavailable release fails before the first run
-    for _, same_home in groupby(gaps, lambda gap: planned[gap.point].scenario._home):  # one is selected at a time
-        some, told = list(same_home), 0
-
-        def progress(done: int, planned: int) -> None:
-            nonlocal told
-            told, new = done, done - told
-            tell(new)
-
-        with engine_for(*(planned[point] for point in dict.fromkeys(gap.point for gap in some))):
-            completed, stopped = _core.sweep([one.scenario._checked for one in planned], plan.stretches, some, jobs,
-                                             plan.coordination, progress)
-        parts += [Part(Gap(*gap), plan.labelled(gap[0], frames)) for gap, frames in completed]
-        if stopped:
-            raise stopped
-
-
-def _fill_elsewhere(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part],
-                    tell: Callable[[int], object]) -> None:
-    """The same on an executor."""
-    def collect(unit: Gap, frames: list[_core.Frame]) -> None:
-        parts.append(Part(unit, plan.labelled(unit.point, frames)))
-        tell(plan.runs(unit))
-
-    elsewhere.fill(executor, gaps, _run_unit,
-                   lambda unit: (plan.points[unit.point].scenario, plan.some(unit), plan.coordination), collect)
-
-
-def _run_unit(scenario: Scenario, seeds: list[Stretch], coordination: str | None) -> list[_core.Frame]:
-    """In a worker."""
-    whole = Gap(0, 0, sum(last - first + 1 for first, last in seeds))
-    with engine_for(all_modes(scenario, coordination)):
-        completed, stopped = _core.sweep([scenario._checked], seeds, [whole], 1, coordination, None)
-    if stopped:
-        raise stopped
-    [(_, frames)] = completed
-    return frames
-
-
-def checked_jobs(jobs: int | None) -> int:
-    """How many threads that means. Raises ValueError for less than one."""
-    if jobs is None:
-        return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    if jobs < 1:
-        raise ValueError(f"jobs: expected at least 1, got {jobs}")
-    return jobs
+    if seeds is None:
+        seeds = f"1-{_core.MOST_SEEDS_UNTIL_PRECISE}" if until else "1-100"
+    return run_sweep(Plan(base, grid, seeds, coordination, shuffle_ties), until, course)

@@ -3,10 +3,10 @@ from __future__ import annotations
 
 import json
 import re
+import numbers
 import warnings
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
-from datetime import timedelta
 from typing import Any, NamedTuple, TypeVar
 
 from . import _core
@@ -193,6 +193,9 @@ class Simulation:
         first. Ctrl-C stops the simulation, which can then be continued. Raises ValueError for an invalid duration, and
         ScenarioError for an invalid condition.
         """
+        for prefix, number in (("", end), ("..., most=", most)):
+            if isinstance(number, numbers.Real) and 1 < number < 1000 and number % 1 == 0:
+                warnings.warn(f'run_until({prefix}{number}) means {number} ns; write "{number}s" for seconds', stacklevel=2)
         latest_ns = 2**63 - 1 if most is None else self.time_ns + nanoseconds("most", most)
         if isinstance(end, Mapping):
             condition = json.dumps(_with_targets(plain(end)), allow_nan=False)
@@ -202,8 +205,6 @@ class Simulation:
         if most is not None:
             raise ValueError(f"most: requires a predicate as end, got the time {end!r}")
         end_ns = nanoseconds("end", end)
-        if not isinstance(end, (str, timedelta)) and 1 < end_ns < 1000:
-            warnings.warn(f'run_until({end}) means {end} ns; write "{end}s" for seconds', stacklevel=2)
         self._live.run_until(end_ns)
         return self._told(self.time_ns >= end_ns)
 

@@ -6,14 +6,14 @@ import json
 import math
 from collections.abc import Iterable, Mapping
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any
 
 from . import _core, deprecated, grid, overview, precision, sides
 from .bounds import Observed, at_least_name, observed, warn_of_lower_bounds
 from .engine_choice import engine_for, one_mode
-from .plan import Gap, Part, Plan
+from .interface import Concluded
+from .plan import Gap, Part, Plan, Stretch
 from .precision import Interval
-from .results import Shown
 from .scenarios import Scenario
 from .sides import Expectation
 from .tables import Column, Table, Timeline, beside_parameters, renamed, together
@@ -22,18 +22,7 @@ if TYPE_CHECKING:
     from matplotlib.axes import Axes
 
 
-class Unfinished(RuntimeError):
-    """Raised if the executor of a sweep or a swarm fails. `result` has the completed runs."""
-
-    def __init__(self, text: str, result: Any) -> None:
-        super().__init__(text, result)
-        self.result = result
-
-    def __str__(self) -> str:
-        return str(self.args[0])
-
-
-class Sweep:
+class Sweep(Concluded):
     """The results of many runs, as tables.
 
         sweep.runs, sweep.failovers, sweep.timeline     tables, with a column for each grid parameter
@@ -44,7 +33,11 @@ class Sweep:
     to `kraftsim.run`.
     """
 
-    def __init__(self, plan: Plan, parts: Iterable[Part], reached: bool | None = None) -> None:
+    max_inconclusive = 0.0  #: the fraction of runs that may be inconclusive
+
+    def __init__(self, plan: Plan, parts: Iterable[Part], reached: bool | None = None,
+                 max_inconclusive: float = 0) -> None:
+        self.max_inconclusive = max_inconclusive
         self.plan = plan
         self.parts = _joined(parts)
         #: whether the target precision was reached; None if `until` was not given
@@ -82,6 +75,15 @@ class Sweep:
         return timeline
 
     @property
+    def tables(self) -> Timeline:
+        """The same as `timeline`."""
+        return self.timeline
+
+    def to_dict(self) -> dict[str, Any]:
+        """Returns the output of `kraftsim sweep --format json`."""
+        return json.loads(self._summaries.json(self._sides, self.plan.stretches, self.plan.recorded_by, self.reached))
+
+    @property
     def runs(self) -> Table:
         """One row per run, with its verdict, digest and per-run metrics.
 
@@ -117,7 +119,7 @@ class Sweep:
 
     @cached_property
     def _summaries(self) -> _core.Sides:
-        return _core.Sides(self._sides)
+        return _core.Sides(self._sides, self.max_inconclusive)
 
     def _expectations_of(self, number: int) -> list[Expectation]:
         side = self._sides[number]
@@ -129,11 +131,8 @@ class Sweep:
         return [result for number in range(len(self._sides)) for result in self._expectations_of(number)]
 
     @property
-    def verdict(self) -> Literal["held", "violated", "inconclusive"]:
-        """The verdict over all runs, expectations and required coverage markers, for which `kraftsim sweep` exits with
-        0, 1 or 4. A sweep that lacks runs does not pass.
-        """
-        return "inconclusive" if self._summaries.verdict == "held" and self.gaps() else self._summaries.verdict
+    def _conclusion(self) -> dict[str, Any]:
+        return json.loads(self._summaries.conclusion)
 
     @property
     def caveats(self) -> list[str]:
@@ -233,6 +232,10 @@ class Sweep:
         """Like `by_side`, but with the (value, open) pairs of `observed_by_run`."""
         return _by_side(self.observed_by_run(metric))
 
+    def _observed_by_side(self, metric: str, seeds: list[Stretch]) -> list[list[list[Observed]]]:
+        wanted = {seed for first, last in seeds for seed in range(first, last + 1)}
+        return _by_side({key: values for key, values in self.observed_by_run(metric).items() if key[-1] in wanted})
+
     def by_run(self, metric: str, where: Mapping[str, Any] = {}) -> dict[tuple[Any, ...], list[int]]:
         """Returns the values of a metric for each run, keyed by grid values, metadata mode and seed. Runs without a
         value have an empty list.
@@ -262,10 +265,10 @@ class Sweep:
         return {key: values for key, values in runs.items()
                 if all(key[names.index(name)] == value for name, value in where.items())}
 
-    def plot(self, metric: str, *, ax: Axes | None = None, **where: Any) -> Axes:
+    def plot(self, metric: str | None = None, *, ax: Axes | None = None, **where: Any) -> Axes:
         """Plots the cumulative distribution of a metric, with one line per metadata mode and grid point.
 
-        - metric: a name from `kraftsim.metrics`.
+        - metric: a name from `kraftsim.metrics`. Default: the first loss, outage or latency that varies among the runs.
         - ax: the Matplotlib Axes to draw on. Default: a new figure as wide as one column of a paper.
         - where: selects lines by metadata mode (`coordination="kraft"`) or by grid column. Default: all lines.
 
@@ -278,7 +281,7 @@ class Sweep:
         and ImportError if Matplotlib is not installed.
         """
         from .distributions import plot_sweep
-        return plot_sweep(self, metric, ax, self.plan.filters(where))
+        return plot_sweep(self, metric or self._summaries.varying_metric, ax, self.plan.filters(where))
 
     def heatmap(self, metric: str, quantile: float = 0.5, *, ax: Axes | None = None, **where: Any) -> Axes:
         """Plots a quantile of a metric over a two-parameter grid, with one panel per metadata mode.
@@ -300,14 +303,12 @@ class Sweep:
         found = [side for side in self._sides if side.runs]
         for side in found:
             side.expect_values()
-        code = [f"kraftsim.run(sweep.scenario_at({side.first_row}), {{seed}}, coordination={side.coordination!r}).show()"
+        code = [f"kraftsim.run(sweep.scenario_at({side.first_row}), {{seed}}, coordination={side.coordination!r}"
+                f"{', shuffle_ties=True' * self.plan.shuffle_ties}).show()"
                 for side in found]
         with engine_for(*(one_mode(side.scenario, side.coordination) for side in found)):
-            return _core.sweep_page(_core.Sides(found), self._engine_notes, code, None)
-
-    def show(self, height: int = 700) -> Shown:
-        """Displays the HTML report in a notebook cell, `height` pixels high."""
-        return Shown(self.to_html(), height)
+            return _core.sweep_page(_core.Sides(found, self.max_inconclusive), self._engine_notes, code, None,
+                                    shuffle_ties=self.plan.shuffle_ties)
 
     def scenario_at(self, row: int) -> Scenario:
         """Returns the scenario for a row of `runs`, with its grid values applied. Running it with the row's seed and
@@ -339,8 +340,11 @@ class Sweep:
         passed = f"passed ({losses})" if losses else "passed"
         missing = sum(self.plan.runs(gap) for gap in self.gaps())
         of = f" of {len(self) + missing}" if missing else ""
+        lacking = self.plan.not_recorded
         return "\n".join([
             *self._engine_notes, *self.caveats, *(result.text for result in self.expectations),
+            *[f"Not recorded by kraftsim {self.plan.recorded_by}: {', '.join(lacking)}."] * bool(lacking),
+            *(f"Inconclusive: {reason}." for reason in self.reasons if reason.runs),
             f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} {passed}, {self.failovers.rows} failovers>"])
 
     def _repr_html_(self) -> str:
@@ -382,11 +386,13 @@ def _joined(parts: Iterable[Part]) -> list[Part]:
                  [together(tables) for tables in zip(*(part.tables for part in group))]) for group in groups]
 
 
-def merge_sweeps(sweeps: list[Sweep]) -> Sweep:
+def merge_sweeps(sweeps: list[Sweep], max_inconclusive: float | None) -> Sweep:
     """See `kraftsim.merge`."""
     for sweep in sweeps[1:]:
         sweep.plan.expect_same_simulator(sweeps[0].plan)
         if sweep.plan != sweeps[0].plan:
             raise ValueError("expected parts of one sweep, with the same scenario, grid, coordination and seeds, got "
                              f"{sweeps[0]!r} and {sweep!r}")
-    return Sweep(sweeps[0].plan, [part for sweep in sweeps for part in sweep.parts])
+    first = sweeps[0]
+    return Sweep(first.plan, [part for sweep in sweeps for part in sweep.parts], first.reached,
+                 first.max_inconclusive if max_inconclusive is None else max_inconclusive)

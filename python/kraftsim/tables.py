@@ -5,7 +5,7 @@ import html
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from . import _core
 from ._core import Column
@@ -75,6 +75,7 @@ class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping
 
         `durations` is the unit of times and durations: "nanoseconds" (Int64 where values are missing), "milliseconds"
         or "seconds" (floats), or "timedelta". The suffix "_ns" of a column's name becomes "_ms" or "_s", or is dropped.
+        Other names stay as they are; the frame's `attrs["units"]` has the unit of each converted column.
         A sum over partitions is not a time, so "timedelta" gives it in partition-seconds.
 
         A grid parameter that is not an integer is an ordered categorical, so that "500ms" sorts before "3s". In any
@@ -106,7 +107,7 @@ class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping
 
 
 class Timeline(Mapping[str, Table]):
-    """All tables of a run or sweep, accessible as `timeline["roles"]` or `timeline.roles`."""
+    """All tables of a result, accessible as `timeline["roles"]` or `timeline.roles`."""
 
     runs: Table
     story: Table
@@ -168,6 +169,30 @@ class Timeline(Mapping[str, Table]):
         """Returns the table that contains a metric. Raises KeyError for an unknown metric."""
         known_metric(metric)
         return next(table for table in self.values() if metric in table._results)
+
+
+class Field(NamedTuple):
+    """A column of `table_from`."""
+
+    name: str
+    kind: Literal["text", "seed", "count", "ns", ""]  # the last three are units
+    what: str
+
+
+def table_from(name: str, what: str, fields: Sequence[Field], rows: Iterable[Mapping[str, Any]]) -> Table:
+    """A table of objects from a JSON result. A list of texts is joined with semicolons, and a number is rounded."""
+    rows = list(rows)
+
+    def column(field: Field) -> Column:
+        values = [row.get(field.name) for row in rows]
+        if field.kind == "seed":
+            return _core.seed_column(field.name, field.what, [int(value or 0) for value in values])
+        if field.kind != "text":
+            return _core.column(field.name, field.kind, field.what, [None if one is None else round(one) for one in values])
+        texts = ["; ".join(value) if isinstance(value, list | tuple) else value or "" for value in values]
+        return _core.column(field.name, "", field.what, texts or [""], int(bool(texts)))
+
+    return Table(name, what, map(column, fields))
 
 
 def known_metric(metric: str) -> str:

@@ -1,72 +1,114 @@
-"""`check` fails a test with a report unless a run, sweep or swarm passed.
+"""`check` fails a test with a report unless a result passed.
 
 It does not require pytest. The plugin (pytest_plugin.py) also shrinks the scenario and saves reports.
 """
 from __future__ import annotations
 
-from typing import TypeVar, Union
+from collections.abc import Iterable
+from typing import Any, TypeVar
 
 from . import _core
-from .commands import replay
+from .commands import Replay, replay
+from .comparison import Comparison
 from .explorations import Exploration
-from .failures import CheckFailed, NotHeld, PropertyFailed, SweepNotHeld, requested_replay  # noqa: F401
+from .failures import (CheckFailed, NotHeld, NotPassed, PropertyFailed, PropertyUndecided, SweepNotHeld,  # noqa: F401
+                       requested_replay)
+from .interface import Concluded
+from .interface import Result as AnyResult
 from .properties import Predicate, Property
 from .results import Run
 from .simulate import run as run_once
 from .swarms import Swarm
 from .sweeps import Sweep
 
-Result = TypeVar("Result", bound=Union[Run, Sweep, Swarm, Exploration])
+Result = TypeVar("Result", bound=AnyResult | Replay)
 
 
 def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | None = None) -> Result:
-    """Raises CheckFailed, an AssertionError, unless a run, sweep, swarm or exploration satisfies all invariants and
-    expectations.
+    """Raises CheckFailed, an AssertionError, unless a result passed. It accepts any result that has a verdict.
 
     - holds: your own property, as a function of a Run. The check fails if it returns a false value or raises
       AssertionError. A function without a return value, like a test, fails only by raising.
     - fails: the same with the opposite result, as `shrink` takes it.
 
-    For a sweep, the error reports the first failing run, and each run is repeated to evaluate a property. Expectations
-    with `"over": "sweep"` must also pass, which is not possible for a single shard. A swarm or exploration gets its
-    property from `swarm` or `explore`. Returns its argument, so that calls can be chained: `check(kraftsim.run(scenario)).failovers`.
+    If a run has lower bounds, the property is evaluated again with very large values in their place. Unless it passes
+    then too, the run is inconclusive.
 
-    An inconclusive run also fails, except in a swarm with a run that passed. To skip such runs in a property test, use
-    `hypothesis.assume(run.verdict != "inconclusive")`.
+    For a sweep or a comparison, the error reports the first failing run, and each run is repeated to evaluate a
+    property. A swarm or exploration gets its property from `swarm` or `explore`. Returns its argument, so that calls
+    can be chained: `check(kraftsim.run(scenario)).failovers`.
+
+    An inconclusive result also fails. The exception is a sweep or swarm that lacks only the runs outside its `shard`
+    or its `seconds`. To skip inconclusive runs in a property test, use
+    `hypothesis.assume(run.verdict != "inconclusive")`; a search takes `max_inconclusive`.
     """
     __tracebackhide__ = True  # pytest shows the line that called this
     checked = Property.of(holds, fails)
     requested_replay.check(checked)
-    if isinstance(result, Swarm):
-        if checked:
-            raise TypeError("a swarm keeps no runs; pass the property to kraftsim.swarm")
-        _check_swarm(result)
-    elif isinstance(result, Exploration):
-        if checked:
-            raise TypeError("an exploration keeps no runs; pass the property to kraftsim.explore")
-        _check_exploration(result)
-    elif isinstance(result, Run):
-        if result.verdict != "held":
-            raise NotHeld(result)
-        if checked and (detail := checked.failure(result)):
-            raise PropertyFailed(result, checked, detail)
-    else:
-        _check_sweep(result)
-        for row in range(len(result)) if checked else ():
-            if detail := checked.failure(run := _run_at(result, row)):
-                raise PropertyFailed(run, checked, detail, f"; run {row + 1} of {len(result)} is the first that fails")
+    subject: Any = result.run if isinstance(result, Replay) else result
+    if not hasattr(subject, "passed"):
+        raise TypeError(f"expected a result that has a verdict, such as a Run or a Sweep, got {type(subject).__name__}")
+    if checked and isinstance(subject, Swarm):
+        raise TypeError("a swarm keeps no runs; pass the property to kraftsim.swarm")
+    if checked and isinstance(subject, Exploration):
+        raise TypeError("an exploration keeps no runs; pass the property to kraftsim.explore")
+    if isinstance(subject, Run):
+        if not subject.passed:
+            raise NotHeld(subject)
+        _check_property(checked, [subject])
+    elif isinstance(subject, Sweep | Comparison):
+        for sweep in subject.designs.values() if isinstance(subject, Comparison) else [subject]:
+            _check_sweep(sweep)
+            _check_property(checked, (_run_at(sweep, row) for row in range(len(sweep))), len(sweep), sweep.max_inconclusive)
+    elif isinstance(subject, Swarm):
+        _check_swarm(subject)
+    elif isinstance(subject, Exploration):
+        _check_exploration(subject)
+    elif checked:
+        raise TypeError(f"expected a result that has runs to evaluate the property on, got {type(subject).__name__}")
+    if not _is_accepted(subject):
+        raise NotPassed(subject, _failure_text(subject))
     return result
 
 
+def _is_accepted(result: Any) -> bool:
+    if isinstance(result, Concluded) and result._is_requested_part and result.verdict == "inconclusive":
+        return {reason.code for reason in result.reasons} == {"runs_missing"}
+    return result.passed
+
+
+def _failure_text(result: Any) -> str:
+    if isinstance(result, Concluded) and result.verdict == "inconclusive" and result.reasons:
+        return "\n".join([*(f"Inconclusive: {reason}" for reason in result.reasons), repr(result).splitlines()[-1]])
+    return f"The verdict is '{result.verdict}'.\n{result}"
+
+
+def _check_property(checked: Property | None, runs: Iterable[Run], count: int = 0, tolerated: float = 0) -> None:
+    """`count`: of the runs of a sweep. A failure takes precedence over an inconclusive run."""
+    __tracebackhide__ = True
+    if checked is None:
+        return
+    first_doubt, undecided = None, 0
+    for row, run in enumerate(runs):
+        if run.passed and (detail := checked.failure(run)):
+            raise PropertyFailed(run, checked, detail, f"; run {row + 1} of {count} is the first that fails" * bool(count))
+        doubt = checked.doubt(run) if run.passed else None
+        undecided += bool(doubt) or not run.passed
+        first_doubt = first_doubt or (doubt and (run, doubt))
+    if first_doubt and (undecided > round(tolerated * count, 6) or undecided == count):
+        raise PropertyUndecided(*first_doubt, f"; {undecided} of {count} runs are inconclusive" * bool(count))
+
+
 def _run_at(sweep: Sweep, row: int) -> Run:
-    return run_once(sweep.scenario_at(row), sweep.runs["seed"][row], coordination=sweep.runs["coordination"][row])
+    return run_once(sweep.scenario_at(row), sweep.runs["seed"][row], coordination=sweep.runs["coordination"][row],
+                    shuffle_ties=sweep.plan.shuffle_ties)
 
 
 def _check_swarm(swarm: Swarm) -> None:
     __tracebackhide__ = True
     if not (failures := swarm._fatal_failures):
         if not swarm.to_dict()["held"]:
-            raise AssertionError(f"Inconclusive: no run passed in {swarm!r}")
+            raise NotPassed(swarm, f"Inconclusive: no run passed in {swarm!r}")
         return
     first = failures[0]
     run, others = replay(first.scenario).run, f"; {len(failures)} of {len(swarm)} runs failed"
@@ -78,7 +120,7 @@ def _check_swarm(swarm: Swarm) -> None:
 def _check_exploration(exploration: Exploration) -> None:
     __tracebackhide__ = True
     if exploration.verdict == "inconclusive":
-        raise AssertionError("\n".join(["Inconclusive:", *exploration.doubts]))
+        raise NotPassed(exploration, "\n".join(["Inconclusive:", *exploration.doubts]))
     for first in (group for group in exploration.failures if not group.allowed):
         run = replay(first.scenario).run
         placed = "; then ".join(first.faults) or "without a placed fault"
@@ -91,7 +133,8 @@ def _check_exploration(exploration: Exploration) -> None:
 def _check_sweep(result: Sweep) -> None:
     __tracebackhide__ = True
     verdicts = list(result.runs["verdict"])
-    failed = [row for row, verdict in enumerate(verdicts) if verdict != "held"]
+    accepted = ("held",) if any(reason.runs for reason in result.reasons) else ("held", "inconclusive")
+    failed = [row for row, verdict in enumerate(verdicts) if verdict not in accepted]
     missed = [(side, number, expectation) for place, side in enumerate(result._sides)
               for number, expectation in enumerate(result._expectations_of(place)) if not expectation.held]
     violated = [miss for miss in missed if miss[2].held is False]
@@ -99,7 +142,8 @@ def _check_sweep(result: Sweep) -> None:
         side, number, expectation = (violated or missed)[0]
         seed = side.worst_seed(number)
         seed = result.plan.stretches[0][0] if seed is None else seed
-        raise SweepNotHeld(run_once(side.scenario, seed, coordination=side.coordination), expectation)
+        raise SweepNotHeld(run_once(side.scenario, seed, coordination=side.coordination,
+                                    shuffle_ties=result.plan.shuffle_ties), expectation)
     if failed:
         first = min(failed, key=lambda row: (verdicts[row] != "violated", row))
         others = f"; {len(failed)} of {len(verdicts)} runs failed" if len(verdicts) > 1 else ""

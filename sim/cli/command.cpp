@@ -14,6 +14,7 @@
 #include "sim/cli/help.hpp"
 #include "sim/cli/stale_junit.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/support/options.hpp"
 #include "sim/support/suggest.hpp"
 
 namespace kraftsim::cli {
@@ -102,6 +103,8 @@ Command help_command() {
 int run_parsed(const Command& command, const Arguments& arguments) {
   try {
     return command.run(arguments);
+  } catch (const scenario::OptionError& error) {
+    throw UsageError(std::string("--") + error.what());
   } catch (const scenario::ScenarioError& error) {
     std::vector<scenario::Diagnostic> diagnostics = error.diagnostics();
     for (scenario::Diagnostic& diagnostic : diagnostics) diagnostic = with_engine_option(diagnostic, arguments);

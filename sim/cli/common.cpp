@@ -108,10 +108,8 @@ void add_format_option(Options& options, std::size_t formats) {
 
 void add_run_options(Options& options, std::size_t formats) {
   add_coordination_option(options, "run only this metadata mode");
+  add_set_option(options);
   options.add_options()
-      ("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
-       "override a scenario value by JSON pointer or Kafka key, such as /cluster/brokers/count=15 or "
-       "controller.quorum.fetch.timeout.ms=1000; may be repeated")
       ("shuffle-ties", po::bool_switch(), "randomise the order of simultaneous events, based on the seed");
   add_engine_options(options);
   add_result_options(options, formats);
@@ -126,8 +124,33 @@ void add_result_options(Options& options, std::size_t formats) {
 }
 
 void add_verbose_option(Options& options) {
-  options.add_options()("verbose", po::bool_switch(),
+  options.add_options()("verbose,v", po::bool_switch(),
                         "also print every metric, the phases and method of a comparison, and coverage markers");
+}
+
+void add_jobs_option(Options& options) {
+  options.add_options()("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
+                        "number of parallel runs; does not affect the result");
+}
+
+void add_set_option(Options& options, const std::string& prefix) {
+  const std::string help = prefix + "override a scenario value by JSON pointer or Kafka key, such as "
+                                    "/cluster/brokers/count=15 or controller.quorum.fetch.timeout.ms=1000; may be repeated";
+  options.add_options()("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
+                        help.c_str());
+}
+
+void add_junit_option(Options& options) {
+  options.add_options()("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
+}
+
+std::string repeated_text(const Arguments& arguments, const char* option) {
+  std::string text;
+  if (!arguments.contains(option)) return text;
+  for (const std::string& one : arguments[option].as<std::vector<std::string>>()) {
+    text += fmt::format(" --{} {}", option, scenario::shell_word(one));
+  }
+  return text;
 }
 
 void add_html_option(Options& options) {

@@ -28,6 +28,13 @@ void add_format_option(Options& options, std::size_t formats = 2);
 void add_coordination_option(Options& options, const char* what);
 /// --verbose, which text_options() reads.
 void add_verbose_option(Options& options);
+/// --jobs, which jobs() of many.hpp reads.
+void add_jobs_option(Options& options);
+/// --set. `prefix` begins its help.
+void add_set_option(Options& options, const std::string& prefix = {});
+void add_junit_option(Options& options);
+/// " --set A --set B", as it was given.
+[[nodiscard]] std::string repeated_text(const Arguments& arguments, const char* option);
 /// --html.
 void add_html_option(Options& options);
 /// Reserves the file that --html names, if it is given.

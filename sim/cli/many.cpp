@@ -18,40 +18,20 @@ namespace po = boost::program_options;
 
 constexpr int kMostJobs = 1024;
 
-report::Shard parse_shard(const std::string& text) {
-  const std::size_t slash = text.find('/');
-  const std::uint64_t number = parse_seed(text.substr(0, slash)).value_or(Seed{0}).value;
-  const std::uint64_t of = slash == std::string::npos ? 0 : parse_seed(text.substr(slash + 1)).value_or(Seed{0}).value;
-  if (number < 1 || number > of || of > 1'000'000) {
-    throw UsageError(fmt::format("--shard: expected I/N with 1 <= I <= N <= 1000000, such as 3/16, got '{}'", text));
-  }
-  return {number, of};
-}
-
 }  // namespace
 
+void add_seeds_option(Options& options, const Seeds& seeds, const char* said) {
+  options.add_options()("seeds", po::value<Seeds>()->default_value(seeds, said)->value_name("A-B"),
+                        "seed range, inclusive, or a list such as 1,5,9-12");
+}
+
 void add_sweep_options(Options& options, const Seeds& seeds, const char* said) {
+  add_seeds_option(options, seeds, said);
+  add_jobs_option(options);
   options.add_options()
-      ("seeds", po::value<Seeds>()->default_value(seeds, said)->value_name("A-B"), 
-       "seed range, inclusive, or a list such as 1,5,9-12")
-      ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-       "number of parallel runs; does not affect the result")
       ("samples", po::bool_switch(), "include individual samples in JSON and CSV output");
   add_html_option(options);
   add_run_options(options);
-}
-
-void add_shard_options(Options& options) {
-  options.add_options()
-      ("save,keep", po::value<std::string>()->value_name("FILE"),
-       "save each result to this file, and skip the runs that it already contains")
-      ("shard", po::value<std::string>()->value_name("I/N")->notifier([](const std::string& text) {
-        static_cast<void>(parse_shard(text));
-      }), "run only shard I of N; save it with --save and combine the shards with 'kraftsim merge'");
-}
-
-report::Shard shard(const Arguments& arguments) {
-  return arguments.contains("shard") ? parse_shard(arguments["shard"].as<std::string>()) : report::Shard{};
 }
 
 void add_metric_option(Options& options, const char* what) {
@@ -132,12 +112,6 @@ std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides
   std::vector<report::Summary> summaries;
   for (const report::Side& side : sides) summaries.push_back(report::summarise(side));
   return summaries;
-}
-
-report::SweepFacts facts(const Arguments& arguments, bool interrupted) {
-  return {.seeds = seed_list(arguments),
-          .rule = {.ending = interrupted ? scenario::Ending::kInterrupted : scenario::Ending::kComplete},
-          .samples = flag(arguments, "samples")};
 }
 
 }  // namespace kraftsim::cli

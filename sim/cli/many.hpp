@@ -14,12 +14,10 @@
 
 namespace kraftsim::cli {
 
+/// --seeds. The help shows `said` as its default.
+void add_seeds_option(Options& options, const Seeds& seeds, const char* said);
 /// --seeds, --jobs, --samples, beside what `run` has.
 void add_sweep_options(Options& options, const Seeds& seeds = {{1, 100}}, const char* said = "1-100");
-/// --save and --shard.
-void add_shard_options(Options& options);
-/// What --shard says.
-[[nodiscard]] report::Shard shard(const Arguments& arguments);
 /// --metric, with its help text.
 void add_metric_option(Options& options, const char* what);
 /// Throws UsageError.
@@ -55,6 +53,5 @@ class Tally {
                                               const Arguments& arguments, Tally& tally);
 /// `sides` must outlive what is returned.
 [[nodiscard]] std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides);
-[[nodiscard]] report::SweepFacts facts(const Arguments& arguments, bool interrupted);
 
 }  // namespace kraftsim::cli

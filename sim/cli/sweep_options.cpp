@@ -37,7 +37,7 @@ Axis axis_of(const std::string& text) {
 void expect_grid_replaces_nothing(const Plan& plan) {
   std::vector<std::string> settings;
   std::vector<std::string> axes;
-  for (const scenario::Override& set : plan.settings) settings.push_back(set.pointer);
+  for (const scenario::Override& set : plan.source.settings) settings.push_back(set.pointer);
   if (plan.coordination) settings.emplace_back("/coordination");
   for (const Axis& axis : plan.grid) {
     std::ranges::move(scenario::setting_pointers(axis.pointer, "--grid"), std::back_inserter(axes));
@@ -87,15 +87,18 @@ void add_grid_option(Options& options) {
 
 Plan plan_of(const Arguments& arguments) {
   Plan plan;
-  plan.path = operands(arguments).front();
-  plan.text = scenario::scenario_text(plan.path);
-  plan.settings = overrides(arguments);
+  plan.source.path = operands(arguments).front();
+  plan.source.text = scenario::scenario_text(plan.source.path);
+  plan.source.settings = overrides(arguments);
   if (arguments.count("grid") > 0) {
     for (const std::string& text : arguments["grid"].as<std::vector<std::string>>()) plan.grid.push_back(axis_of(text));
   }
   plan.coordination = only(arguments);
   plan.shuffle_ties = flag(arguments, "shuffle-ties");
   plan.seeds = seed_list(arguments);
+  if (arguments.contains("until") && arguments["seeds"].defaulted()) {
+    plan.seeds = scenario::SeedList::of({search::kSeedsUntilPrecise});
+  }
   expect_grid_replaces_nothing(plan);
   return plan;
 }
@@ -114,42 +117,55 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
 void add_report_options(Options& options) {
   add_table_option(options);
   add_metric_option(options, "show this metric instead of the default ones; may be repeated");
-  options.add_options()("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
   add_verbose_option(options);
 }
 
-SweepReport::SweepReport(const Plan& plan, const std::vector<Point>& points) : points_(points) {
-  for (const Point& point : points) {
+SweepReport::SweepReport(const search::SweepSearch& sweep, const scenario::PassRule& rule, const Arguments& arguments)
+    : sweep_(sweep),
+      arguments_(arguments),
+      facts_{.seeds = sweep.plan().seeds.slice({0, sweep.seed_count() - 1}),
+             .rule = rule,
+             .samples = flag(arguments, "samples"),
+             .recorded_by = sweep.header().other_build(),
+             .metrics = chosen_metrics(arguments)} {
+  if (sweep.precision()) facts_.is_precise = sweep.precision()->is_reached();
+  for (const Point& point : sweep.points()) {
     for (report::Side& side : report::sides_of(point.scenario, point.result)) {
       side.point = point.values;
-      side.complete = side.runs.size() == plan.seeds.count();
+      side.complete = side.runs.size() == sweep.seed_count();
       sides_.push_back(std::move(side));
     }
   }
   summaries_ = summaries_of(sides_);
 }
 
-std::string SweepReport::page(const std::string& command, bool stopped, const Arguments& arguments) const {
-  return report::page(summaries_, command, nullptr, stopped, chosen_metrics(arguments));
+std::string SweepReport::page(const std::string& command) const {
+  return report::page(summaries_, command, nullptr, lacks_runs(facts_.rule.ending), facts_.metrics);
 }
 
-std::string SweepReport::text(report::SweepFacts facts, const Arguments& arguments) const {
-  facts.metrics = chosen_metrics(arguments);
-  announce_caveats(arguments, report::caveat_sentences(summaries_));
-  if (arguments.count("table") > 0) {
-    if (!facts.metrics.empty()) announce(arguments, "note: --table prints the whole table and ignores --metric");
+std::string SweepReport::text() const {
+  const auto& precision = sweep_.precision();
+  const std::string outcome = precision && precision->has_ended() ? precision->outcome() : "";
+  const bool is_prose = format(arguments_) == Format::kText && !arguments_.contains("table");
+  if (!outcome.empty() && !is_prose) announce(arguments_, "note: " + outcome);
+  announce_caveats(arguments_, report::caveat_sentences(summaries_));
+  if (arguments_.count("table") > 0) {
+    if (!facts_.metrics.empty()) announce(arguments_, "note: --table prints the whole table and ignores --metric");
     std::string all;
-    for (const Point& point : points_) {
-      const std::string text = *table_text(arguments, point.result.runs, point.values);
+    for (const Point& point : sweep_.points()) {
+      const std::string text = *table_text(arguments_, point.result.runs, point.values);
       all += all.empty() ? text : text.substr(text.find('\n') + 1);
     }
     return all;
   }
-  announce_missing_samples(summaries_, facts.metrics, arguments);
-  switch (format(arguments)) {
-    case Format::kText: return report::sweep_text(report::this_build(), facts, summaries_, text_options(arguments));
-    case Format::kJson: return report::sweep_json(report::this_build(), facts, summaries_);
-    case Format::kCsv: return facts.samples ? report::samples_csv(sides_, facts) : report::sweep_csv(summaries_, facts);
+  announce_missing_samples(summaries_, facts_.metrics, arguments_);
+  switch (format(arguments_)) {
+    case Format::kText:
+      return report::sweep_text(report::this_build(), facts_, summaries_, text_options(arguments_)) +
+             report::paragraph(outcome);
+    case Format::kJson: return report::sweep_json(report::this_build(), facts_, summaries_);
+    case Format::kCsv:
+      return facts_.samples ? report::samples_csv(sides_, facts_) : report::sweep_csv(summaries_, facts_);
     case Format::kOpenMetrics:
     case Format::kPerfetto:
     case Format::kMermaid: break;
@@ -157,10 +173,8 @@ std::string SweepReport::text(report::SweepFacts facts, const Arguments& argumen
   return {};
 }
 
-std::string SweepReport::junit(const std::string& incomplete) const {
-  return report::sweep_junit(summaries_, {.ending = incomplete.empty() ? scenario::Ending::kComplete : scenario::Ending::kInterrupted});
-}
+std::string SweepReport::junit() const { return report::sweep_junit(summaries_, facts_.rule); }
 
-int SweepReport::exit_code() const { return cli::exit_code(report::sweep_conclusion(summaries_, {}).verdict); }
+scenario::Verdict SweepReport::verdict() const { return report::sweep_conclusion(summaries_, facts_.rule).verdict; }
 
 }  // namespace kraftsim::cli

@@ -14,6 +14,7 @@
 #include "sim/experiment/sweep_plan.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/run/sweep.hpp"
+#include "sim/search/sweep_search.hpp"
 
 namespace kraftsim::cli {
 
@@ -33,27 +34,27 @@ void add_grid_option(Options& options);
 /// for, and a note says so.
 void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, bool runs_are_saved);
 
-/// --table, --metric and --junit, which sweep and merge share.
+/// --table, --metric and --verbose, which sweep and merge share.
 void add_report_options(Options& options);
 
-/// The reports of a sweep. `points` must outlive it.
+/// The reports of a sweep. The sweep and the arguments must outlive it.
 class SweepReport {
  public:
-  SweepReport(const Plan& plan, const std::vector<Point>& points);
+  SweepReport(const search::SweepSearch& sweep, const scenario::PassRule& rule, const Arguments& arguments);
   SweepReport(const SweepReport&) = delete;
   SweepReport& operator=(const SweepReport&) = delete;
 
   /// As --table, --metric, --format and --samples want it.
-  [[nodiscard]] std::string text(report::SweepFacts facts, const Arguments& arguments) const;
-  /// `command` makes these runs again. `stopped`: by Ctrl-C or a failure of the engine.
-  [[nodiscard]] std::string page(const std::string& command, bool stopped, const Arguments& arguments) const;
-  /// `incomplete` says why runs are missing, or is empty.
-  [[nodiscard]] std::string junit(const std::string& incomplete) const;
-  /// Also `inconclusive` if a marker that the scenario asks for was never met.
-  [[nodiscard]] int exit_code() const;
+  [[nodiscard]] std::string text() const;
+  /// `command` makes these runs again.
+  [[nodiscard]] std::string page(const std::string& command) const;
+  [[nodiscard]] std::string junit() const;
+  [[nodiscard]] scenario::Verdict verdict() const;
 
  private:
-  const std::vector<Point>& points_;
+  const search::SweepSearch& sweep_;
+  const Arguments& arguments_;
+  report::SweepFacts facts_;
   std::vector<report::Side> sides_;
   std::vector<report::Summary> summaries_;
 };

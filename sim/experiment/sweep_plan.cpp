@@ -30,6 +30,12 @@ std::uint64_t position_of(std::uint64_t seed, const scenario::SeedList& seeds) {
   return position;
 }
 
+std::vector<std::size_t> axis_sizes(const Plan& plan) {
+  std::vector<std::size_t> sizes;
+  for (const Axis& axis : plan.grid) sizes.push_back(axis.values.size());
+  return sizes;
+}
+
 }  // namespace
 
 void expect_none_replaced(const std::vector<std::string>& settings, const std::vector<std::string>& axes) {
@@ -56,24 +62,36 @@ std::vector<std::vector<std::size_t>> grid_indices(const std::vector<std::size_t
   return choices;
 }
 
+std::vector<ScenarioSource> sources_of(const Plan& plan) {
+  if (!plan.point_sources.empty()) return plan.point_sources;
+  std::vector<ScenarioSource> sources;
+  for (const auto& choice : grid_indices(axis_sizes(plan))) {
+    sources.push_back(plan.source);
+    for (std::size_t i = 0; i < choice.size(); ++i) {
+      std::ranges::move(scenario::setting_overrides(plan.grid[i].pointer, plan.grid[i].values[choice[i]], "--grid"),
+                        std::back_inserter(sources.back().settings));
+    }
+  }
+  return sources;
+}
+
 std::vector<Point> points_of(const Plan& plan, bool side_files) {
   std::vector<std::string> pointers;
-  std::vector<std::size_t> sizes;
   for (const Axis& axis : plan.grid) {
-    pointers.push_back(scenario::setting_pointers(axis.pointer, "--grid").front());
-    sizes.push_back(axis.values.size());
+    pointers.push_back(plan.point_sources.empty() ? scenario::setting_pointers(axis.pointer, "--grid").front()
+                                                  : axis.pointer);
   }
   const std::vector<std::string> names = names_of(pointers);
+  const std::vector<ScenarioSource> sources = sources_of(plan);
   std::vector<Point> points;
-  for (const auto& choice : grid_indices(sizes)) {
-    scenario::ReadOptions options{.overrides = plan.settings, .only = plan.coordination, .side_files = side_files};
+  for (const auto& choice : grid_indices(axis_sizes(plan))) {
+    const ScenarioSource& source = sources.at(points.size());
+    const scenario::ReadOptions options{
+        .overrides = source.settings, .only = plan.coordination, .side_files = side_files};
     std::vector<PointValue> values;
-    for (std::size_t i = 0; i < choice.size(); ++i) {
+    for (std::size_t i = 0; i < choice.size(); ++i)
       values.push_back({names[i], pointers[i], plan.grid[i].values[choice[i]]});
-      std::ranges::move(scenario::setting_overrides(plan.grid[i].pointer, values.back().value, "--grid"),
-                        std::back_inserter(options.overrides));
-    }
-    points.push_back({.values = std::move(values), .scenario = scenario::read_text(plan.text, plan.path, options)});
+    points.push_back({.values = std::move(values), .scenario = scenario::read_text(source.text, source.path, options)});
     if (plan.shuffle_ties) points.back().scenario.arguments += " --shuffle-ties";
   }
   return points;
@@ -111,7 +129,9 @@ std::vector<Piece> completed_of(const std::vector<Point>& points, const scenario
     for (const RunResult& run : points[point].result.runs) ++runs_by_seed[run.seed];
     for (const auto& [seed, runs] : runs_by_seed) {
       const std::uint64_t position = position_of(seed, seeds);
-      if (runs == points[point].scenario.coordination.size()) completed.push_back({point, position, position + 1});
+      if (runs != points[point].scenario.coordination.size()) continue;
+      const bool follows = !completed.empty() && completed.back().point == point && completed.back().end == position;
+      (follows ? completed.back() : completed.emplace_back(Piece{point, position})).end = position + 1;
     }
   }
   return completed;
@@ -149,8 +169,9 @@ std::vector<std::vector<Piece>> group_variants(const std::vector<Piece>& pieces,
 void add_runs(Point& point, std::vector<RunResult> runs) {
   const auto key = [&](const RunResult& run) { return std::pair(run.seed, place_of(point.scenario, run)); };
   std::vector<RunResult>& all = point.result.runs;
+  std::ranges::stable_sort(runs, {}, key);
   std::ranges::move(runs, std::back_inserter(all));
-  std::ranges::stable_sort(all, {}, key);
+  std::ranges::inplace_merge(all, all.end() - std::ssize(runs), {}, key);
   all.erase(std::unique(all.begin(), all.end(), [&](const auto& a, const auto& b) { return key(a) == key(b); }),
             all.end());
 }

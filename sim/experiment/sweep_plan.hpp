@@ -21,11 +21,18 @@ struct Axis {
   std::vector<std::string> values;  // as --set takes them
 };
 
-struct Plan {
+/// All that a scenario is read from, apart from its profile and checkpoint.
+struct ScenarioSource {
   std::string path;
   std::string text;
   std::vector<scenario::Override> settings;
+};
+
+struct Plan {
+  ScenarioSource source;
   std::vector<Axis> grid;
+  /// One for each point, if a program has built their scenarios; the axes then only name the points. Otherwise empty.
+  std::vector<ScenarioSource> point_sources;
   std::optional<scenario::Coordination> coordination;
   bool shuffle_ties = false;
   scenario::SeedList seeds;
@@ -36,6 +43,9 @@ void expect_none_replaced(const std::vector<std::string>& settings, const std::v
 
 /// Every combination of one index for each axis, given the numbers of their values. The last axis varies fastest.
 [[nodiscard]] std::vector<std::vector<std::size_t>> grid_indices(const std::vector<std::size_t>& sizes);
+
+/// The source of each point's scenario.
+[[nodiscard]] std::vector<ScenarioSource> sources_of(const Plan& plan);
 
 /// One choice of values, and what came of its runs.
 struct Point {

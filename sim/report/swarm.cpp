@@ -220,6 +220,13 @@ void add_engine_keys(const SwarmFacts& facts, const SwarmResult& result, Json& j
   }
 }
 
+/// The key "interrupted" is also set for a merge that lacks seeds.
+bool is_interrupted(const SwarmFacts& facts) {
+  using enum scenario::Ending;
+  return facts.rule.ending == kInterrupted || facts.rule.ending == kEngineError ||
+         (facts.is_merged && facts.rule.ending == kPartsMissing);
+}
+
 junit::SuiteDetails suite_details(const SwarmFacts& facts, const SwarmResult& result) {
   junit::SuiteDetails details{.seconds = static_cast<double>(facts.wall_ns) / 1e9};
   if (is_native(result)) return details;
@@ -343,7 +350,7 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
   for (const check::Marker marker : result.unmet()) unmet.push_back(line(marker));
   Json json{{"kraftsim", {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}}},
             {"seeds", seeds_json(facts.seeds)},
-            {"interrupted", lacks_runs(facts.rule.ending)},
+            {"interrupted", is_interrupted(facts)},
             {"runs", result.runs()},
             {"held", result.held},
             {"violated", result.violated},

@@ -5,7 +5,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <stdexcept>
 #include <utility>
 
 #include "sim/cluster/faults/fault_words.hpp"
@@ -25,16 +24,15 @@ constexpr Duration kLongestSettle = std::chrono::hours(6);
 
 void check(const FaultSearchSettings& settings) {
   if (settings.overlap < 1 || settings.overlap > kMostOverlap) {
-    throw std::invalid_argument(
-        fmt::format("overlap: expected a number from 1 to {}, got {}", kMostOverlap, settings.overlap));
+    throw OptionError("overlap", fmt::format("expected a number from 1 to {}, got {}", kMostOverlap, settings.overlap));
   }
   if (settings.settle < seconds(1) || settings.settle > kLongestSettle) {
-    throw std::invalid_argument("settle: expected a duration from 1s to 6h, got " + duration_value(settings.settle));
+    throw OptionError("settle", "expected a duration from 1s to 6h, got " + duration_value(settings.settle));
   }
   const std::vector<std::string_view> known = searched_fault_types();
   for (const std::string& type : settings.types) {
     if (std::ranges::count(known, type) > 0) continue;
-    throw std::invalid_argument(fmt::format("faults: expected some of {}, got '{}'", fmt::join(known, ", "), type));
+    throw OptionError("faults", fmt::format("expected some of {}, got '{}'", fmt::join(known, ", "), type));
   }
 }
 
@@ -64,8 +62,9 @@ FaultSearch::FaultSearch(std::string_view text, std::string path, const ReadOpti
                                          : std::ranges::count(mode.choices.types, type, &DomainFaultType::name) > 0;
     };
     if (std::ranges::all_of(modes_, has_it)) continue;
-    throw std::invalid_argument(
-        fmt::format("faults: '{}' is not available for this cluster, or its effect on brokers is not modelled", type));
+    throw OptionError(
+        "faults",
+        fmt::format("'{}' is not available for this cluster, or its effect on brokers is not modelled", type));
   }
 }
 
@@ -114,13 +113,16 @@ Document FaultSearch::generate(std::uint64_t seed) const {
   return document;
 }
 
+OptionTable options_of(FaultSearchSettings& settings) {
+  return {{"overlap", &settings.overlap, "N", "with FILE: how many nodes, machines or racks may fail at the same time"},
+          {"faults", &settings.types, "TYPE,...",
+           fmt::format("with FILE: generate only these of {}", fmt::join(searched_fault_types(), ", "))},
+          {"settle", &settings.settle, "DURATION", "with FILE: simulated time to recover after each episode of faults"},
+          {"keep-faults", &settings.keep_faults, "", "with FILE: inject its own faults as well"}};
+}
+
 std::string FaultSearch::options_text() const {
-  const FaultSearchSettings defaults;
-  std::string text = only_ ? " --coordination " + line(*only_) : "";
-  if (settings_.overlap != defaults.overlap) text += fmt::format(" --overlap {}", settings_.overlap);
-  if (!settings_.types.empty()) text += fmt::format(" --faults {}", fmt::join(settings_.types, ","));
-  if (settings_.settle != defaults.settle) text += " --settle " + duration_value(settings_.settle);
-  return settings_.keep_faults ? text + " --keep-faults" : text;
+  return (only_ ? " --coordination " + line(*only_) : "") + scenario::options_text(settings_);
 }
 
 std::vector<std::string> FaultSearch::notes() const {

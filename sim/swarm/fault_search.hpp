@@ -10,6 +10,7 @@
 
 #include "sim/scenario/reader.hpp"
 #include "sim/support/document.hpp"
+#include "sim/support/options.hpp"
 #include "sim/swarm/fault_episodes.hpp"
 
 namespace kraftsim::scenario {
@@ -17,9 +18,12 @@ namespace kraftsim::scenario {
 /// The values of FaultSearchSettings::types.
 [[nodiscard]] std::vector<std::string_view> searched_fault_types();
 
+/// The options of `kraftsim swarm` and of `kraftsim.swarm` that need a scenario.
+[[nodiscard]] OptionTable options_of(FaultSearchSettings& settings);
+
 class FaultSearch {
  public:
-  /// Throws ScenarioError for an invalid scenario, and std::invalid_argument for invalid settings.
+  /// Throws ScenarioError for an invalid scenario, and OptionError for invalid settings.
   FaultSearch(std::string_view text, std::string path, const ReadOptions& options, FaultSearchSettings settings);
 
   /// Consecutive seeds take turns among the scenario's metadata modes. Side files are relative to `path()`.
@@ -27,6 +31,7 @@ class FaultSearch {
 
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const Scenario& scenario() const { return scenario_; }
+  [[nodiscard]] const FaultSearchSettings& settings() const { return settings_; }
   /// The options of `kraftsim swarm` that select the mode and the settings, as far as they are not the defaults.
   [[nodiscard]] std::string options_text() const;
   /// Sentences for a report: the faults that are generated, the checks that apply, and the sizes that are assumed.

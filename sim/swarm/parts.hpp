@@ -32,16 +32,10 @@ template <class Result> class PartList {
  public:
   PartList(std::uint64_t count, Result empty) : empty_(std::move(empty)), end_(count) {}
 
-  /// Removes and returns all parts.
-  [[nodiscard]] std::vector<Part<Result>> take() {
-    std::vector<Part<Result>> all;
-    all.reserve(parts_.size());
-    for (auto& [first, part] : std::exchange(parts_, {})) all.push_back(std::move(part));
-    return all;
-  }
-
   /// The position after the last run that counts.
   [[nodiscard]] std::uint64_t end() const { return end_; }
+  /// A part has ended the search.
+  [[nodiscard]] bool has_ended() const { return has_ended_; }
   /// Those of `wanted` that count and have no run, in order.
   [[nodiscard]] std::vector<Positions> missing(Positions wanted) const {
     std::vector<Positions> gaps;
@@ -74,6 +68,7 @@ template <class Result> class PartList {
     const Positions positions = part.positions;
     ENSURE_EQ(count_missing(positions), positions.count());
     if (ends_search) {
+      has_ended_ = true;
       end_ = positions.end;
       parts_.erase(parts_.lower_bound(end_), parts_.end());
     }
@@ -93,6 +88,7 @@ template <class Result> class PartList {
 
   Result empty_;
   std::uint64_t end_;
+  bool has_ended_ = false;
   std::map<std::uint64_t, Part<Result>> parts_;  // by their first position
 };
 

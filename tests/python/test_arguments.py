@@ -63,6 +63,8 @@ def test_durations_of_a_simulation() -> None:
     with pytest.warns(UserWarning, match='means 10 ns; write "10s"'):
         simulation.run_until(10)
     assert simulation.time_ns == 10
+    with pytest.warns(UserWarning, match='most=5. means 5 ns; write "5s"'):
+        simulation.run_until(lambda _: False, most=5)
     ends: list[tuple[Any, int]] = [(1e3, 1000), ("2ms", 2_000_000), (timedelta(seconds=0.5), 500_000_000)]
     for end, expected in ends:
         simulation.run_until(end)

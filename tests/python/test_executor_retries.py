@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import kraftsim
 import pytest
-from kraftsim import simulate
+from kraftsim import plan, sweep_work
 
 SCENARIO = {"version": 1, "description": "d", "duration": "2s", "coordination": "kraft"}
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning:(tornado|distributed)")  # among Debian's packages
@@ -20,18 +20,18 @@ def dask():
     with distributed.LocalCluster(host="127.0.0.1", protocol="tcp://", **options) as cluster:
         with distributed.Client(cluster) as client, pytest.MonkeyPatch.context() as patch:
             # Current Dask identifies any argument by its content. Debian 12's needs this method to do so.
-            patch.setattr(kraftsim.Scenario, "__dask_tokenize__", lambda scenario: scenario.text, raising=False)
+            patch.setattr(plan.Plan, "__dask_tokenize__", lambda one: (one.scenario.text, one.stretches), raising=False)
             yield client.get_executor()
 
 
 def before_each_unit(monkeypatch, action):
-    engine_for = simulate.engine_for
+    engine_for = sweep_work.engine_for
 
     def patched(*arguments):
         action()
         return engine_for(*arguments)
 
-    monkeypatch.setattr(simulate, "engine_for", patched)
+    monkeypatch.setattr(sweep_work, "engine_for", patched)
 
 
 def test_dask_runs_a_failed_unit_again(dask, monkeypatch):

@@ -81,7 +81,7 @@ def test_a_grid_shows_clients_and_labels_its_markers(cli: Cli) -> None:
     text = cli("sweep", *grid).stdout
     assert re.search(r"longest produce outage.*longest consume outage", text, re.DOTALL)
     lost, recovered = (
-        next(row for row in text.splitlines() if row.startswith(nodes)) for nodes in (FOR_GOOD, RECOVERS)
+        " ".join(row for row in text.splitlines() if row.startswith(nodes)) for nodes in (FOR_GOOD, RECOVERS)
     )
     assert re.search(r"> 3[78]\.", lost) and ">" not in recovered
     chosen = cli("sweep", *grid, "--metric", "brokers_fenced").stdout

@@ -138,7 +138,7 @@ def test_a_marker_that_no_run_meets_is_no_success(project):
     project.write("cluster", HOLDS | {"sometimes": ["restart_as_resigned", "voters_changed"]})
     result = project.run_pytest()
     result.assert_outcomes(failed=1)
-    result.stdout.fnmatch_lines(['Inconclusive: no run with seeds 1-3 hit *"sometimes": voters_changed'])
+    result.stdout.fnmatch_lines(["Inconclusive: voters_changed: no run hit this coverage marker"])
 
 
 def test_the_fixture_is_the_module_with_the_seeds_of_this_run(project):

@@ -26,7 +26,7 @@ void calibrate_options(Options& options) {
        "unit of numbers without one in their cell or header")
       ("base", po::value<std::string>()->default_value("lan")->value_name("PROFILE"),
        "profile that supplies the values that were not measured")
-      ("out", po::value<std::string>()->value_name("FILE"), "write the profile to this file instead of stdout");
+      ("out,o", po::value<std::string>()->value_name("FILE"), "write the profile to this file instead of stdout");
 }
 
 int calibrate_main(const Arguments& arguments) {

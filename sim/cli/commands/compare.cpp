@@ -10,12 +10,14 @@
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/cli/searching.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/cli/sweep_options.hpp"
 #include "sim/experiment/comparison_runner.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/html/page.hpp"
+#include "sim/report/sweep_junit.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -122,6 +124,7 @@ void compare_options(Options& options) {
        "code 4 if that is inconclusive, as it always is with fewer than 20 seeds; may be repeated");
   add_metric_option(options, "compare this metric instead of the default impact and latency metrics; may be repeated");
   add_sweep_options(options, {{1, report::kMostComparedSeeds}}, "1-1000, with early stopping");
+  add_conclusion_options(options);
   add_verbose_option(options);
 }
 
@@ -238,11 +241,7 @@ std::vector<report::Configuration> configurations_of(const std::vector<Design>& 
 
 std::string said(const Arguments& arguments) {
   std::string text = engine_arguments(arguments);
-  for (const char* option : {"variant", "set", "metric", "limit"}) {
-    for (const std::string& one : texts(arguments, option)) {
-      text += fmt::format(" --{} {}", option, scenario::shell_word(one));
-    }
-  }
+  for (const char* option : {"variant", "set", "metric", "limit"}) text += repeated_text(arguments, option);
   for (const char* option : {"effect-size", "seeds"}) {
     if (arguments[option].defaulted()) continue;
     text += fmt::format(" --{} {}", option,
@@ -276,7 +275,9 @@ int compare_main(const Arguments& arguments) {
   question.named = varied_pointers(configurations);
   const scenario::SeedList range = seed_list(arguments);
   const bool growing = arguments["seeds"].defaulted() || !arguments["effect-size"].defaulted();
+  const double tolerated = max_inconclusive(arguments);
   const std::optional<OutputFile> page = html(arguments);
+  const std::optional<OutputFile> junit = output(arguments, "junit");
   std::string files;
   for (const std::string& file : operands(arguments)) files += " " + scenario::shell_word(file);
   const std::string again = fmt::format("kraftsim compare{}{}{}", files, said_coordination(arguments), said(arguments));
@@ -313,12 +314,15 @@ int compare_main(const Arguments& arguments) {
   const auto& [interrupted, engine_error] = stop;
   const auto is_empty = [](const SweepResult& result) { return result.runs.empty(); };
   if (engine_failed(engine_error) && std::ranges::all_of(results, is_empty)) return report_engine_error(*engine_error);
-  report::SweepFacts what = facts(arguments, interrupted);
-  what.seeds = range.slice({0, done - 1});
+  const report::SweepFacts what{
+      .seeds = range.slice({0, done - 1}),
+      .rule = {tolerated, interrupted ? scenario::Ending::kInterrupted : scenario::Ending::kComplete},
+      .samples = flag(arguments, "samples")};
   announce_caveats(arguments, report::caveat_sentences(summaries));
   announce_missing_samples(summaries, question.metrics, arguments);
   print(result_text(sides, summaries, what, comparison, arguments));
   if (page) page->write(report::page(summaries, again, &comparison, interrupted));
+  if (junit) junit->write(report::sweep_junit(summaries, what.rule, &comparison));
   if (engine_failed(engine_error)) {
     return report_engine_error(*engine_error, "the result covers the completed runs only");
   }
@@ -352,7 +356,7 @@ Command compare_command() {
           "  kraftsim compare demo_like_for_like --coordination kraft \\\n"
           "      --variant \"five controllers: /cluster/controllers/count=5\" \\\n"
           "      --variant \"short timeout: /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500\"\n"
-          "  kraftsim compare demo_like_for_like --coordination kraft --set /cluster/controllers/count=5 \\\n"
+          "  kraftsim compare demo_like_for_like --coordination kraft --variant /cluster/controllers/count=5 \\\n"
           "      --limit unavailable_controller=10%   # for CI: exit code 1 if more than 10% worse",
       .options = compare_options,
       .run = compare_main,

@@ -17,7 +17,7 @@ namespace {
 namespace po = boost::program_options;
 
 void import_options(Options& options) {
-  options.add_options()("out", po::value<std::string>()->value_name("FILE"),
+  options.add_options()("out,o", po::value<std::string>()->value_name("FILE"),
                         "write the scenario to this file, and the topics to a .checkpoint file next to it")(
       "anonymise", po::bool_switch(), "hide the names of topics, racks, hosts, listeners, files and settings")(
       "show-deployment", po::bool_switch(), "print the nodes, settings and topics that were read, as JSON");

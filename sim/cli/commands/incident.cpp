@@ -27,8 +27,7 @@ void add_options(Options& options) {
   add("out,o", po::value<std::string>()->value_name("FILE"), "write the scenario to this file; implies --replay");
   add("seeds", po::value<Seeds>()->default_value(Seeds{{1, 100}}, "1-100")->value_name("A-B"),
       "seed range or list of the replay");
-  add("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-      "number of parallel runs; does not affect the result");
+  add_jobs_option(options);
   add("verbose,v", po::bool_switch(), "list every fault, error, election round and timeline entry");
   add_html_option(options);
   add_result_options(options);

@@ -452,7 +452,7 @@ Command list_command() {
       .options =
           [](Options& options) {
             add_format_option(options);
-            options.add_options()("verbose", boost::program_options::bool_switch(),
+            options.add_options()("verbose,v", boost::program_options::bool_switch(),
                                   "list scenarios with their metadata modes and whole descriptions");
           },
       .run = list_main,

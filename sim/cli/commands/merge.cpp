@@ -2,30 +2,51 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/cli/exit_code.hpp"
-#include "sim/cli/exploration_results.hpp"
-#include "sim/cli/runs_file.hpp"
-#include "sim/cli/swarm_results.hpp"
+#include <algorithm>
+#include <span>
+
+#include "sim/cli/search_reports.hpp"
+#include "sim/cli/searching.hpp"
 #include "sim/cli/sweep_options.hpp"
+#include "sim/search/exploration_search.hpp"
+#include "sim/search/swarm_search.hpp"
+#include "sim/search/sweep_header.hpp"
 
 namespace kraftsim::cli {
 namespace {
 
 void merge_options(Options& options) {
+  namespace po = boost::program_options;
   add_report_options(options);
+  add_conclusion_options(options);
   add_html_option(options);
-  options.add_options()("samples", boost::program_options::bool_switch(),
-                        "include individual samples in JSON and CSV output");
+  auto add = options.add_options();
+  add("samples", po::bool_switch(), "include individual samples in JSON and CSV output");
+  add("out", po::value<std::string>()->value_name("DIR"),
+      "directory for the failing scenarios of a swarm (default: build/swarm) or an exploration");
   add_result_options(options, 3);
 }
 
-/// Lists the first of the missing seeds, and returns the exit code of a merge whose runs alone would give `code`.
-int report_missing(const std::vector<std::string>& missing, int code) {
+/// Adds the results of all files to the search.
+search::Driver merge_files(search::Search& merged, const Arguments& arguments) {
+  search::DriverSettings settings = saved_settings(merged.header());
+  settings.max_inconclusive = max_inconclusive(arguments, settings.max_inconclusive);
+  search::Driver driver(merged, settings);
+  driver.add_files(operands(arguments));
+  return driver;
+}
+
+/// Names the first of the missing pieces on stderr.
+void list_missing(const search::Driver& driver, const scenario::SeedList& seeds, const std::vector<Point>& points) {
   constexpr std::size_t kMostNamed = 10;
-  for (std::size_t i = 0; i < missing.size() && i < kMostNamed; ++i) {
-    std::fputs(fmt::format("kraftsim: missing seeds {}\n", missing[i]).c_str(), stderr);
+  const search::Pieces missing = driver.missing();
+  for (const Piece& piece : std::span(missing).first(std::min(missing.size(), kMostNamed))) {
+    std::string text = line(seeds.slice({piece.first, piece.end - 1}));
+    for (std::size_t i = 0; !points.empty() && i < points[piece.point].values.size(); ++i) {
+      text += fmt::format(" {}={}", points[piece.point].values[i].pointer, points[piece.point].values[i].value);
+    }
+    std::fputs(fmt::format("kraftsim: missing seeds {}\n", text).c_str(), stderr);
   }
-  return code == kHeld && !missing.empty() ? kInconclusive : code;
 }
 
 void expect_no_sweep_options(const Arguments& arguments, std::string_view found) {
@@ -36,64 +57,60 @@ void expect_no_sweep_options(const Arguments& arguments, std::string_view found)
   }
 }
 
-int merge_exploration(const Arguments& arguments) {
+int merge_exploration(const search::Header& header, const Arguments& arguments) {
   expect_no_sweep_options(arguments, "an exploration's");
-  const report::exploration::Report merged = merge_exploration_files(operands(arguments));
+  search::ExplorationSearch exploration(header);
+  report::exploration::Report merged = exploration.report(merge_files(exploration, arguments).rule());
+  const std::optional<OutputError> lost = try_saving([&] {
+    if (arguments.contains("out")) save_scenarios(merged, {arguments["out"].as<std::string>(), header.scenario_path()});
+  });
   print_exploration(merged, arguments, output(arguments, "junit"), html(arguments));
+  if (lost) throw OutputError(*lost);
   return exit_code(verdict(merged));
 }
 
-int merge_swarm(const Arguments& arguments) {
+int merge_swarm(const search::Header& header, const Arguments& arguments) {
   expect_no_sweep_options(arguments, "a swarm's");
-  auto [facts, parts] = merge_swarm_files(operands(arguments));
-  if (const ResultsOrigin origin = read_origin(operands(arguments).front());
-      origin.simulator != report::simulator_id()) {
+  search::SwarmSearch swarm(header);
+  const search::Driver driver = merge_files(swarm, arguments);
+  if (!header.other_build().empty()) {
     announce(arguments, fmt::format("note: these runs were recorded by kraftsim {}; the simulator differs in this "
                                     "version, so rerunning a seed may give a different result",
-                                    origin.build));
+                                    header.other_build()));
   }
-  std::vector<std::string> missing;
-  for (const scenario::Positions& gap : parts.missing({0, facts.seeds.count()})) {
-    missing.push_back(line(facts.seeds.slice({gap.first, gap.end - 1})));
-  }
-  scenario::SwarmResult result = parts.sum();
-  if (!missing.empty()) facts.rule.ending = scenario::Ending::kPartsMissing;
+  report::SwarmFacts facts = swarm.facts(driver.rule());
+  const scenario::SwarmResult result = swarm.parts().sum();
+  const bool has_folder = arguments.contains("out");
+  const ScenarioFolder folder{has_folder ? arguments["out"].as<std::string>() : kSwarmFolder, header.scenario_path()};
+  const std::optional<OutputError> lost = try_saving([&] { save_failures(result, folder, facts); });
   print_swarm(facts, result, arguments, output(arguments, "junit"));
-  return report_missing(missing, exit_code(result.conclusion(facts.rule).verdict));
+  list_missing(driver, facts.seeds, {});
+  if (lost && has_folder) throw OutputError(*lost);
+  if (lost) announce(arguments, fmt::format("note: {}; choose another directory with --out", lost->what()));
+  return exit_code(result.conclusion(facts.rule).verdict);
 }
 
-int merge_sweep(const Arguments& arguments) {
-  auto [plan, points, recorded_by, not_recorded] = merge_files(operands(arguments));
+int merge_sweep(const search::Header& header, const Arguments& arguments) {
+  if (arguments.contains("out")) throw UsageError("--out: expected the files of a swarm or an exploration");
+  search::SweepSearch sweep(header);
+  const search::Driver driver = merge_files(sweep, arguments);
   const std::optional<OutputFile> junit = output(arguments, "junit");
-  prepare_jmx_table(arguments, points, /*runs_are_saved=*/true);
-  std::vector<std::string> missing;
-  for (const Piece& piece :
-       missing_of(report::shard_of(points.size(), plan.seeds.count()), completed_of(points, plan.seeds))) {
-    missing.push_back(line(plan.seeds.slice({piece.first, piece.end - 1})));
-    for (const report::PointValue& value : points[piece.point].values) {
-      missing.back() += fmt::format(" {}={}", value.pointer, value.value);
-    }
+  prepare_jmx_table(arguments, sweep.points(), /*runs_are_saved=*/true);
+  if (const std::vector<std::string> lacking = not_recorded(header); !lacking.empty()) {
+    announce(arguments, fmt::format("note: not recorded by kraftsim {}: {}", header.build, fmt::join(lacking, ", ")));
   }
-  if (!not_recorded.empty()) {
-    announce(arguments,
-             fmt::format("note: not recorded by kraftsim {}: {}", recorded_by, fmt::join(not_recorded, ", ")));
-  }
-  const SweepReport result(plan, points);
-  print(
-      result.text({.seeds = plan.seeds,
-                   .rule = {.ending = missing.empty() ? scenario::Ending::kComplete : scenario::Ending::kPartsMissing},
-                   .samples = flag(arguments, "samples"),
-                   .recorded_by = recorded_by},
-                  arguments));
-  if (junit) junit->write(result.junit(missing.empty() ? "" : "seeds are missing"));
-  return report_missing(missing, result.exit_code());
+  const SweepReport result(sweep, driver.rule(), arguments);
+  print(result.text());
+  if (junit) junit->write(result.junit());
+  list_missing(driver, sweep.plan().seeds, sweep.points());
+  return exit_code(result.verdict());
 }
 
 int merge_main(const Arguments& arguments) {
-  const ResultsKind kind = read_origin(operands(arguments).front()).kind;
-  if (kind == ResultsKind::kExploration) return merge_exploration(arguments);
+  const search::Header header = search::Header::read(operands(arguments).front());
+  if (header.kind == search::Kind::kExploration) return merge_exploration(header, arguments);
   if (arguments.contains("html")) throw UsageError("--html: expected the files of an exploration");
-  return kind == ResultsKind::kSwarm ? merge_swarm(arguments) : merge_sweep(arguments);
+  return header.kind == search::Kind::kSwarm ? merge_swarm(header, arguments) : merge_sweep(header, arguments);
 }
 
 }  // namespace
@@ -109,11 +126,11 @@ Command merge_command() {
           "Reads the results that 'kraftsim sweep --save' saved for each --shard, and prints the same report as\n"
           "an unsharded sweep. Files from earlier releases are accepted; metrics that they lack are shown as\n"
           "not recorded.\n\n"
-          "The files of 'kraftsim swarm --save' are merged in the same way. Each shard has already saved and\n"
-          "shrunk its failing scenarios, so the merged report only gives the command that reproduces each.\n\n"
-          "For the files of 'kraftsim explore --save', the JSON output includes the failing scenarios, and\n"
-          "--html writes the report.\n\n"
-          "Exit code 4 means that seeds are missing; they are listed on stderr.\n\n"
+          "The files of 'kraftsim swarm --save' and 'kraftsim explore --save', and those that Python saves, are\n"
+          "merged in the same way. The failing scenarios of a swarm are written to --out without shrinking.\n"
+          "For an exploration, --out writes its scenarios and --html its report.\n\n"
+          "--max-inconclusive defaults to the value with which the first file was created.\n"
+          "If seeds are missing, they are listed on stderr and the exit code is 4, unless a run failed.\n\n"
           "  kraftsim merge part-*.runs\n"
           "  kraftsim merge part-1.runs part-2.runs --format json > result.json",
       .options = merge_options,

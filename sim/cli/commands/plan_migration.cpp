@@ -40,9 +40,9 @@ void plan_options(Options& options) {
       "output format: text, markdown or json")(
       "seeds", po::value<Seeds>()->default_value(Seeds{{1, 20}}, "1-20")->value_name("A-B"),
       "seed range or list of the runs that estimate each step's duration")(
-      "no-runs", po::bool_switch(), "skip the simulations; the plan then has no durations")(
-      "jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-      "number of parallel runs; does not affect the result")(
+      "no-runs", po::bool_switch(), "skip the simulations; the plan then has no durations");
+  add_jobs_option(options);
+  options.add_options()(
       "quiet,q", po::bool_switch(), "do not show progress on stderr")(
       "restart",
       po::value<std::string>()->value_name("A-B")->default_value("10s-30s")->notifier([](const std::string& text) {

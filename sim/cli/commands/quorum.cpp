@@ -1,15 +1,9 @@
 // `quorum`: how the controllers stand, from the files of their nodes.
-#include "sim/ops/quorum/quorum.hpp"
-
-#include <algorithm>
-
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/ops/import/import.hpp"
-#include "sim/ops/quorum/quorum_evidence.hpp"
-#include "sim/ops/quorum/quorum_problems.hpp"
+#include "sim/ops/import/diagnosis.hpp"
 #include "sim/ops/quorum/quorum_report.hpp"
 
 namespace kraftsim::cli {
@@ -23,40 +17,25 @@ void quorum_options(Options& options) {
   add_format_option(options);
 }
 
-void print_quorum(const Arguments& arguments, const tools::Quorum& quorum) {
-  if (quorum.mode() == tools::MetadataMode::kZookeeper) return print(tools::zookeeper_status(quorum));
-  const bool all = !flag(arguments, "status") && !flag(arguments, "replication");
-  if (all || flag(arguments, "status")) print(tools::status(quorum));
-  if (all) print("\n");
-  if (all || flag(arguments, "replication")) print(tools::replication(quorum));
-}
-
 int quorum_main(const Arguments& arguments) {
   const std::vector<std::string> given = operands(arguments);
   if (given[0] != "describe") throw UsageError(fmt::format("expected the subcommand 'describe', got '{}'", given[0]));
-  tools::Quorum quorum;
+  tools::Diagnosis found;
   try {
-    quorum = tools::read_quorum({given.begin() + 1, given.end()});
+    found = tools::diagnose({given.begin() + 1, given.end()});
   } catch (const tools::FileError& error) {
     fmt::print(stderr, "kraftsim: {}\n", error.what());
     return kBadScenario;
   }
-  const bool is_newer =
-      std::ranges::any_of(quorum.nodes, [](const tools::QuorumNode& node) { return !node.newer_format().empty(); });
-  std::vector<tools::Problem> problems = tools::find_problems(quorum);
-  if (!is_newer) std::ranges::move(tools::find_timeout_conflicts(quorum), std::back_inserter(problems));
-  const tools::Coverage coverage = tools::coverage_of(quorum);
   if (format(arguments) == Format::kJson) {
-    print(tools::diagnosis_json(quorum, problems, coverage));
+    print(tools::diagnosis_json(found.quorum, found.problems, found.coverage));
   } else {
-    print_quorum(arguments, quorum);
-    if (const std::string note = tools::election_note(quorum); !note.empty()) fmt::print(stderr, "\nnote: {}\n", note);
-    for (const tools::Problem& problem : problems) fmt::print(stderr, "\n{}", tools::text(problem));
-    if (!coverage.unknowns.empty()) fmt::print(stderr, "\nChecks not made:\n");
-    for (const std::string& unknown : coverage.unknowns) fmt::print(stderr, "unknown: {}\n", unknown);
+    const bool all = !flag(arguments, "status") && !flag(arguments, "replication");
+    print(found.description(all || flag(arguments, "status"), all || flag(arguments, "replication")));
+    fmt::print(stderr, "{}", found.findings());
   }
-  if (std::ranges::count(problems, tools::Problem::Severity::kProblem, &tools::Problem::severity) > 0) return kViolated;
-  return is_newer ? kInconclusive : kHeld;
+  if (found.has_problem()) return kViolated;
+  return found.has_newer_format ? kInconclusive : kHeld;
 }
 
 }  // namespace

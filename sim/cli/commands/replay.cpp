@@ -12,6 +12,7 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/kafka_log.hpp"
 #include "sim/external/machine/installation.hpp"
+#include "sim/report/data/json.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/saved_digest.hpp"
 #include "sim/report/text/run_diff.hpp"
@@ -30,6 +31,7 @@ void replay_options(Options& options) {
   options.add_options()("kafka-debugger", boost::program_options::value<int>()->value_name("PORT"),
                         "make the JVM of a Kafka engine wait for a Java debugger on this local port");
   add_html_option(options);
+  add_format_option(options);
   options.add_options()("quiet,q", boost::program_options::bool_switch(), "do not list files that pass");
 }
 
@@ -66,6 +68,47 @@ bool lacks_saved_build(const Arguments& arguments, const Scenario& scenario, con
          !has_custom(run.engine_builds) && !arguments.contains("engine") && !arguments.contains("kafka");
 }
 
+/// `verdict` is inconclusive if the run passed without the property or the build that it was saved for.
+scenario::Document replay_json(const Scenario& scenario, const RunResult& run, scenario::Verdict verdict) {
+  return {{"path", scenario.path},
+          {"verdict", line(verdict)},
+          {"outcome", report::replay_outcome_text(scenario, run)},
+          {"digest_changed", !report::digest_change_text(scenario, run).empty()},
+          {"result", scenario::parse_document(report::run_json(report::this_build(), scenario, {run}))}};
+}
+
+void print_replay(const Arguments& arguments, const Scenario& scenario, const RunResult& last, bool needs_python,
+                  bool needs_build) {
+  const std::string& path = scenario.path;
+  print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
+                    needs_build ? "inconclusive: it passed on other code than it was saved with"
+                                : report::replay_outcome_text(scenario, last)));
+  const bool has_other_builds = report::has_other_builds(scenario, last);
+  if (has_other_builds) {
+    print(fmt::format("  saved with {}\n  ran with   {}\n", build_identities(scenario.replay.builds),
+                      build_identities(last.engine_builds)));
+  }
+  if (needs_build) print("  select that code again, or pass --engine kafka to test the installed release\n");
+  if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
+    const std::string given = engine_arguments(arguments);
+    print(fmt::format("  {}{}\n", change, given.empty() || has_other_builds ? "" : " or changed by" + given));
+  }
+  if (needs_python) {
+    print(fmt::format("  to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY={}\n",
+                      scenario::shell_word(path)));
+  }
+  const std::string& saved = scenario.replay.invariant;
+  if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved && scenario.replay.builds.empty()) {
+    print("  the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again\n");
+  }
+  print(report::engine_lines(scenario, last));
+  if (last.verdict == scenario::Verdict::kViolated) {
+    print(fmt::format("  at t={}: {}\n  trace    {} --trace -\n  explain  kraftsim explain {}{}\n",
+                      line(last.violated_at), last.detail, report::reproduce_line(scenario, last),
+                      scenario::shell_word(path), engine_arguments(arguments)));
+  }
+}
+
 int replay_main(const Arguments& arguments) {
   if (arguments.contains("html") && operands(arguments).size() > 1) {
     throw UsageError("--html: expected one file, got several; an HTML report shows one run");
@@ -77,7 +120,8 @@ int replay_main(const Arguments& arguments) {
   const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
   std::vector<RunResult> runs;
   bool all_read = true;
-  bool all_evaluated = true;
+  scenario::Verdict worst = scenario::Verdict::kHeld;
+  scenario::Document files = scenario::Document::array();
   for (const std::string& path : operands(arguments)) {
     std::optional<Scenario> read;
     try {
@@ -87,6 +131,7 @@ int replay_main(const Arguments& arguments) {
         std::fprintf(stderr, "%s\n", line(with_engine_option(diagnostic, arguments)).c_str());
       }
       all_read = false;
+      files.push_back({{"path", path}, {"verdict", nullptr}, {"error", error.what()}});
       continue;
     }
     Scenario& scenario = *read;
@@ -107,38 +152,19 @@ int replay_main(const Arguments& arguments) {
     const RunResult& last = runs.back();
     const bool needs_python = !scenario.replay.property.empty() && last.verdict == scenario::Verdict::kHeld;
     const bool needs_build = last.verdict == scenario::Verdict::kHeld && lacks_saved_build(arguments, scenario, last);
-    all_evaluated = all_evaluated && !needs_python && !needs_build;
-    if (last.verdict == scenario::Verdict::kHeld && !needs_python && !needs_build && flag(arguments, "quiet")) continue;
-    print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
-                      needs_build ? "inconclusive: it passed on other code than it was saved with"
-                                  : report::replay_outcome_text(scenario, last)));
-    const bool has_other_builds = report::has_other_builds(scenario, last);
-    if (has_other_builds) {
-      print(fmt::format("  saved with {}\n  ran with   {}\n", build_identities(scenario.replay.builds),
-                        build_identities(last.engine_builds)));
-    }
-    if (needs_build) print("  select that code again, or pass --engine kafka to test the installed release\n");
-    if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
-      const std::string given = engine_arguments(arguments);
-      print(fmt::format("  {}{}\n", change, given.empty() || has_other_builds ? "" : " or changed by" + given));
-    }
-    if (needs_python) {
-      print(fmt::format("  to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY={}\n",
-                        scenario::shell_word(path)));
-    }
-    const std::string& saved = scenario.replay.invariant;
-    if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved && scenario.replay.builds.empty()) {
-      print("  the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again\n");
-    }
-    print(report::engine_lines(scenario, last));
-    if (last.verdict == scenario::Verdict::kViolated) {
-      print(fmt::format("  at t={}: {}\n  trace    {} --trace -\n  explain  kraftsim explain {}{}\n",
-                        line(last.violated_at), last.detail, report::reproduce_line(scenario, last),
-                        scenario::shell_word(path), engine_arguments(arguments)));
+    const scenario::Verdict verdict = needs_python || needs_build ? scenario::Verdict::kInconclusive : last.verdict;
+    worst = worse_of(worst, verdict);
+    if (format(arguments) == Format::kJson) {
+      files.push_back(replay_json(scenario, last, verdict));
+    } else if (verdict != scenario::Verdict::kHeld || !flag(arguments, "quiet")) {
+      print_replay(arguments, scenario, last, needs_python, needs_build);
     }
   }
-  int code = exit_code(runs);
-  if (code == kHeld && !all_evaluated) code = kInconclusive;
+  if (format(arguments) == Format::kJson) {
+    const scenario::Verdict verdict = all_read ? worst : worse_of(worst, scenario::Verdict::kInconclusive);
+    print(scenario::text_of({{"verdict", line(verdict)}, {"files", files}}));
+  }
+  const int code = exit_code(worst);
   return all_read || code == kViolated ? code : kBadScenario;
 }
 

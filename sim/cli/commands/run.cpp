@@ -42,7 +42,7 @@ void run_options(Options& options) {
       ("log-dirs", po::value<std::string>()->value_name("DIR"),
        "export the final contents of the KRaft nodes' disks as Kafka log directories")
       ("check-determinism", po::bool_switch(), "run twice and exit with code 5 if the digests differ")
-      ("verbose", po::bool_switch(), "also print every timeline entry, the latency tables and coverage markers");
+      ("verbose,v", po::bool_switch(), "also print every timeline entry, the latency tables and coverage markers");
   add_kafka_log_options(options);
   add_html_option(options);
   add_table_option(options);

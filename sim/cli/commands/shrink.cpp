@@ -27,7 +27,7 @@ namespace po = boost::program_options;
 void shrink_options(Options& options) {
   options.add_options()("seed", po::value<Seed>()->value_name("N"),
                         "seed of the failing run (default: the file's replay seed)")(
-      "out", po::value<std::string>()->value_name("FILE"), "output file (default: FILE.shrunk.json)")(
+      "out,o", po::value<std::string>()->value_name("FILE"), "output file (default: FILE.shrunk.json)")(
       "quiet,q", po::bool_switch(), "print only errors on stderr");
   add_duration_option(options, "for", "60s", "time limit for shrinking");
   add_engine_options(options);

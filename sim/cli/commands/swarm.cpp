@@ -1,29 +1,25 @@
 // `swarm`: look for a broken promise in scenarios drawn from seeds. What fails is kept as a scenario and shrunk.
-#include <algorithm>
 #include <chrono>
 #include <filesystem>
-#include <limits>
 #include <optional>
-#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <boost/algorithm/string/split.hpp>
 
-#include "core/base/digest.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
-#include "sim/cli/progress.hpp"
+#include "sim/cli/option_table.hpp"
 #include "sim/cli/saved_scenario.hpp"
+#include "sim/cli/search_reports.hpp"
+#include "sim/cli/searching.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/cli/swarm_file.hpp"
-#include "sim/cli/swarm_results.hpp"
 #include "sim/external/machine/coverage.hpp"
 #include "sim/external/machine/installation.hpp"
-#include "sim/report/swarm.hpp"
-#include "sim/swarm/saved_part.hpp"
+#include "sim/search/swarm_search.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -33,22 +29,19 @@ namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 using kraft::Duration;
 
-constexpr std::size_t kMostShrunk = 3;             // of failures that break different invariants or expectations
-constexpr scenario::SeedRange kFileSeeds{1, 200};  // these runs are far longer than generated ones
+constexpr std::size_t kMostShrunk = 3;  // of failures that break different invariants or expectations
 
 void swarm_options(Options& options) {
-  options.add_options()("seeds", po::value<Seeds>()->default_value(Seeds{{1, 10'000}}, "1-10000")->value_name("A-B"),
-                        "seed range, inclusive, or a list such as 1,5,9-12; 1-200 with FILE")(
-      "jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-      "number of parallel runs; does not affect the result")("stop-at-first", po::bool_switch(),
-                                                             "stop at the first seed with a violation")(
-      "out", po::value<std::string>()->default_value("build/swarm")->value_name("DIR"),
-      "directory for failing scenarios")("no-shrink", po::bool_switch(), "do not shrink failing scenarios")(
-      "print", po::bool_switch(), "print the first seed's scenario without running it")(
-      "junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
-  options.add_options()("allow-known-bugs", po::bool_switch(),
-                        "with a Kafka engine, fail and stop only on violations that no known Kafka bug explains");
-  add_shard_options(options);
+  scenario::SwarmOptions defaults;
+  add_seeds_option(options, {}, "1-10000, or 1-200 with FILE");
+  add_jobs_option(options);
+  add_options(options, search::options_of(defaults));
+  auto add = options.add_options();
+  add("out", po::value<std::string>()->default_value(kSwarmFolder)->value_name("DIR"),
+      "directory for failing scenarios");
+  add("no-shrink", po::bool_switch(), "do not shrink failing scenarios");
+  add("print", po::bool_switch(), "print the first seed's scenario without running it");
+  add_search_options(options);
   add_coordination_option(options, "metadata mode (default: kraft, or the modes of FILE in turn)");
   add_swarm_file_options(options);
   add_engine_options(options, scenario::kSwarmEngineNames);
@@ -93,98 +86,36 @@ void shrink_failure(const scenario::Document& document, const Arguments& argumen
                            replay_page(scenario::read_text(text, files.shrunk), kafka_home_argument(arguments)));
 }
 
-/// Files of the failures, unexplained ones first. The first of each kind is shrunk.
-void keep(scenario::SwarmResult& result, const scenario::SwarmOptions& options, const Arguments& arguments,
-          std::vector<report::Kept>& kept) {
-  const fs::path folder(arguments["out"].as<std::string>());
-  std::set<decltype(scenario::SwarmFailure().kind())> kinds;
-  constexpr std::size_t kMostKept = 100;
-  for (const scenario::SwarmFailure* failure : report::unexplained_first(result)) {
-    const bool is_new = kinds.insert(failure->kind()).second;
-    if (kept.size() >= kMostKept && !(is_new && result.of_file)) continue;
-    scenario::Document document = scenario::parse_document(failure->scenario);
-    const auto source = options.search != nullptr ? std::optional(options.search->path()) : std::nullopt;
-    const fs::path path = folder / fmt::format("seed_{}.json", failure->seed);
-    kept.push_back({failure->seed, write_found_scenario(document, source, path), {}, {}});
-    if (flag(arguments, "no-shrink") || interrupted() || result.engine_error) continue;
-    if (!is_new || kinds.size() > kMostShrunk) continue;
-    announce(arguments, fmt::format("shrinking seed {}: {}", failure->seed, failure->invariant));
+/// Saves the failing scenarios, and shrinks the first of each kind. A failure of the engine is left in the result.
+void save_and_shrink(scenario::SwarmResult& result, const ScenarioFolder& folder, const Arguments& arguments,
+                     report::SwarmFacts& facts) {
+  std::size_t kinds = 0;
+  const auto shrink = [&](const scenario::SwarmFailure& failure, const scenario::Document& document,
+                          report::Kept& files) {
+    if (++kinds > kMostShrunk || flag(arguments, "no-shrink") || interrupted() || result.engine_error) return;
+    announce(arguments, fmt::format("shrinking seed {}: {}", failure.seed, failure.invariant));
     try {
-      shrink_failure(document, arguments, kept.back());
+      shrink_failure(document, arguments, files);
     } catch (const external::EngineError& error) {
-      result.engine_error.emplace(error.kind(), fmt::format("shrinking seed {}: {}", failure->seed, error.what()));
+      if (!engine_failed(error)) return;
+      result.engine_error.emplace(error.kind(), fmt::format("shrinking seed {}: {}", failure.seed, error.what()));
     }
-  }
+  };
+  save_failures(result, folder, facts, shrink);
 }
 
 /// The seeds of --seeds, or with --for all from the first.
-scenario::SeedList swarm_seeds(const Arguments& arguments) {
-  scenario::SeedList seeds = seed_list(arguments);
-  if (has_swarm_file(arguments) && arguments["seeds"].defaulted()) seeds = {kFileSeeds.first, kFileSeeds.last};
-  if (!arguments.contains("for")) return seeds;
-  if (!seeds.gaps.empty()) throw UsageError("--for: expected --seeds to give the first seed, got a list");
+search::SwarmSeeds swarm_seeds(const Arguments& arguments) {
+  search::SwarmSeeds seeds{.is_open_ended = arguments.contains("for")};
+  if (!arguments["seeds"].defaulted()) seeds.given = seed_list(arguments);
+  if (!seeds.is_open_ended) return seeds;
+  if (seeds.given && !seeds.given->gaps.empty()) {
+    throw UsageError("--for: expected --seeds to give the first seed, got a list");
+  }
   if (arguments.contains("shard") || arguments.contains("save")) {
     throw UsageError("--for: expected a fixed range of seeds with --shard or --save; use --seeds A-B instead");
   }
-  constexpr std::uint64_t kEndless = 100'000'000;
-  seeds.last = seeds.first + std::min(kEndless - 1, std::numeric_limits<std::uint64_t>::max() - seeds.first);
   return seeds;
-}
-
-/// What a report states about the swarm, before any run.
-report::SwarmFacts swarm_facts(const scenario::SeedList& seeds, const scenario::SwarmOptions& options,
-                               const Arguments& arguments) {
-  report::SwarmFacts facts;
-  facts.seeds = seeds;
-  facts.engine_release = external::kafka_home_release().value_or(empty_swarm_result(options).release);
-  facts.kafka_home_argument = kafka_home_argument(arguments);
-  facts.upgrade_from = options.upgrade_from;
-  if (!facts.engine_release.empty()) facts.engine_program = external::custom_program().value_or("");
-  if (options.search == nullptr) return facts;
-  facts.file_arguments = given_scenario_arguments(arguments, options.search->path()) + options.search->options_text();
-  facts.notes = options.search->notes();
-  return facts;
-}
-
-/// The `generator` of SwarmResultsFile. It has no paths, which may differ between shards.
-std::string generator_of(const scenario::SwarmOptions& options, const Arguments& arguments) {
-  const scenario::FaultSearch* search = options.search;
-  return (search == nullptr ? "" : kraft::hex(search->scenario().hash) + search->options_text()) +
-         build_change_arguments(arguments);
-}
-
-/// Runs the seeds of --shard that `parts` lacks, until Ctrl-C or the end of --for, and saves them if there is a `file`.
-scenario::SwarmResult run_shard(scenario::SwarmParts& parts, scenario::SwarmOptions options, const Arguments& arguments,
-                                std::optional<SwarmResultsFile>& file) {
-  scenario::Positions wanted;
-  for (const report::Piece& piece : shard_of(1, parts.seeds().count(), shard(arguments))) {
-    wanted = {piece.first, piece.end};
-  }
-  Progress progress("seeds", parts.count_missing(wanted), flag(arguments, "quiet"));
-  Clock::time_point saved_at = Clock::now();
-  const Clock::time_point end =
-      arguments.contains("for") ? saved_at + duration(arguments, "for") : Clock::time_point::max();
-  options.keep_going = [&] { return !interrupted() && Clock::now() < end; };
-  std::uint64_t done = 0;
-  std::uint64_t fatal = 0;
-  std::string note;
-  const auto on_run = [&](const scenario::SwarmPart& run) {
-    if (run.result.fatal() > 0) {
-      note = fmt::format("{} violated, latest: seed {} ({})", ++fatal, run.result.last,
-                         run.result.failures.front().invariant);
-    }
-    progress.update(++done, note);
-    if (!file) return;
-    file->add(run);
-    constexpr std::chrono::seconds kSavePeriod(2);
-    if (run.result.violated == 0 && Clock::now() < saved_at + kSavePeriod) return;
-    file->flush();
-    saved_at = Clock::now();
-  };
-  scenario::SwarmResult result = run_missing(parts, wanted, jobs(arguments), options, on_run);
-  if (file) file->flush();
-  result.interrupted = interrupted() || result.engine_error;  // and not because its time was over
-  return result;
 }
 
 void measure_coverage(const Arguments& arguments, const scenario::SwarmOptions& options) {
@@ -199,67 +130,56 @@ void measure_coverage(const Arguments& arguments, const scenario::SwarmOptions& 
 }
 
 int swarm_main(const Arguments& arguments) {
-  const scenario::SeedList seeds = swarm_seeds(arguments);
-  const std::optional<scenario::FaultSearch> search = swarm_file(arguments);
+  const search::SwarmSeeds chosen = swarm_seeds(arguments);
+  const scenario::SeedList seeds = search::SwarmSearch::seeds_of(chosen, has_swarm_file(arguments));
+  const std::optional<scenario::FaultSearch> faults = swarm_file(arguments);
   scenario::SwarmOptions options;
-  if (search) {
+  if (faults) {
     if (arguments.contains("upgrade-from")) {
       throw UsageError("--upgrade-from: expected no FILE; give its restarts a \"kafka\" and add --keep-faults instead");
     }
-    options.search = &*search;
+    options.search = &*faults;
   } else {
     options = selected_options(arguments);
   }
-  options.stop_at_first = flag(arguments, "stop-at-first");
-  options.allow_known_bugs = flag(arguments, "allow-known-bugs");
+  read_options(arguments, search::options_of(options));
   if (flag(arguments, "print")) {
     print(scenario::text_of(scenario::swarm_scenario(seeds.first, options)));
     return kHeld;
   }
   measure_coverage(arguments, options);
-  if (search) {
-    prepare_engines(arguments, {&search->scenario()});
+  if (faults) {
+    prepare_engines(arguments, {&faults->scenario()});
   } else {
     prepare_releases(arguments, scenario::swarm_releases(options));
   }
   const std::optional<OutputFile> junit = output(arguments, "junit");
-  const std::optional<OutputFile> save = output(arguments, "save", OutputFile::Mode::kAppend);
-  const OutputFile folder(arguments["out"].as<std::string>(), "--out", OutputFile::Mode::kDirectory);
-  report::SwarmFacts facts = swarm_facts(seeds, options, arguments);
-  std::string selection = search ? "" : said_coordination(arguments) + engine_arguments(arguments);
+  SearchCommand command(arguments);
+  const ScenarioFolder folder{arguments["out"].as<std::string>(),
+                              faults ? std::optional(faults->path()) : std::nullopt};
+  const OutputFile reserved(folder.path, "--out", OutputFile::Mode::kDirectory);
+  search::SwarmSearch swarm(chosen, options, invocation_of(arguments, folder.source));
+  std::string selection = faults ? "" : said_coordination(arguments) + engine_arguments(arguments);
   if (!options.upgrade_from.empty())
     selection += fmt::format(" --upgrade-from {}", fmt::join(options.upgrade_from, ","));
-  announce(arguments, fmt::format("kraftsim swarm{} --seeds {}{}", facts.file_arguments, line(seeds), selection));
-  if (search) warn(arguments, search->scenario());
-  watch_for_interrupt();
-  scenario::SwarmParts parts(seeds, empty_swarm_result(options), options.stop_at_first);
-  std::optional<SwarmResultsFile> file;
-  if (save) file.emplace(*save, facts, generator_of(options, arguments), parts);
-  facts.saved_runs = parts.sum().runs();
-
+  announce(arguments,
+           fmt::format("kraftsim swarm{} --seeds {}{}", swarm.facts({}).file_arguments, line(seeds), selection));
+  if (faults) warn(arguments, faults->scenario());
+  command.start(swarm);
+  const std::uint64_t saved_runs = swarm.parts().sum().runs();
   const Clock::time_point began = Clock::now();
-  scenario::SwarmResult result = run_shard(parts, options, arguments, file);
+  command.run();
+
+  report::SwarmFacts facts = swarm.facts(command.rule());
+  facts.saved_runs = saved_runs;
   facts.wall_ns = std::chrono::duration_cast<Duration>(Clock::now() - began).count();
-  if (arguments.contains("for")) facts.seeds.last = std::max(seeds.first, result.last);
-  std::optional<OutputError> lost;
-  try {
-    keep(result, options, arguments, facts.kept);
-  } catch (const OutputError& error) {
-    lost = error;  // the result is said first
-  }
-  if (!engine_failed(result.engine_error)) result.engine_error.reset();
-  if (arguments.contains("shard")) facts.rule.ending = scenario::Ending::kShardComplete;
-  if (result.interrupted) facts.rule.ending = scenario::Ending::kInterrupted;
+  scenario::SwarmResult result = swarm.parts().sum();
+  result.engine_error = command.engine_error();
+  const std::optional<OutputError> lost = try_saving([&] { save_and_shrink(result, folder, arguments, facts); });
   print_swarm(facts, result, arguments, junit);
   if (lost) throw OutputError(*lost);
-  if (file) file->close();
-  if (result.engine_error) {
-    return report_engine_error(*result.engine_error, fmt::format("the result covers {} completed runs", result.runs()));
-  }
-  if (!result.interrupted || result.fatal() > 0) return exit_code(result.conclusion(facts.rule).verdict);
-  const char* const advice = save ? "; repeat the command to resume" : "";
-  std::fputs(fmt::format("kraftsim: interrupted after {} runs{}\n", result.runs(), advice).c_str(), stderr);
-  return kInterrupted;
+  const int code = command.finish(result.conclusion(facts.rule).verdict);
+  return result.engine_error && !command.engine_error() ? report_engine_error(*result.engine_error) : code;
 }
 
 }  // namespace
@@ -288,8 +208,9 @@ Command swarm_command() {
           "With --upgrade-from, the nodes change their release during the faults, metadata.version is finalized,\n"
           "and some nodes are rolled back.\n\n"
           "The exit code is 1 if a run failed, and 4 if a coverage marker (see 'kraftsim list markers') was\n"
-          "never hit in 10,000 or more runs. Inconclusive runs are counted but do not affect the exit code,\n"
-          "except that it is 4 if no run passed with FILE or --allow-known-bugs.\n\n"
+          "never hit in 10,000 or more runs. With FILE, it is also 4 if a run is inconclusive, unless\n"
+          "--max-inconclusive tolerates it. Without FILE, inconclusive runs are only counted, except that a\n"
+          "swarm with --allow-known-bugs on a Kafka engine needs a run that passed.\n\n"
           "  kraftsim swarm --seeds 1-10000\n"
           "  kraftsim swarm --for 10m --stop-at-first --junit swarm.xml\n"
           "  kraftsim swarm --coordination zookeeper\n"

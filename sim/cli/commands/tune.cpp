@@ -26,12 +26,10 @@ void tune_options(Options& options) {
       ("false-failovers", po::value<std::string>()->value_name("RATE")->default_value("1/day"),
        "highest acceptable rate of false failovers, from 1/week to 60/hour; lower rates take longer to verify")
       ("metric", po::value<std::string>()->value_name("NAME")->default_value("controller_failover"),
-       "rank settings by their effect on this metric (see 'kraftsim list metrics')")
-      ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"), "number of parallel runs");
+       "rank settings by their effect on this metric (see 'kraftsim list metrics')");
+  add_jobs_option(options);
   add_coordination_option(options, "metadata mode to tune (default: the scenario's first)");
-  options.add_options()
-      ("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
-       "override a scenario value by JSON pointer; may be repeated");
+  add_set_option(options);
   add_engine_options(options);
   add_result_options(options, 2);
 }

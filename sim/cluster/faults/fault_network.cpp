@@ -401,7 +401,7 @@ std::string BadLinkFault::text() const {
   std::string what;
   const auto add = [&](const std::string& part) { what += (what.empty() ? "" : ", ") + part; };
   const auto share = [&](std::uint32_t millionths, std::string_view how) {
-    if (millionths != 0) add(fmt::format("{} of a million {}", millionths, how));
+    if (millionths != 0) add(fmt::format("{:g} % {}", millionths / 1e4, how));
   };
   if (damage.latency != engine::Quantiles()) add("slower by " + line(damage.latency));
   if (damage.bandwidth_bytes_per_s != 0) add(fmt::format("{} B/s", damage.bandwidth_bytes_per_s));

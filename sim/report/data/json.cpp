@@ -532,6 +532,7 @@ scenario::Document seeds_json(const scenario::SeedList& seeds) {
 std::string sweep_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides) {
   Json json = sweep_object(build, facts, sides);
   json["different_roles"] = different_roles_json(different_roles(sides));
+  if (facts.is_precise) json["precision_reached"] = *facts.is_precise;
   add_conclusion_keys(sweep_conclusion(sides, facts.rule), json);
   return dump(json);
 }

@@ -38,6 +38,7 @@ struct SweepFacts {
   scenario::PassRule rule{};
   bool samples = false;  // with the raw lists, run by run
   std::string recorded_by{};  // the build that made the runs, if its simulator is not this one
+  std::optional<bool> is_precise{};  // whether it reached its target precision, if it had one
   std::vector<const measure::Metric*> metrics{};  // that were asked for; none: the default of each format
 
   [[nodiscard]] bool shows(const measure::Metric& metric) const {

@@ -447,8 +447,10 @@ Json sweep() {
                  {"verdict", verdicts()},
                  {"reasons",
                   list_of(object({{"code", text()}, {"subject", text()}, {"runs", count()}, {"text", text()}}))},
-                 {"tolerated_runs", count()}},
-                {"different_roles", "differences", "comparison", "verdict", "reasons", "tolerated_runs"});
+                 {"tolerated_runs", count()},
+                 {"precision_reached", flag()}},
+                {"different_roles", "differences", "comparison", "verdict", "reasons", "tolerated_runs",
+                 "precision_reached"});
 }
 
 }  // namespace

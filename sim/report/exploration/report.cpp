@@ -66,17 +66,9 @@ std::string Report::file_of(const std::string& scenario) const {
   return found == files.end() ? std::string() : found->second;
 }
 
-Report report_of(const explore::Plan& plan, const explore::Parts& parts, scenario::Positions wanted,
-                 Ending if_incomplete) {
-  Report report{.plan = plan, .result = parts.sum()};
+Report report_of(const explore::Plan& plan, explore::Result result, const scenario::PassRule& rule) {
+  Report report{.plan = plan, .result = std::move(result), .rule = rule};
   if (plan.has_default_metrics) omit_harmless(report);
-  if (parts.count_missing(wanted) > 0) {
-    report.rule.ending = if_incomplete;
-  } else if (plan.stop_at_first && report.result.has_fatal_failure(plan.allow_known_bugs)) {
-    report.rule.ending = Ending::kFirstFailure;
-  } else if (wanted.count() < plan.positions()) {
-    report.rule.ending = Ending::kShardComplete;
-  }
   return report;
 }
 

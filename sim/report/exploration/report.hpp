@@ -29,9 +29,8 @@ struct Report {
   [[nodiscard]] std::string file_of(const std::string& scenario) const;
 };
 
-/// Sums up the parts. `if_incomplete` is the ending if any of the `wanted` positions are missing.
-[[nodiscard]] Report report_of(const explore::Plan& plan, const explore::Parts& parts, scenario::Positions wanted,
-                               Ending if_incomplete);
+/// `result` is the sum of the parts.
+[[nodiscard]] Report report_of(const explore::Plan& plan, explore::Result result, const scenario::PassRule& rule);
 
 [[nodiscard]] scenario::Conclusion conclusion(const Report& report);
 [[nodiscard]] inline scenario::Verdict verdict(const Report& report) { return conclusion(report).verdict; }

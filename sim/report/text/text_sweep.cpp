@@ -112,7 +112,8 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
   if (facts.rule.ending == scenario::Ending::kPartsMissing) {
     text += " Some seeds are missing.";
   } else if (lacks_runs(facts.rule.ending)) {
-    text += " Interrupted: only completed runs are included.";
+    text += facts.rule.ending == scenario::Ending::kPartsMissing ? " Seeds are missing:" : " Interrupted:";
+    text += " only completed runs are included.";
   }
   text += '\n';
   std::string over_sweep;

@@ -51,6 +51,13 @@ void forget_inputs() {
   input_registry().directories.clear();
 }
 
+void forget_input(const fs::path& path) {
+  std::error_code error;
+  const fs::path canonical = fs::canonical(path, error);
+  const std::lock_guard lock(input_registry().mutex);
+  input_registry().files.erase(canonical);
+}
+
 std::optional<ProtectingInput> input_protecting(const fs::path& target) {
   std::error_code error;
   const bool exists = fs::is_regular_file(target, error);

@@ -11,6 +11,8 @@ namespace kraftsim::scenario {
 void register_input_file(const std::filesystem::path& path);
 /// Starts a new command in a process that runs several, such as a Python interpreter.
 void forget_inputs();
+/// The same for one file.
+void forget_input(const std::filesystem::path& path);
 
 struct ProtectingInput {
   std::filesystem::path path;  // as it was read

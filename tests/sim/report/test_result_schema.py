@@ -53,7 +53,7 @@ def test_spoilt_results_are_not(validator: jsonschema.Draft202012Validator, spoi
 
 def test_keys_keep_the_order_of_the_design() -> None:
     run = load("run.json")
-    assert list(run) == ["kraftsim", "scenario", "seed", "runs", "different_roles"]
+    assert list(run) == ["kraftsim", "scenario", "seed", "verdict", "runs", "different_roles"]
     keys = ["coordination", "verdict", "invariant", "digest", "events", "simulated_ns", "wall_ns", "failovers",
             "commit_latency_ns", "unavailable_ns", "expect"]
     assert [key for key in run["runs"][0] if key in keys] == keys

@@ -1,0 +1,194 @@
+// An invalid option is a ValueError that names Python's keyword, which every table of options is searched for.
+// Saved results of another search are a ValueError too, and a file that cannot be read or written is an OSError.
+#include "python/bindings/search.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "core/base/overloaded.hpp"
+#include "python/bindings/away.hpp"
+#include "python/bindings/engine.hpp"
+#include "sim/explore/settings.hpp"
+#include "sim/search/swarm_search.hpp"
+#include "sim/search/sweep_search.hpp"
+#include "sim/support/machine/input_registry.hpp"
+
+namespace kraftsim::python {
+namespace {
+
+namespace py = pybind11;
+
+/// The tables of options, with the settings that they refer to.
+struct AllOptions {
+  search::SweepSettings sweep;
+  scenario::SwarmOptions swarm;
+  scenario::FaultSearchSettings faults;
+  explore::Settings exploration;
+  std::map<std::string, scenario::OptionTable> tables{{"sweep", options_of(sweep)},
+                                                      {"swarm", search::options_of(swarm)},
+                                                      {"faults", options_of(faults)},
+                                                      {"explore", options_of(exploration)}};
+};
+
+/// By keyword: how Python converts its argument.
+std::map<std::string, std::string> option_types(const std::string& table) {
+  const AllOptions all;
+  std::map<std::string, std::string> types;
+  for (const scenario::Option& option : all.tables.at(table)) {
+    const char* const type =
+        visit(kraft::overloaded{[](bool*) { return "switch"; }, [](std::int64_t*) { return "integer"; },
+                                [](double*) { return "fraction"; }, [](std::vector<std::string>*) { return "list"; },
+                                [](auto*) { return "duration"; }},
+              option.target);
+    types[option.python_keyword()] = type;
+  }
+  return types;
+}
+
+std::string python_message(const scenario::OptionError& error) {
+  const AllOptions all;
+  for (const auto& [name, table] : all.tables) {
+    const auto option = std::ranges::find(table, error.flag(), &scenario::Option::flag);
+    if (option != table.end()) return option->python_keyword() + std::string(error.problem());
+  }
+  return error.what();
+}
+
+// NOLINTNEXTLINE(performance-unnecessary-value-param): pybind11 requires this signature
+void translate_search_errors(std::exception_ptr thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const scenario::OptionError& error) {
+    PyErr_SetString(PyExc_ValueError, python_message(error).c_str());
+  } catch (const search::ResultsError& error) {
+    PyErr_SetString(PyExc_ValueError, error.what());
+  }
+}
+
+std::optional<double> seconds_left(DrivenSearch& self) {
+  const std::optional<kraft::Duration> left = self.driver().time_left();
+  return left ? std::optional(std::chrono::duration<double>(*left).count()) : std::nullopt;
+}
+
+}  // namespace
+
+search::Pieces pieces_of(const std::vector<Gap>& gaps) {
+  search::Pieces pieces;
+  pieces.reserve(gaps.size());
+  for (const auto& [point, first, end] : gaps) pieces.push_back({point, first, end});
+  return pieces;
+}
+
+std::vector<Gap> gaps_of(const search::Pieces& pieces) {
+  std::vector<Gap> gaps;
+  gaps.reserve(pieces.size());
+  for (const search::Piece& piece : pieces) gaps.emplace_back(piece.point, piece.first, piece.end);
+  return gaps;
+}
+
+void set_options(const scenario::OptionTable& table, const OptionTexts& texts) {
+  for (const scenario::Option& option : table) {
+    const auto given = texts.find(option.python_keyword());
+    if (given == texts.end()) continue;
+    for (const std::string& text : given->second) option.set(text);
+  }
+}
+
+scenario::ReadOptions read_options_of(const GivenScenario& given) {
+  const auto& [text, path, mode] = given;
+  scenario::ReadOptions options;
+  if (mode) options.only = scenario::choose(scenario::read_text(text, path), mode);
+  return options;
+}
+
+void DrivenSearch::start(report::Shard shard, std::optional<double> seconds, std::optional<double> max_inconclusive) {
+  constexpr double kTenYears = 3650 * 86400.0;
+  search::DriverSettings settings = saved_settings(search().header());
+  settings.shard = shard;
+  settings.max_inconclusive = max_inconclusive.value_or(settings.max_inconclusive);
+  if (seconds) {
+    const std::chrono::duration<double> budget(std::clamp(*seconds, 0.0, kTenYears));
+    settings.budget = std::chrono::duration_cast<kraft::Duration>(budget);
+  }
+  driver_.emplace(search(), settings);
+}
+
+void DrivenSearch::save_to(const std::string& path) {
+  scenario::forget_input(path);  // an earlier call may have read it; the driver refuses anything but its own results
+  driver().save_to(file_.emplace(path, "", scenario::OutputFile::Mode::kAppend));
+}
+
+py::object DrivenSearch::run(const std::vector<Gap>& gaps, int jobs, const py::object& told,
+                             const PropertyArguments& predicate, bool keeps_unsaved) {
+  const search::Pieces pieces = pieces_of(gaps);
+  Progress progress(told, search().count(pieces));
+  PythonProperty property(predicate, search().header().scenario_path().value_or("<swarm>"));
+  std::exception_ptr stopped;
+  const auto engine_error = away_from_python(
+      [&](const std::atomic<bool>& going) {
+        driver().run(pieces, {.jobs = jobs,
+                              .keep_going = [&] { return going && !property.raised(); },
+                              .on_step = [&](const search::Step& step) { progress.done += step.count; },
+                              .property = property.get(),
+                              .keeps_unsaved = keeps_unsaved});
+        return driver().engine_error();
+      },
+      [&] { progress.tell(); }, stopped);
+  property.rethrow();
+  if (!stopped) progress.tell();
+  return exception_of(stopped, engine_error);
+}
+
+void DrivenSearch::close() {
+  try {
+    driver().close();
+  } catch (const scenario::OutputError&) {
+    file_.reset();
+    throw;
+  }
+  file_.reset();
+}
+
+scenario::PassRule DrivenSearch::rule() {
+  scenario::PassRule rule = driver().rule();
+  if (rule.ending == scenario::Ending::kShardComplete) rule.ending = scenario::Ending::kPartsMissing;
+  return rule;
+}
+
+void bind_search(py::module_& module) {
+  using Self = DrivenSearch;
+  using Lines = std::vector<std::string>;
+  py::register_exception_translator(&translate_search_errors);
+  module.def("option_types", &option_types, "By keyword, the type of each option in a table.");
+  module.def(
+      "read_header", [](const std::string& path) { return search::one_line(search::Header::read(path).json); },
+      "The header of a results file.");
+  py::class_<Self>(module, "Search", "A sweep, swarm or exploration, and the results that it has so far.")
+      .def("start",
+           [](Self& self, std::uint64_t shard, std::uint64_t shards, std::optional<double> seconds,
+              std::optional<double> max_inconclusive) { self.start({shard, shards}, seconds, max_inconclusive); })
+      .def("save_to", &Self::save_to, "Restores the results in a file, and appends new ones to it.")
+      .def("add_files", [](Self& self, const Lines& paths) { self.driver().add_files(paths); })
+      .def("add_lines", [](Self& self, const Lines& lines) { self.driver().add_lines(self.search().header(), lines); })
+      .def("append", [](Self& self, const Lines& lines) { self.driver().append(lines); })
+      .def("take_unsaved", [](Self& self) { return self.search().take_unsaved(); })
+      .def("planned", [](Self& self) { return gaps_of(self.driver().planned()); })
+      .def("missing", [](Self& self) { return gaps_of(self.driver().missing()); })
+      .def("by_pace", [](Self& self, const std::vector<Gap>& gaps) { return gaps_of(self.by_pace(pieces_of(gaps))); })
+      .def("count", [](Self& self, const std::vector<Gap>& gaps) { return self.search().count(pieces_of(gaps)); })
+      .def("run", &Self::run, "Runs missing gaps in this process. Returns what stopped it early.")
+      .def("extend", [](Self& self) { return self.driver().extend(); })
+      .def("stop",
+           [](Self& self, bool by_budget) {
+             self.driver().stop(by_budget ? scenario::Ending::kBudget : scenario::Ending::kInterrupted);
+           })
+      .def("close", &Self::close)
+      .def_property_readonly("header", [](Self& self) { return search::one_line(self.driver().header().json); })
+      .def_property_readonly("unit", [](Self& self) { return self.search().unit(); })
+      .def_property_readonly("end", &Self::end)
+      .def_property_readonly("is_open_ended", [](Self& self) { return self.search().is_open_ended(); })
+      .def_property_readonly("max_inconclusive", [](Self& self) { return self.rule().max_inconclusive; })
+      .def_property_readonly("seconds_left", &seconds_left);
+}
+
+}  // namespace kraftsim::python

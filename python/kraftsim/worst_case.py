@@ -1,0 +1,83 @@
+"""A run as it could be at worst, where its values are only lower bounds.
+
+A property cannot say which values it has read. It depends on a lower bound if it fails once those are very large.
+"""
+
+from __future__ import annotations
+
+import copy
+import json
+from collections.abc import Mapping
+from typing import Any
+
+from . import _core
+from .bounds import at_least_name
+from .results import Run
+from .tables import Table, Timeline
+
+_VERY_LARGE = 10**15  # as a duration, 11 days; thousands of them can be added up in 64 bits
+
+
+def worst_case(run: Run) -> Run | None:
+    """A copy in which each lower bound is very large, or None if the run has none.
+
+    `Run.lower_bounds` and the columns `NAME_at_least` stay as they are, for a property that allows for them.
+    """
+    result = run.to_dict()
+    facts = result["runs"][0]
+    bounds: dict[str, int] = facts.get("lower_bounds", {})
+    result["runs"] = [worst := _raised(facts, bounds)]
+    for key, value in worst["unavailable_ns"].items():
+        worst["unavailable_ns"][key] = _VERY_LARGE if key in bounds or f"unavailable_{key}" in bounds else value
+    worst["metrics"] = worst.get("metrics", {}) | dict.fromkeys(bounds, _VERY_LARGE)
+    if any(_core.metric_meaning(name)[1:3] in (("loss", "records"), ("loss", "metadata")) for name in bounds):
+        worst["data_loss"] = worst.get("data_loss") or "possible"
+    tables = [_raised_table(table) for table in run.timeline.values()]
+    if worst == facts and all(table is run.timeline[table.name] for table in tables):
+        return None
+    raised = copy.copy(run)
+    raised._result, raised.timeline = json.dumps(result), Timeline(tables)
+    raised.__dict__["_facts"] = worst
+    return raised
+
+
+def _is_open(record: Mapping[str, Any]) -> bool:
+    return bool(record.get("open")) or record.get("to_ns", 0) is None
+
+
+def _is_duration(name: str) -> bool:
+    return name.endswith("_ns") and any(word in name for word in ("longest", "length", "duration"))
+
+
+def _raised(value: Any, bounds: Mapping[str, int], key: str = "") -> Any:
+    """A JSON value with the durations of open intervals raised, and the maxima that repeat a lower bound."""
+    if isinstance(value, list):
+        return [_raised(item, bounds) for item in value]
+    if isinstance(value, dict) and key != "lower_bounds":
+        is_open = _is_open(value)
+        return {
+            name: _VERY_LARGE if is_open and _is_duration(name) else _raised(item, bounds, name)
+            for name, item in value.items()
+        }
+    return _VERY_LARGE if "longest" in key and value and value in bounds.values() else value
+
+
+def _raised_table(table: Table) -> Table:
+    """The same object if it has no lower bound."""
+    marks = {name: table[name] for name in ("open", "to_ns") if name in table and any(map(_is_duration, table))}
+    open_rows = [_is_open(dict(zip(marks, row, strict=True))) for row in zip(*marks.values(), strict=True)]
+    columns = dict(table)
+    for name, column in table.items():
+        if (bounds := table.get(at_least_name(name))) is not None and len(bounds.drop_missing()):
+            is_raised = [bound is not None for bound in bounds]
+        elif _is_duration(name) and any(open_rows):
+            is_raised = open_rows
+        else:
+            continue
+        values = [_VERY_LARGE if raised else value for value, raised in zip(column, is_raised, strict=True)]
+        columns[name] = _core.column(name, column.unit, column.what, values)
+    return (
+        table
+        if all(columns[name] is table[name] for name in table)
+        else Table(table.name, table.what, columns.values())
+    )

@@ -1,0 +1,64 @@
+// A swarm saves its first 100 failures. With a given scenario, it also saves the first of each further kind.
+// An exploration saves every scenario that its report names.
+#include "sim/cli/search_reports.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <set>
+
+#include "sim/cli/common.hpp"
+#include "sim/cli/saved_scenario.hpp"
+
+namespace kraftsim::cli {
+
+void save_failures(
+    const scenario::SwarmResult& result, const ScenarioFolder& folder, report::SwarmFacts& facts,
+    const std::function<void(const scenario::SwarmFailure&, const scenario::Document&, report::Kept&)>& on_first) {
+  constexpr std::size_t kMostSaved = 100;
+  std::set<decltype(scenario::SwarmFailure().kind())> kinds;
+  for (const scenario::SwarmFailure* failure : report::unexplained_first(result)) {
+    const bool is_first = kinds.insert(failure->kind()).second;
+    if (facts.kept.size() >= kMostSaved && !(is_first && result.of_file)) continue;
+    scenario::Document document = scenario::parse_document(failure->scenario);
+    const std::filesystem::path path = folder.path / fmt::format("seed_{}.json", failure->seed);
+    facts.kept.push_back({failure->seed, write_found_scenario(document, folder.source, path), {}, {}});
+    if (is_first && on_first) on_first(*failure, document, facts.kept.back());
+  }
+}
+
+void save_scenarios(report::exploration::Report& report, const ScenarioFolder& folder) {
+  for (const auto& [name, text] : report::exploration::scenarios(report.result)) {
+    scenario::Document document = scenario::parse_document(*text);
+    report.files[*text] = write_found_scenario(document, folder.source, folder.path / name);
+  }
+}
+
+std::optional<OutputError> try_saving(const std::function<void()>& save) {
+  try {
+    save();
+  } catch (const OutputError& error) {
+    return error;
+  }
+  return std::nullopt;
+}
+
+void print_swarm(const report::SwarmFacts& facts, const scenario::SwarmResult& result, const Arguments& arguments,
+                 const std::optional<OutputFile>& junit) {
+  print(format(arguments) == Format::kJson
+            ? report::swarm_json(report::this_build(), facts, result)
+            : report::swarm_text(report::this_build(), facts, result, text_options(arguments)));
+  if (junit) junit->write(report::swarm_junit(facts, result));
+  if (is_under_github_actions()) std::fputs(report::swarm_annotations(facts, result).c_str(), stderr);
+}
+
+void print_exploration(const report::exploration::Report& report, const Arguments& arguments,
+                       const std::optional<OutputFile>& junit, const std::optional<OutputFile>& page) {
+  const report::Build build = report::this_build();
+  print(format(arguments) == Format::kJson ? json(build, report)
+                                           : text(build, report, report::Paint(text_options(arguments).colour)));
+  if (junit) junit->write(junit_xml(report));
+  if (page) page->write(report::exploration::page(build, report));
+}
+
+}  // namespace kraftsim::cli

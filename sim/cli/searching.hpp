@@ -1,0 +1,51 @@
+// A search on the command line: the options, progress, Ctrl-C and exit code that `sweep`, `swarm`, `explore` and `merge`
+// have in common. sim/search/driver.hpp has its course.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/cli/command.hpp"
+#include "sim/search/driver.hpp"
+
+namespace kraftsim::cli {
+
+/// --max-inconclusive and --junit.
+void add_conclusion_options(Options& options);
+/// Those, --save and --shard.
+void add_search_options(Options& options);
+/// The value of --max-inconclusive, or else `fallback`.
+[[nodiscard]] double max_inconclusive(const Arguments& arguments, double fallback = 0);
+/// `path` is that of the given scenario, if there is one.
+[[nodiscard]] search::Invocation invocation_of(const Arguments& arguments, const std::optional<std::string>& path);
+
+/// Drives a search as the options ask. The arguments must outlive it.
+class SearchCommand {
+ public:
+  /// Reserves the file of --save, so it is constructed before any long work.
+  explicit SearchCommand(const Arguments& arguments);
+
+  /// Restores the saved results of the search, which must outlive this object.
+  void start(search::Search& search);
+  /// Runs what is missing, until Ctrl-C or the end of --for.
+  void run();
+
+  [[nodiscard]] scenario::PassRule rule() const { return driver_.value().rule(); }
+  [[nodiscard]] const std::optional<external::EngineError>& engine_error() const {
+    return driver_.value().engine_error();
+  }
+  /// Call this after the report. Says why runs are missing, and returns the exit code of a search with this verdict.
+  /// Throws OutputError if the file of --save is incomplete.
+  [[nodiscard]] int finish(scenario::Verdict verdict);
+
+ private:
+  const Arguments* arguments_;
+  std::optional<OutputFile> file_;
+  search::Search* search_ = nullptr;
+  std::optional<search::Driver> driver_;
+  std::uint64_t done_ = 0;  // by this process, in the unit of the search
+  std::uint64_t planned_ = 0;
+};
+
+}  // namespace kraftsim::cli

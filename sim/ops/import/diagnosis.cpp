@@ -1,0 +1,45 @@
+// Conflicts between timeouts are found by importing the cluster, which a newer format does not allow.
+// A cluster in ZooKeeper mode has no quorum, and so neither table.
+#include "sim/ops/import/diagnosis.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "sim/ops/import/import.hpp"
+#include "sim/ops/quorum/quorum_problems.hpp"
+#include "sim/ops/quorum/quorum_report.hpp"
+
+namespace kraftsim::tools {
+
+bool Diagnosis::has_problem() const {
+  return std::ranges::count(problems, Problem::Severity::kProblem, &Problem::severity) > 0;
+}
+
+std::string Diagnosis::description(bool with_status, bool with_replication) const {
+  if (quorum.mode() == MetadataMode::kZookeeper) return zookeeper_status(quorum);
+  return (with_status ? status(quorum) : "") + (with_status && with_replication ? "\n" : "") +
+         (with_replication ? replication(quorum) : "");
+}
+
+std::string Diagnosis::findings() const {
+  std::string all;
+  if (const std::string note = election_note(quorum); !note.empty()) all += "\nnote: " + note + "\n";
+  for (const Problem& problem : problems) all += "\n" + text(problem);
+  if (!coverage.unknowns.empty()) all += "\nChecks not made:\n";
+  for (const std::string& unknown : coverage.unknowns) all += "unknown: " + unknown + "\n";
+  return all;
+}
+
+Diagnosis diagnose(const std::vector<std::string>& paths) {
+  Diagnosis found;
+  found.quorum = read_quorum({paths.begin(), paths.end()});
+  found.has_newer_format =
+      std::ranges::any_of(found.quorum.nodes, [](const QuorumNode& node) { return !node.newer_format().empty(); });
+  found.problems = find_problems(found.quorum);
+  if (!found.has_newer_format)
+    std::ranges::move(find_timeout_conflicts(found.quorum), std::back_inserter(found.problems));
+  found.coverage = coverage_of(found.quorum);
+  return found;
+}
+
+}  // namespace kraftsim::tools

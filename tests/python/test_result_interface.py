@@ -1,0 +1,236 @@
+"""What the results of all functions share, and the one rule by which they pass."""
+
+import json
+from pathlib import Path
+from xml.etree import ElementTree
+
+import kraftsim
+import pytest
+from cli_process import kraftsim as cli
+
+BASE = {
+    "version": 1,
+    "description": "d",
+    "duration": "8s",
+    "cluster": {"topics": [{"partitions": 3, "replication": 3}]},
+}
+FAILOVER = BASE | {"faults": [{"at": "1s", "crash": {"node": "active_controller"}}]}
+FAILING = FAILOVER | {"expect": [{"metric": "unavailable_controller_longest", "max": {"below": "1ms"}}]}
+# The broker's session outlasts the run, so its partitions are still unavailable at the end.
+OPEN = BASE | {
+    "workload": [{"clients": {"producers": 1}}],
+    "faults": [{"at": "5s", "crash": {"node": "broker:1", "machine": True}}],
+}
+# The failover takes 1.5 to 4 s, so only some runs see its end.
+UNDECIDED = FAILOVER | {"duration": "3s", "expect": [{"metric": "controller_failover", "max": {"below": "9s"}}]}
+SEARCHES = {
+    "run": kraftsim.run,
+    "sweep": lambda scenario: kraftsim.sweep(scenario, "1-2"),
+    "compare": lambda scenario: kraftsim.compare(scenario, scenario | {"duration": "9s"}, "1-2"),
+    "swarm": lambda scenario: kraftsim.swarm(scenario, "1-2", faults=["pause"], keep_faults=True, settle=10),
+    "explore": lambda scenario: kraftsim.explore(scenario, faults=["lost_message"], end="300ms"),
+    "explain": lambda scenario: kraftsim.explain(scenario, reruns=2, forks=0),
+}
+
+
+def write(folder, scenario):
+    (folder / "s.json").write_text(json.dumps(scenario))
+    return folder / "s.json"
+
+
+def assert_presents_itself(result, folder):
+    assert json.dumps(result.to_dict())
+    assert result.tables
+    for name, table in result.tables.items():
+        assert table.name == name and len(table.to_pandas("seconds")) == table.rows
+    result.save_html(folder / "report.html")
+    assert (folder / "report.html").read_text().lower().startswith("<!doctype html>")
+    assert "<iframe" in result.show()._repr_html_()
+
+
+@pytest.mark.parametrize("function", SEARCHES.values(), ids=SEARCHES)
+def test_results_have_one_interface(function, tmp_path):
+    good, bad = function(FAILOVER), function(FAILING)
+    assert (good.verdict, good.passed, bad.verdict, bad.passed) == ("held", True, "violated", False)
+    assert kraftsim.check(good) is good
+    with pytest.raises(kraftsim.CheckFailed):
+        kraftsim.check(bad)
+    for result in (good, bad):
+        assert_presents_itself(result, tmp_path)
+    assert any(table.rows for table in bad.tables.values())
+
+
+def test_an_assessment_has_it_too(tmp_path):
+    fragile = BASE | {"cluster": {"topics": [{"partitions": 3, "replication": 1}]}}
+    result = kraftsim.assess(fragile, only=["crash"], seeds="1")
+    with pytest.raises(kraftsim.CheckFailed, match="The verdict is 'fail'"):
+        kraftsim.check(result)
+    assert_presents_itself(result, tmp_path)
+    assert list(result.tables["failures"]["id"]) == [row.id for row in result.rows]
+
+
+def test_a_quorum_is_described_as_by_the_command(tmp_path):
+    assert cli("run", write(tmp_path, FAILOVER), "--log-dirs", tmp_path / "disks").returncode == 0
+    disks = sorted((tmp_path / "disks").iterdir())
+    broken = tmp_path / "server.properties"
+    broken.write_text("process.roles=controller\nnode.id=77\ncontroller.quorum.voters=1@a:9093\n")
+    for paths, code in ((disks, 0), ([*disks, broken], 1)):
+        done, described = cli("quorum", "describe", *paths, "--format", "json"), kraftsim.describe_quorum(*paths)
+        assert (done.returncode, described.passed) == (code, code == 0)
+        assert described.to_dict() == json.loads(done.stdout)
+        assert_presents_itself(described, tmp_path)
+
+
+def test_a_comparison_is_the_json_of_the_command(tmp_path):
+    path = write(tmp_path, FAILOVER)
+    options = [
+        "--seeds",
+        "1-3",
+        "--variant",
+        "v: /duration=9s",
+        "--limit",
+        "failovers=0",
+        "--junit",
+        tmp_path / "j.xml",
+    ]
+    done = cli("compare", path, *options, "--format", "json")
+    ours = kraftsim.compare(path, {"v": kraftsim.load(path).with_(duration="9s")}, "1-3", limits="failovers=0")
+
+    def without_sources(text):
+        return json.loads(text, object_hook=lambda item: item | {"hash": None, "reproduce": None})
+
+    assert without_sources(json.dumps(ours.to_dict())) == without_sources(done.stdout)
+    assert (done.returncode, [reason.code for reason in ours.reasons]) == (4, ["too_few_seeds"])
+    assert ElementTree.parse(tmp_path / "j.xml").find(".//error") is not None
+    with pytest.raises(kraftsim.CheckFailed, match="more seeds are needed"):
+        kraftsim.check(ours)
+
+
+@pytest.mark.parametrize("verb", ["sweep", "swarm"])
+def test_undecided_runs_pass_only_within_the_tolerated_fraction(verb, tmp_path):
+    path = write(tmp_path, UNDECIDED if verb == "sweep" else UNDECIDED | {"faults": []})
+    options = [verb, path, "--seeds", "1-20", "--format", "json", *["--faults", "crash"] * (verb == "swarm")]
+    done = cli(*options)
+    undecided = sum(reason["runs"] for reason in json.loads(done.stdout)["reasons"])
+    assert done.returncode == 4 and 0 < undecided < 20
+    search = {"sweep": kraftsim.sweep, "swarm": lambda *given, **more: kraftsim.swarm(*given, faults="crash", **more)}[
+        verb
+    ]
+    for tolerated, code in ((undecided - 1, 4), (undecided, 0)):
+        assert cli(*options, "--max-inconclusive", f"{5 * tolerated}%").returncode == code
+        assert search(path, "1-20", max_inconclusive=tolerated / 20).passed == (code == 0)
+    kraftsim.check(search(path, "1-20", max_inconclusive=1))
+    with pytest.raises(kraftsim.CheckFailed, match="Inconclusive"):
+        kraftsim.check(search(path, "1-20"))
+
+
+def test_no_fraction_tolerates_a_search_without_a_pass():
+    assert kraftsim.sweep(UNDECIDED | {"duration": "1500ms"}, "1-3", max_inconclusive=1).verdict == "inconclusive"
+
+
+@pytest.mark.parametrize(
+    "search", [lambda **more: kraftsim.sweep(BASE, "1-4", **more), lambda **more: kraftsim.swarm("1-4", **more)]
+)
+def test_check_accepts_a_shard_but_not_an_incomplete_merge(search):
+    shard = kraftsim.check(search(shard=(1, 2)))
+    assert [reason.code for reason in shard.reasons] == ["runs_missing"]
+    with pytest.raises(kraftsim.CheckFailed, match="seeds are missing"):
+        kraftsim.check(kraftsim.merge([shard]))
+
+
+@pytest.mark.filterwarnings("ignore:.*only lower bounds")
+@pytest.mark.parametrize(
+    "holds",
+    [
+        lambda run: max(run.samples("unavailable_writing_longest")) < 5e9,
+        lambda run: run.unavailable_ns["partitions_longest"] < 5e9,
+        lambda run: run.timeline.runs.to_pandas("seconds")["unavailable_acks_all_longest"].max() < 5,
+        lambda run: all(stall < 5e9 for stall in run.timeline.client_stalls["length_ns"]),
+        lambda run: all((entry["duration_ns"] or 0) < 5e9 for entry in run.story),
+        lambda run: run.to_dict()["runs"][0]["metrics"]["records_failed"] == 0,
+        lambda run: run.data_loss is None,
+    ],
+)
+def test_a_property_does_not_pass_on_a_lower_bound(holds):
+    run = kraftsim.run(OPEN)
+    assert holds(run)
+    for result in (run, kraftsim.sweep(OPEN, "1")):
+        with pytest.raises(kraftsim.CheckFailed, match="Inconclusive: .* passes only if values that are lower bounds"):
+            kraftsim.check(result, holds)
+
+
+@pytest.mark.filterwarnings("ignore:.*only lower bounds")
+def test_a_property_that_no_lower_bound_can_change_passes():
+    run = kraftsim.run(OPEN)
+    kraftsim.check(run, lambda run: run.unavailable_ns["controller"] == 0 and not run.failovers)
+    kraftsim.check(run, lambda run: max(run.samples("unavailable_writing_longest")) > 1e9)
+
+
+@pytest.mark.filterwarnings("ignore:.*only lower bounds")
+def test_a_swarm_is_inconclusive_if_its_property_needs_a_lower_bound():
+    untracked = BASE | {"workload": [{"clients": {"producers": 1, "acks": "0"}}]}
+    swarm = kraftsim.swarm(untracked, "1-2", faults="pause", holds=lambda run: sum(run.samples("records_lost")) == 0)
+    assert (swarm.verdict, swarm.reasons[0].code, swarm.reasons[0].runs) == (
+        "inconclusive",
+        "property_on_lower_bound",
+        2,
+    )
+
+
+def test_shrinking_skips_a_scenario_on_which_the_property_raises():
+    scenario = FAILOVER | {"faults": [*FAILOVER["faults"], {"at": "6s", "pause": {"node": "broker:1", "for": "1ms"}}]}
+    shrunk = kraftsim.shrink(scenario, 1, holds=lambda run: max(run.samples("active")) < 1e6)
+    assert (shrunk.before.faults, shrunk.after.faults) == (2, 1)
+    with pytest.raises(ValueError, match="empty"):
+        kraftsim.shrink(BASE, 1, holds=lambda run: max(run.samples("active")) < 1e6)
+
+
+def test_the_default_plot_shows_a_metric_that_varies():
+    scenario = OPEN | {"duration": "20s", "workload": []}
+    assert "partition outage" in kraftsim.sweep(scenario, "1-3").plot().get_xlabel()
+    assert "partition outage" in kraftsim.compare(scenario, scenario | {"duration": "21s"}, "1-3").plot().get_xlabel()
+
+
+def test_many_lines_have_a_legend_outside_the_axes():
+    axes = kraftsim.sweep(FAILOVER, "1-2", grid={"controller.quorum.fetch.timeout.ms": range(1000, 1800, 100)}).plot()
+    axes.figure.draw_without_rendering()
+    assert len(axes.get_legend().get_texts()) == 8 and not axes.texts
+    assert axes.get_legend().get_window_extent().x0 >= axes.get_window_extent().x1
+
+
+def test_a_plot_has_a_lane_for_a_broker_with_a_lossy_link():
+    lossy = {"at": "1s", "bad_link": {"from": "broker:1", "to": "broker:2", "loss": 0.1, "for": "3s"}}
+    axes = kraftsim.run(BASE | {"faults": [lossy]}).plot()
+    assert "broker 1" in [label.get_text() for label in axes.get_yticklabels()]
+    assert any("10 % lost" in text.get_text() for text in axes.texts)
+
+
+def test_python_aliases(tmp_path):
+    path = write(tmp_path, BASE)
+    swarm = kraftsim.swarm("1-2", scenario=path, faults="pause")
+    for source in (path, str(path), kraftsim.load(path)):
+        assert (
+            kraftsim.swarm(source, "1-2", faults="pause")
+            == kraftsim.swarm(source, seeds="1-2", faults="pause")
+            == swarm
+        )
+    assert kraftsim.compare(FAILOVER, BASE, "1-2", effect_size=0.3).matters == 0.3
+    with pytest.raises(ValueError, match="brokers_fenced"):
+        kraftsim.explain(FAILOVER, event="brokers_fenced")
+
+
+@pytest.mark.parametrize("verb", ["sweep", "swarm", "explore"])
+def test_each_search_takes_both_names_for_stopping(verb, tmp_path):
+    path = write(tmp_path, FAILING | {"faults": [], "expect": [{"metric": "commit_latency", "p50": {"below": "1ns"}}]})
+    options = [verb, path, "--seeds", "1-3", "--format", "json", *["--out", tmp_path] * (verb != "sweep")]
+    options += {"sweep": [], "swarm": ["--no-shrink"], "explore": ["--to", "1ms"]}[verb]
+    digests = [json.loads(cli(*options, *flag).stdout)["digest"] for flag in (["--fail-fast"], ["--stop-at-first"], [])]
+    assert digests[0] == digests[1] != digests[2]
+
+
+def test_replay_prints_json(tmp_path):
+    done = cli("replay", write(tmp_path, FAILING), Path(tmp_path, "absent.json"), "--format", "json")
+    result = json.loads(done.stdout)
+    assert (done.returncode, result["verdict"]) == (1, "violated")
+    assert result["files"][0]["result"]["runs"][0]["invariant"] == "Expectation"
+    assert "no such file" in result["files"][1]["error"]
