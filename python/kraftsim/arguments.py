@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import numbers
+import os
 from collections.abc import Mapping
 from datetime import timedelta
 from typing import Any, overload
@@ -11,6 +12,7 @@ from typing import Any, overload
 from . import _core
 
 Duration = str | timedelta | float
+FilePath = str | os.PathLike[str]
 SECOND_NS = 1_000_000_000
 
 

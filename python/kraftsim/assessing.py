@@ -8,9 +8,8 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from . import _core
-from .arguments import SECOND_NS, Duration, nanoseconds, plain
+from .arguments import SECOND_NS, Duration, FilePath, nanoseconds, plain
 from .assessments import Assessment
-from .commands import FilePath
 from .plan import seed_ranges
 from .results import Interrupted
 from .scenarios import Source, load

@@ -8,7 +8,8 @@ import os
 from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core
-from .commands import FilePath, Report
+from .arguments import FilePath
+from .commands import Report
 from .tables import Field, Timeline, table_from
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any, Literal, NamedTuple
 
 from . import _core
-from .arguments import SECOND_NS, Duration, nanoseconds
+from .arguments import SECOND_NS, Duration, FilePath, nanoseconds
 from .engine import EngineError
 from .engine_choice import choose, engine_for, load_to_run, one_mode, with_result
 from .interface import Result, Verdict
@@ -17,7 +17,7 @@ from .kafka_home import Directory
 from .plan import checked, seed_ranges
 from .results import Interrupted, Run
 from .scenarios import Scenario, Source, load_for
-from .searching import FilePath, checked_jobs
+from .searching import checked_jobs
 from .spec import Mode
 from .tables import Field, Timeline, table_from
 

@@ -11,7 +11,6 @@ from .scenarios import Source
 from .tables import Table, Timeline
 from .views import SweepView
 
-
 #: What `Exploration.worst` returns by default. It was the first of the default metrics when there were only four.
 DEFAULT_WORST_METRIC = "unavailable_controller_longest"
 

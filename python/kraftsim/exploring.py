@@ -8,14 +8,14 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import _core, engine_choice
-from .arguments import Duration, in_seconds
+from .arguments import Duration, FilePath, in_seconds
 from .explorations import Exploration
 from .failures import requested_replay
 from .kafka_home import Directory, KafkaHome, argument
 from .plan import seed_ranges
 from .properties import Predicate, Property
 from .scenarios import Source
-from .searching import Course, FilePath, PartWork, checked_jobs, drive, option_texts
+from .searching import Course, PartWork, checked_jobs, drive, option_texts
 from .spec import Mode
 
 if TYPE_CHECKING:

@@ -9,7 +9,8 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
 from . import _core
-from .commands import FilePath, Report
+from .arguments import FilePath
+from .commands import Report
 from .plan import seed_ranges
 from .scenarios import Scenario, load
 from .searching import checked_jobs

@@ -8,21 +8,24 @@ from collections.abc import Iterable
 from typing import Any, overload
 
 from . import _core
+from .arguments import FilePath
 from .explorations import Exploration
-from .searching import FilePath, Summed, checked_tolerance, is_path
+from .searching import Summed, checked_tolerance, is_path
 from .swarms import Swarm
 from .sweep_work import read_sweep
 from .sweeps import Sweep, merge_sweeps
 
 
 @overload
-def merge(sweeps: FilePath | Iterable[FilePath], *, max_inconclusive: float | None = None) -> Any: ...
+def merge(sweeps: Iterable[Sweep], *, max_inconclusive: float | None = None) -> Sweep: ...
 @overload
-def merge(sweeps: Iterable[Sweep | FilePath], *, max_inconclusive: float | None = None) -> Sweep: ...
+def merge(sweeps: Iterable[Swarm], *, max_inconclusive: float | None = None) -> Swarm: ...
 @overload
-def merge(sweeps: Iterable[Swarm | FilePath], *, max_inconclusive: float | None = None) -> Swarm: ...
+def merge(sweeps: Iterable[Exploration], *, max_inconclusive: float | None = None) -> Exploration: ...
 @overload
-def merge(sweeps: Iterable[Exploration | FilePath], *, max_inconclusive: float | None = None) -> Exploration: ...
+def merge(
+    sweeps: FilePath | Iterable[FilePath | Sweep | Swarm | Exploration], *, max_inconclusive: float | None = None
+) -> Any: ...
 def merge(sweeps: Any, *, max_inconclusive: float | None = None) -> Sweep | Swarm | Exploration:
     """Combines parts of one sweep, swarm or exploration: shards, or an interrupted result and its remaining runs.
 
@@ -41,7 +44,7 @@ def merge(sweeps: Any, *, max_inconclusive: float | None = None) -> Sweep | Swar
         raise ValueError("sweeps: expected at least one sweep or swarm to merge, got none")
     if max_inconclusive is not None:
         checked_tolerance(max_inconclusive)
-    parts = [part for part in given if not is_path(part)]
+    parts: list[Any] = [part for part in given if not is_path(part)]
     if paths := [os.fspath(part) for part in given if is_path(part)]:
         header = _core.read_header(paths[0])
         is_sweep = json.loads(header).get("kind", "sweep") == "sweep"

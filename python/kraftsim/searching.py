@@ -15,7 +15,7 @@ from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeGuard, TypeVar
 
 from . import _core, elsewhere, engine_choice
-from .arguments import SECOND_NS, nanoseconds
+from .arguments import SECOND_NS, FilePath, nanoseconds
 from .engine import EngineError
 from .interface import Concluded
 from .kafka_home import KafkaHome
@@ -26,7 +26,6 @@ from .results import Interrupted
 if TYPE_CHECKING:
     from concurrent.futures import Executor
 
-FilePath = str | os.PathLike[str]
 Progress = Callable[[int, int], object]
 Found = TypeVar("Found", bound=Concluded)
 

@@ -6,12 +6,13 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core, deprecated
+from .arguments import FilePath
 from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode
 from .kafka_home import Directory
 from .plan import Grid, Plan, checked, expect_grid_replaces_nothing
 from .results import Run
 from .scenarios import Scenario, Source, load, load_for
-from .searching import Course, FilePath
+from .searching import Course
 from .spec import Mode
 from .sweep_work import run_sweep
 from .sweeps import Sweep

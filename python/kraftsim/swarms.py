@@ -12,14 +12,14 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any, NamedTuple, ParamSpec
 
 from . import _core, engine_choice
-from .arguments import Duration, in_seconds
+from .arguments import Duration, FilePath, in_seconds
 from .deprecated import PickledRecord
 from .failures import requested_replay
 from .kafka_home import Directory, KafkaHome, argument, locate, selected
 from .plan import Stretch, stretches
 from .properties import Predicate, Property
 from .scenarios import Scenario, Source
-from .searching import Course, FilePath, PartWork, Summed, drive, option_texts
+from .searching import Course, PartWork, Summed, drive, option_texts
 from .spec import Mode
 from .tables import Field, Timeline, table_from
 

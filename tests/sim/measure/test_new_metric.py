@@ -14,10 +14,11 @@ pytestmark = pytest.mark.long
 
 BUILD = Path(BIN).resolve().parents[2]
 CATALOGUE = ROOT / "sim/measure/catalogue/metrics.cpp"
-NEXT_ROW = '    Metric{"probe_kills",'
+NEXT_ROW = 'Metric{"probe_kills",'
 DECLARATION = """
     Metric{"fencings_doubled", "twice the fencings", kOutage, kBrokers, Kind::kBrokersFenced, Unit::kCount, "run",
-           "a metric that only a test has", "", [](const Measures& m, std::size_t) { return Value(2 * m.brokers_fenced()); }},
+           "a metric that only a test has", "",
+           [](const Measures& m, std::size_t) { return Value(2 * m.brokers_fenced()); }},
 """
 NAME, TITLE = "fencings_doubled", "twice the fencings"
 SCENARIO = {

@@ -32,6 +32,16 @@ SLOW_LINK = with_fault(
     {"bad_link": {"from": "active_controller", "to": "*", "both": True, "latency": "30s"}}, coordination="zookeeper"
 )
 SLOW_FSYNC = with_fault({"slow_disk": {"node": "coordinators", "fsync": "60s", "for": "200s"}})
+ALWAYS_SLOW_DISK = {
+    "duration": "20s",
+    "cluster": {"topics": TOPICS, "nodes": {"broker:1": {"disk": {"write": "2s", "fsync": "2s"}}}},
+    "workload": CLIENTS,
+}
+ALWAYS_LOSSY_LINK = {
+    "duration": "20s",
+    "cluster": {"topics": TOPICS},
+    "network": {"links": [{"from": "broker:1", "to": "brokers", "both": True, "loss": 0.4}]},
+}
 # A scenario, a metric that its simulation cannot measure, and the row of the impact table that shows the metric.
 HIDDEN = {
     "acks=0": (ACKS_0, "records_lost", "data_loss"),
@@ -40,6 +50,10 @@ HIDDEN = {
     "slow CPU": (SLOW_CPU, "unavailable_reading_longest", "consumers"),
     "lossy link": (LOSSY_LINK, "unavailable_acks_all_longest", "partitions"),
     "slow link": (SLOW_LINK, "unavailable_controller_longest", "controller"),
+    "slow CPU, partitions": (SLOW_CPU, "unavailable_acks_all_longest", "partitions"),
+    "corrupt disk": (with_fault({"bit_rot": {"node": "broker:1"}}), "partitions_with_loss", "data_loss"),
+    "slow disk without a fault": (ALWAYS_SLOW_DISK, "unavailable_writing_longest", "producers"),
+    "lossy link without a fault": (ALWAYS_LOSSY_LINK, "unavailable_acks_all_longest", "partitions"),
     "slow fsync": (SLOW_FSYNC, "unavailable_controller_longest", "controller"),
 }
 each_case = pytest.mark.parametrize(("scenario", "metric", "area"), HIDDEN.values(), ids=HIDDEN)
@@ -71,6 +85,34 @@ def test_a_slow_minority_leaves_the_controller_known_to_be_available(mode):
     fault = {"slow_disk": {"node": "minority", "fsync": "60s", "for": "20s"}}
     expect = [never_more_than("unavailable_controller"), never_more_than("failovers")]
     assert run(with_fault(fault, coordination=mode, expect=expect))["verdict"] == "held"
+
+
+def test_a_count_of_fencings_does_not_pass_while_a_broker_is_still_starting():
+    crash = {"crash": {"node": "broker:2", "machine": True, "restart_after": "5s"}}
+    scenario = with_fault(crash, workload=[], expect=[{"metric": "brokers_fenced", "most": 0}])
+    assert run(scenario, "--seed", "1121")["verdict"] == "violated"
+    assert run(scenario | {"duration": "12s"}, "--seed", "1121")["reason"] == "lower_bound"
+
+
+@pytest.mark.parametrize(("mode", "metric"), [("kraft", "sessions_expired"), ("zookeeper", "voters_behind")])
+def test_a_limit_on_a_metric_of_another_mode_does_not_pass(mode, metric):
+    result = run({"duration": "5s", "coordination": mode, "expect": [{"metric": metric, "most": 0}]})
+    assert (result["verdict"], result["reason"]) == ("inconclusive", "missing_input")
+
+
+def test_brokers_that_kept_a_reelected_controller_are_not_waited_for():
+    config = {"controller.quorum.fetch.timeout.ms": 300, "controller.quorum.election.timeout.ms": 100}
+    scenario = {
+        "duration": "30s",
+        "cluster": {"controllers": {"count": 2, "config": config}, "brokers": {"count": 2}},
+        "faults": [{"at": "2s", "pause": {"node": "follower:any", "for": "600ms"}}],
+    }
+    results = [run(scenario, "--seed", str(seed)) for seed in range(1, 9)]
+    reelected = [one for one in results if one["failovers"][0]["leader"] == one["failovers"][0]["previous_leader"]]
+    assert reelected
+    for result in reelected:
+        assert "brokers_served" not in result["lower_bounds"]
+        assert result["failovers"][0]["phases"]["brokers_served"] < 3e9
 
 
 def network_fault(rng):
