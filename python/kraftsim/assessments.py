@@ -37,6 +37,8 @@ class FailureImpact:
     java_outage_ns: int = 0  #: client_outage_ns for the Java client; 0 if no client uses it
     librdkafka_outage_ns: int = 0  #: the same for librdkafka
     failed_records: int = 0  #: records that producers gave up on, without an acknowledgement
+    java_lasting: bool = False  #: a Java client stalled until the failure ended, so its outage is a lower bound
+    librdkafka_lasting: bool = False  #: the same for librdkafka
 
 
 @dataclasses.dataclass(frozen=True)

@@ -37,7 +37,8 @@ enum class FailureKind : std::uint8_t {
 [[nodiscard]] std::string title(FailureKind kind);  // "power loss"
 [[nodiscard]] std::vector<FailureKind> failure_kinds();
 
-/// Limits that tighten the verdict. They apply to the worst seed of every row with `Row::gates`.
+/// Limits that tighten the verdict. They apply to the worst seed of every row with `Row::gates`. An outage that lasts
+/// until the failure ends meets none of them (sim/run/failure_end.hpp).
 struct Thresholds {
   std::optional<Duration> partition_outage{};   // longest time that one partition is unavailable
   std::optional<Duration> controller_outage{};  // longest time without an active controller
@@ -114,18 +115,21 @@ struct Figures {
   Duration java_outage{};                 // the part of client_outage for each library
   Duration librdkafka_outage{};
   std::int64_t failed_records = 0;  // that producers gave up on (delivery.timeout.ms)
+  bool java_lasting = false;        // a client of that library stalled until the fault ended
+  bool librdkafka_lasting = false;
   bool operator==(const Figures&) const = default;
 
   [[nodiscard]] bool loses_data() const {
     return lost_records > 0 || lost_acks_1_records > 0 || partitions_with_loss > 0 || metadata_lost > 0;
   }
   [[nodiscard]] bool lasts() const { return quorum_lasting || partitions_lasting > 0; }
+  [[nodiscard]] bool clients_lasting() const { return java_lasting || librdkafka_lasting; }
 };
 
 /// The worst outcome of a row's runs. Rows are ranked by it, in descending order.
 enum class Severity : std::uint8_t {
   kNone,           // no outage
-  kTransient,      // every outage ended while the fault was still active
+  kTransient,      // every outage of the quorum or a partition ended while the fault was still active
   kNotRecovered,   // the cluster had not recovered when the run ended, or a rolling restart did not complete
   kInconclusive,   // a run was inconclusive or violated an invariant; see Row::problem
   kLastingOutage,  // the quorum or a partition was unavailable until the fault ended

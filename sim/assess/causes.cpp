@@ -129,8 +129,7 @@ class CauseFinder {
     };
     const bool roll_erases_voters =
         is_roll() && std::ranges::any_of(subject.spec().coordinators, is_erased_voter, &cluster::NodeSpec::id);
-    const bool is_ephemeral =
-        std::ranges::any_of(evidence_.run.witnessed.lost_voters, is_erased_voter) || roll_erases_voters;
+    const bool is_ephemeral = std::ranges::any_of(evidence_.run.lost_voters(), is_erased_voter) || roll_erases_voters;
     const bool harms_quorum = roll_erases_voters && (figures_.quorum_lasting || figures_.metadata_lost > 0);
     if (outcome_.lost_voters.empty() && !harms_quorum) return;
     add(is_ephemeral ? CauseKind::kEphemeralStorage : CauseKind::kOther,

@@ -171,10 +171,10 @@ void describe_limits(const Subject& subject, const Scope& scope, Survey& surveye
         "With min.insync.replicas 1, a write can be acknowledged by one replica and lost with it.");
   }
   const Timing timing = derive_timing(subject.spec());
-  assessment.notes.push_back(
-      fmt::format("A failure lasts {}, which is derived from the cluster's timeouts. A supervisor does not restart a "
-                  "lost node before then.",
-                  cluster::about(timing.failure)));
+  assessment.notes.push_back(fmt::format(
+      "A failure lasts {}, which is derived from the cluster's timeouts, or longer if a threshold needs that. "
+      "A supervisor does not restart a lost node before then.",
+      cluster::about(timing.failure)));
   if (timing.is_capped) {
     assessment.caveats.push_back(
         fmt::format("The cluster's timeouts exceed the longest simulated failure ({}), so a "

@@ -11,6 +11,7 @@
 #include "sim/assess/causes.hpp"
 #include "sim/assess/procedure.hpp"
 #include "sim/cluster/recovery_spec.hpp"
+#include "sim/measure/catalogue/queries.hpp"
 #include "sim/measure/watched_faults.hpp"
 
 namespace kraftsim::assess {
@@ -129,7 +130,8 @@ void measure_partitions(const Evidence& evidence, const std::vector<Window>& win
 }
 
 /// Clients that fail with their rack are not stalled by the cluster.
-void measure_clients(const measure::Measures& measures, Outcome& outcome) {
+void measure_clients(const Evidence& evidence, Outcome& outcome) {
+  const measure::Measures& measures = evidence.run.result.measures;
   Figures& figures = outcome.trial.figures;
   for (std::size_t i = 0; i < measures.data.impacts.size(); ++i) {
     const cluster::DataClients& clients = measures.data.clients[i];
@@ -139,9 +141,16 @@ void measure_clients(const measure::Measures& measures, Outcome& outcome) {
                                 line(cluster::Target{.kind = cluster::Target::Kind::kRack, .name = *clients.rack})) > 0;
     };
     if (std::ranges::any_of(outcome.failures, is_their_rack)) continue;
-    Duration& longest =
-        clients.library == cluster::ClientLibrary::kJava ? figures.java_outage : figures.librdkafka_outage;
+    const bool is_java = clients.library == cluster::ClientLibrary::kJava;
+    Duration& longest = is_java ? figures.java_outage : figures.librdkafka_outage;
     longest = std::max(longest, measures.data.impacts[i].longest);
+    outcome.open.client = outcome.open.client || measures.data.impacts[i].open;
+    if (!evidence.run.failure_end) continue;
+    for (const measure::ClientStall& stall : evidence.run.failure_end->measures().data.stalls) {
+      if (!stall.open || std::cmp_not_equal(stall.client, i)) continue;
+      outcome.open.client = true;
+      if (stall.length >= evidence.timing.noise) (is_java ? figures.java_lasting : figures.librdkafka_lasting) = true;
+    }
   }
   figures.client_outage = std::max(figures.java_outage, figures.librdkafka_outage);
 }
@@ -280,7 +289,11 @@ Outcome evaluate(const Evidence& evidence) {
   figures.lost_acks_1_records = evidence.run.witnessed.lost_acks_1_records;
   figures.failed_records = evidence.run.witnessed.failed_records;
   figures.metadata_lost = measures.metadata_lost;
-  measure_clients(measures, outcome);
+  measure_clients(evidence, outcome);
+  if (const std::optional<scenario::FailureEnd>& end = evidence.run.failure_end) {
+    outcome.open.partition = end->is_open(*measure::metric_of(measure::Kind::kAcksAllUnavailable));
+    outcome.open.controller = end->is_open(*measure::metric_of(measure::Kind::kControllerLost));
+  }
   if (result.began) {
     const std::vector<Window> windows = absence_windows(evidence);
     measure_controller(evidence, windows, outcome);
@@ -289,7 +302,8 @@ Outcome evaluate(const Evidence& evidence) {
     if (is_roll && !lacks_spare_replica(evidence)) measure_roll_margin(evidence, outcome);
   }
   figures.recovery = recovery_time(evidence, outcome);
-  if (!figures.recovery) outcome.lost_voters = cluster::names(evidence.run.witnessed.lost_voters, naming);
+  if (!figures.recovery) outcome.lost_voters = cluster::names(evidence.run.lost_voters(), naming);
+  outcome.pending = describe(evidence.run.pending, naming);
   for (const measure::Entry& entry : measures.events) {
     // A start limit that the timeline does not show is part of a crash loop, whose text names it.
     const bool is_endless = (entry.kind == measure::Kind::kCrashLoop && entry.open) ||
@@ -301,10 +315,21 @@ Outcome evaluate(const Evidence& evidence) {
   return outcome;
 }
 
+std::optional<Duration> Outcome::undecided(const Thresholds& thresholds) const {
+  std::optional<Duration> largest;
+  for (const auto& [is_open, found, limit] :
+       {std::tuple(open.partition, trial.figures.partition_outage, thresholds.partition_outage),
+        std::tuple(open.controller, trial.figures.controller_outage, thresholds.controller_outage),
+        std::tuple(open.client, trial.figures.client_outage, thresholds.client_outage)}) {
+    if (is_open && limit >= found) largest = std::max(largest, limit);
+  }
+  return largest;
+}
+
 bool is_worse(Severity severity, const Figures& figures, Severity other_severity, const Figures& other) {
   const auto rank = [](Severity level, const Figures& of) {
     return std::tuple(level, of.metadata_lost > 0, of.partitions_with_loss, of.lost_records, of.lost_acks_1_records,
-                      of.partitions_lasting, of.quorum_lasting, of.offline_lasting,
+                      of.partitions_lasting, of.quorum_lasting, of.offline_lasting, of.clients_lasting(),
                       std::max(of.partition_outage, of.controller_outage), of.client_outage,
                       of.recovery.value_or(Duration::max()));
   };

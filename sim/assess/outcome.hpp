@@ -28,6 +28,7 @@ struct Outcome {
   std::string blocked_roll{};      // why a rolling restart did not complete
   std::string endless_restarts{};  // why the supervisor never got a node running again
   std::string lost_voters{};       // which controllers have returned as observers
+  std::string pending{};           // what the cluster had not finished when the run ended
   std::string unmodelled{};        // a mechanism that the run lacks, and that could worsen its outcome
   std::int64_t under_min_isr = 0;  // partitions, because a rolling restart did not wait for their replicas
   std::string early_stop{};        // such a restart stopped a broker before the previous one was in sync
@@ -36,8 +37,16 @@ struct Outcome {
   bool has_started = false;
   bool ends_unavailable = false;    // the quorum or a partition was still unavailable when the run ended
   bool killed_during_roll = false;  // a broker's shutdown outlasted its grace period
+  /// The outages that were in progress when the failure ended, or for clients also when the run did.
+  struct {
+    bool partition = false;
+    bool controller = false;
+    bool client = false;
+  } open{};
 
   [[nodiscard]] bool outruns_replicas() const { return under_min_isr > 0 || !early_stop.empty(); }
+  /// The largest threshold that such an outage has not exceeded, and therefore cannot meet.
+  [[nodiscard]] std::optional<Duration> undecided(const Thresholds& thresholds) const;
 };
 
 /// Everything that is known about one run.

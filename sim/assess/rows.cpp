@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "sim/support/text.hpp"
 
@@ -31,8 +32,9 @@ Figures figures_at_rank(const std::vector<Figures>& all, std::size_t rank) {
                             &Figures::java_outage, &Figures::librdkafka_outage}) {
     pick(member);
   }
-  const auto without_loss_of_quorum = std::ranges::count(all, false, &Figures::quorum_lasting);
-  result.quorum_lasting = rank >= static_cast<std::size_t>(without_loss_of_quorum);
+  for (const auto member : {&Figures::quorum_lasting, &Figures::java_lasting, &Figures::librdkafka_lasting}) {
+    result.*member = std::cmp_greater_equal(rank, std::ranges::count(all, false, member));
+  }
   std::vector<Duration> recoveries;
   for (const Figures& figures : all) {
     if (figures.recovery) recoveries.push_back(*figures.recovery);
@@ -42,23 +44,26 @@ Figures figures_at_rank(const std::vector<Figures>& all, std::size_t rank) {
   return result;
 }
 
-bool counts_towards_verdict(const Row& row, const Thresholds& thresholds) {
-  if (row.failures.size() > 1 && !thresholds.pairs) return false;
-  const FailureKind kind = row.failures.back().kind;
-  const bool is_stall = kind == FailureKind::kPause || kind == FailureKind::kDiskStall;
-  return !is_stall || thresholds.stalls || row.worst.loses_data();
-}
-
 std::string first_text(const std::vector<const Outcome*>& outcomes, std::string Outcome::* member) {
   const auto found = std::ranges::find_if(outcomes, [&](const Outcome* each) { return !(each->*member).empty(); });
   return found == outcomes.end() ? "" : (*found)->*member;
 }
 
 /// A problem in the run of a single failure matters even if its row does not count.
-std::string doubt_of(const Row& row, const std::vector<const Outcome*>& outcomes) {
+std::string doubt_of(const Row& row, const std::vector<const Outcome*>& outcomes, const Thresholds& thresholds) {
   if (!row.problem.empty() && (row.gates || row.failures.size() == 1)) return row.problem;
   if (!row.gates) return {};
-  if (!row.worst.recovery) return "the cluster had not recovered when the run ended";
+  const std::string pending = first_text(outcomes, &Outcome::pending);
+  if (!row.worst.recovery) return "the cluster had not recovered when the run ended: " + pending;
+  for (const Outcome* const outcome : outcomes) {
+    const std::optional<Duration> limit = outcome->undecided(thresholds);
+    if (!limit) continue;
+    return fmt::format("{}, so it is unknown whether it meets the limit of {}",
+                       outcome->pending.empty()
+                           ? "an outage lasts until the failure ends, after " + cluster::about(outcome->fault_duration)
+                           : "when the run ended, " + outcome->pending,
+                       cluster::about(*limit));
+  }
   const std::string gap = first_text(outcomes, &Outcome::unmodelled);
   return gap.empty() ? gap : "not modelled: " + gap;
 }
@@ -101,14 +106,19 @@ std::vector<std::string> breaches_of(const Row& row, const std::vector<const Out
   if (std::ranges::any_of(outcomes, &Outcome::ends_unavailable)) {
     breaches.emplace_back("the quorum or a partition is still unavailable when the run ends");
   }
-  const auto check_limit = [&](const char* outage, Duration found, const std::optional<Duration>& limit) {
+  const auto check_limit = [&](const char* outage, Duration found, bool is_lasting,
+                               const std::optional<Duration>& limit) {
     if (!limit || found <= *limit) return;
-    breaches.push_back(
-        fmt::format("{} for {}, which exceeds the limit of {}", outage, cluster::about(found), cluster::about(*limit)));
+    const std::string length = cluster::about(found);
+    breaches.push_back(fmt::format("{} {}, which exceeds the limit of {}", outage,
+                                   is_lasting ? fmt::format("{} ({} in this run)", until, length) : "for " + length,
+                                   cluster::about(*limit)));
   };
-  check_limit("a partition is unavailable", worst.partition_outage, thresholds.partition_outage);
-  check_limit("there is no active controller", worst.controller_outage, thresholds.controller_outage);
-  check_limit("clients stall", worst.client_outage, thresholds.client_outage);
+  check_limit("a partition is unavailable", worst.partition_outage, worst.partitions_lasting > 0,
+              thresholds.partition_outage);
+  check_limit("there is no active controller", worst.controller_outage, worst.quorum_lasting,
+              thresholds.controller_outage);
+  check_limit("clients stall", worst.client_outage, worst.clients_lasting(), thresholds.client_outage);
   return breaches;
 }
 
@@ -180,10 +190,10 @@ Row build_row(const std::vector<const Outcome*>& outcomes, const Thresholds& thr
   }
   row.worst = worst_figures(figures);
   row.median = figures_at_rank(figures, figures.size() / 2);
-  row.gates = counts_towards_verdict(row, thresholds);
+  row.gates = counts_towards_verdict(worst, thresholds);
   if (row.gates) row.breaches = breaches_of(row, outcomes, thresholds);
   if (!row.breaches.empty()) order_causes(row, thresholds);
-  if (row.breaches.empty()) row.doubt = doubt_of(row, outcomes);
+  if (row.breaches.empty()) row.doubt = doubt_of(row, outcomes, thresholds);
   return row;
 }
 
@@ -199,6 +209,13 @@ std::string row_id(const Row& row) {
 }
 
 }  // namespace
+
+bool counts_towards_verdict(const Outcome& outcome, const Thresholds& thresholds) {
+  if (outcome.failures.empty() || (outcome.failures.size() > 1 && !thresholds.pairs)) return false;
+  const FailureKind kind = outcome.failures.back().kind;
+  const bool is_stall = kind == FailureKind::kPause || kind == FailureKind::kDiskStall;
+  return !is_stall || thresholds.stalls || outcome.trial.figures.loses_data();
+}
 
 Figures worst_figures(const std::vector<Figures>& all) { return figures_at_rank(all, all.size() - 1); }
 

@@ -112,12 +112,13 @@ Schedule schedule_roll(const Subject& subject, const Timing& timing, const Layou
 
 }  // namespace
 
-Schedule schedule_case(const Subject& subject, const Timing& timing, const Layout& layout, const Case& of) {
+Schedule schedule_case(const Subject& subject, const Timing& timing, const Layout& layout, const Case& of,
+                       Duration length) {
   if (of.has(FailureKind::kRollingRestart)) return schedule_roll(subject, timing, layout);
   Schedule schedule;
   const bool is_pair = of.parts.size() > 1;
   const Duration last_start = kFailureStart + (is_pair ? timing.detection : Duration{});
-  schedule.first_end = last_start + shorten_cache_fill(subject, layout, of, schedule) + timing.failure;
+  schedule.first_end = last_start + shorten_cache_fill(subject, layout, of, schedule) + length;
   schedule.last_end = schedule.first_end + (is_pair ? kSecondReturnsLater : Duration{});
   Document faults = Document::array();
   if (!of.parts.empty()) add_faults(subject, of.parts.front(), kFailureStart, schedule.first_end, faults);

@@ -1,5 +1,5 @@
 // Schedule: a case as the faults of a scenario, with the times at which its outcome is judged.
-// It depends only on the case and its seed's layout, so a case is the same run in every assessment.
+// It depends only on the case, its length and its seed's layout, so a case can be repeated by itself.
 #pragma once
 
 #include <string>
@@ -17,7 +17,8 @@ struct Schedule {
   std::vector<std::string> notes{};
 };
 
-[[nodiscard]] Schedule schedule_case(const Subject& subject, const Timing& timing, const Layout& layout,
-                                     const Case& of);
+/// `length` is that of a failure: Timing::failure, unless that has left a threshold undecided.
+[[nodiscard]] Schedule schedule_case(const Subject& subject, const Timing& timing, const Layout& layout, const Case& of,
+                                     Duration length);
 
 }  // namespace kraftsim::assess

@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "sim/cluster/health.hpp"
 #include "sim/run/runner.hpp"
 
 namespace kraftsim::assess {
@@ -18,17 +17,12 @@ constexpr Duration kRecoveryPoll = std::chrono::milliseconds(250);
 constexpr Duration kSettlingTime = std::chrono::seconds(10);
 constexpr std::uint64_t kStepsPerCancellationCheck = 4096;
 
-bool has_open_outage(const measure::Measures& measures) {
-  return std::ranges::any_of(measures.missed, [](const measure::Missed& missed) { return !missed.to; });
-}
-
 class WatchedRun {
  public:
   WatchedRun(const scenario::Scenario& scenario, std::uint64_t seed, scenario::WarmUpCache& warm_ups,
              const SimulationHooks& hooks)
-      : spec_(scenario.clusters.front()),
-        hooks_(hooks),
-        run_(warm_ups.start(scenario, spec_.coordination, seed,
+      : hooks_(hooks),
+        run_(warm_ups.start(scenario, scenario.clusters.front().coordination, seed,
                             {.keep_going = [&](std::uint64_t, Time) { return hooks.keep_going(); }},
                             [this](const cluster::Observation& observation) { witness(observation); })) {
     while (!run_.began() && step(kraft::kNever)) {
@@ -49,21 +43,23 @@ class WatchedRun {
     now_ = time;
   }
 
-  void await_recovery(Duration limit) {
+  /// Returns what is pending at the limit.
+  std::vector<scenario::Pending> await_recovery(Duration limit) {
     std::optional<Time>& since = witnessed_.recovered_at;
     for (Duration next_check{}; is_running(); advance_to(now_ + kRecoveryPoll)) {
-      if (!is_recovered()) {
+      if (!is_redundant()) {
         since.reset();
       } else if (!since) {
         since = Time(now_);
         next_check = now_ + kSettlingTime;
       } else if (now_ >= next_check) {
-        if (!has_open_outage(run_.result().measures)) return;
+        if (run_.pending(scenario::PendingScope::kAll).empty()) return {};
         next_check = now_ + (now_ - since->time_since_epoch());
       }
-      if (now_ >= limit) return;
+      if (now_ >= limit) return run_.pending(scenario::PendingScope::kAll);
     }
     since.reset();
+    return {};
   }
 
  private:
@@ -100,21 +96,11 @@ class WatchedRun {
   }
 
   /// Whether the cluster can tolerate the same failure again.
-  [[nodiscard]] bool is_recovered() {
-    const cluster::NodeHealth nodes(run_.plane());
-    witnessed_.lost_voters.clear();
-    bool has_all_voters = true;
-    for (const cluster::NodeSpec& node : spec_.coordinators) {
-      const bool is_voter =
-          node.id.value() - cluster::kFirstCoordinator < std::ssize(spec_.coordinators) - spec_.observers;
-      const cluster::NodeHealth::NodeState& state = nodes.state(node.id);
-      if (is_voter && state.is_observer) witnessed_.lost_voters.push_back(node.id);
-      if (nodes.listening(node.id) || (is_voter && (state.is_observer || !state.in_quorum))) has_all_voters = false;
-    }
-    return degraded_.empty() && has_all_voters && nodes.brokers_not_serving().empty();
+  [[nodiscard]] bool is_redundant() const {
+    return degraded_.empty() &&
+           std::ranges::none_of(run_.pending(scenario::PendingScope::kNodes), &scenario::Pending::is_missing_node);
   }
 
-  const cluster::ClusterSpec& spec_;
   const SimulationHooks& hooks_;
   Duration now_{};
   std::uint64_t steps_ = 0;
@@ -138,9 +124,14 @@ std::optional<Simulated> simulate(const Subject& subject, const Timing& timing, 
   while (is_roll && watched.is_running() && !watched.run().faults_are_over() && watched.now() < schedule.last_end) {
     watched.advance_to(watched.now() + kRecoveryPoll);
   }
-  if (!is_roll) watched.advance_to(schedule.last_end);
+  std::optional<scenario::FailureEnd> failure_end;
+  if (!is_roll) {
+    watched.advance_to(schedule.first_end - Duration(1));
+    if (watched.is_running()) failure_end.emplace(watched.run(), scenario);
+    watched.advance_to(schedule.last_end);
+  }
   const Duration faults_end = is_roll ? watched.now() : schedule.last_end;
-  watched.await_recovery(faults_end + timing.recovery);
+  std::vector<scenario::Pending> pending = watched.await_recovery(faults_end + timing.recovery);
   if (watched.is_cancelled()) return std::nullopt;
 
   Witnessed witnessed = watched.witnessed();
@@ -154,7 +145,14 @@ std::optional<Simulated> simulate(const Subject& subject, const Timing& timing, 
   return Simulated{.result = watched.run().result(),
                    .overrides = subject.run_overrides(schedule.overrides, duration),
                    .faults_end = faults_end,
-                   .witnessed = std::move(witnessed)};
+                   .witnessed = std::move(witnessed),
+                   .failure_end = std::move(failure_end),
+                   .pending = std::move(pending)};
+}
+
+std::vector<NodeId> Simulated::lost_voters() const {
+  const auto lost = std::ranges::find(pending, scenario::Pending::Kind::kLostVoter, &scenario::Pending::kind);
+  return lost == pending.end() ? std::vector<NodeId>() : lost->nodes;
 }
 
 }  // namespace kraftsim::assess

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "sim/assess/schedule.hpp"
+#include "sim/run/failure_end.hpp"
+#include "sim/run/pending.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/warm_up_cache.hpp"
 
@@ -21,7 +23,6 @@ struct Witnessed {
   std::int64_t failed_records = 0;
   /// The periods in which a partition lacked a leader or a full ISR, in order. The last may end at kNever.
   std::vector<std::pair<Time, Time>> degraded{};
-  std::vector<NodeId> lost_voters{};   // at the end they run, but as observers
   bool appends_blocked = false;        // a broker's page cache filled
   Duration log_recovery{};             // the longest that a broker needed after an unclean shutdown
   std::optional<Time> recovered_at{};  // since time 0: every node serves and every ISR is full, from then on
@@ -32,6 +33,11 @@ struct Simulated {
   Overrides overrides{};
   Duration faults_end{};  // since time 0
   Witnessed witnessed{};
+  std::optional<scenario::FailureEnd> failure_end{};  // of the first failure; none for a rolling restart
+  std::vector<scenario::Pending> pending{};           // when the run ended
+
+  /// The controllers that ran as observers at the end.
+  [[nodiscard]] std::vector<NodeId> lost_voters() const;
 };
 
 struct SimulationHooks {

@@ -23,11 +23,19 @@ struct Baseline {
 
 std::optional<Outcome> run_class(const Subject& subject, const Timing& timing, const Layout& layout,
                                  const CaseClass& of, std::uint64_t seed, scenario::WarmUpCache& warm_ups,
-                                 const SimulationHooks& hooks) {
-  const Schedule schedule = schedule_case(subject, timing, layout, of.representative);
-  const std::optional<Simulated> run = simulate(subject, timing, schedule, seed, warm_ups, hooks);
-  if (!run) return std::nullopt;
-  return evaluate({.subject = subject, .timing = timing, .of = of, .schedule = schedule, .run = *run});
+                                 const Thresholds& thresholds, const SimulationHooks& hooks) {
+  for (Duration length = timing.failure;;) {
+    const Schedule schedule = schedule_case(subject, timing, layout, of.representative, length);
+    const std::optional<Simulated> run = simulate(subject, timing, schedule, seed, warm_ups, hooks);
+    if (!run) return std::nullopt;
+    Outcome outcome = evaluate({.subject = subject, .timing = timing, .of = of, .schedule = schedule, .run = *run});
+    // A lasting outage of the quorum or a partition fails without any threshold.
+    const bool is_decided = outcome.trial.figures.lasts() || !counts_towards_verdict(outcome, thresholds);
+    const std::optional<Duration> limit = is_decided ? std::nullopt : outcome.undecided(thresholds);
+    const auto longer = limit ? scenario::longer_failure(timing.failure, length, *limit, subject.spec()) : std::nullopt;
+    if (!longer) return outcome;
+    length = *longer;
+  }
 }
 
 std::vector<Baseline> run_baselines(const Subject& subject, const Timing& timing, scenario::WarmUpCache& warm_ups,
@@ -40,7 +48,7 @@ std::vector<Baseline> run_baselines(const Subject& subject, const Timing& timing
         const auto take_layout = [&](const cluster::ControlPlane& plane) {
           baseline.layout = read_layout(subject, plane);
         };
-        baseline.outcome = run_class(subject, timing, {}, {}, seeds[index], warm_ups, {keep_going, take_layout});
+        baseline.outcome = run_class(subject, timing, {}, {}, seeds[index], warm_ups, {}, {keep_going, take_layout});
         return baseline.outcome.has_value();
       });
   return baselines;
@@ -61,7 +69,7 @@ std::string baseline_defect(const Outcome& baseline) {
   } else if (figures.partitions_lasting > 0) {
     defect = support::plural(figures.partitions_lasting, "partition is", "partitions are") + " unavailable";
   } else if (!figures.recovery) {
-    defect = "a node is not running, or partitions stay under-replicated";
+    defect = "the cluster does not settle: " + baseline.pending;
   } else {
     return {};
   }
@@ -77,15 +85,16 @@ struct Job {
 std::vector<Outcome> run_jobs(const Subject& subject, const Timing& timing, const std::vector<Baseline>& baselines,
                               const std::vector<Job>& jobs, scenario::WarmUpCache& warm_ups, Batches& batches) {
   std::vector<std::optional<Outcome>> results(jobs.size());
-  batches.run(
-      Progress::Phase::kFailures, jobs.size(), [&](std::size_t number, const std::function<bool()>& keep_going) {
-        // The rolling restarts come last and take longest, so they begin first.
-        const std::size_t index = jobs.size() - 1 - number;
-        const Job& job = jobs[index];
-        results[index] = run_class(subject, timing, *baselines[job.seed_index].layout, job.of,
-                                   batches.options().seeds[job.seed_index], warm_ups, {.keep_going = keep_going});
-        return results[index].has_value();
-      });
+  batches.run(Progress::Phase::kFailures, jobs.size(),
+              [&](std::size_t number, const std::function<bool()>& keep_going) {
+                // The rolling restarts come last and take longest, so they begin first.
+                const std::size_t index = jobs.size() - 1 - number;
+                const Job& job = jobs[index];
+                results[index] = run_class(subject, timing, *baselines[job.seed_index].layout, job.of,
+                                           batches.options().seeds[job.seed_index], warm_ups,
+                                           batches.options().thresholds, {.keep_going = keep_going});
+                return results[index].has_value();
+              });
   std::set<std::string> incomplete;
   for (std::size_t index = 0; index < jobs.size(); ++index) {
     if (!results[index]) incomplete.insert(jobs[index].of.row_key);
@@ -115,7 +124,7 @@ void repeat_narrow_roll(const Subject& subject, const Timing& timing, const Layo
   batches.run(
       Progress::Phase::kFailures, kFurtherSeeds, [&](std::size_t index, const std::function<bool()>& keep_going) {
         results[index] =
-            run_class(subject, timing, layout, job->of, first_seed + index, warm_ups, {.keep_going = keep_going});
+            run_class(subject, timing, layout, job->of, first_seed + index, warm_ups, {}, {.keep_going = keep_going});
         return results[index].has_value();
       });
   const auto failed =

@@ -1,19 +1,20 @@
 // The schedule of a failure, derived from the cluster's timeouts.
-// A failure lasts until Kafka has had time for every reaction, so an outage that is still open then is not a timeout.
+// A failure lasts until the brokers and controllers have had time for every reaction. Clients can need longer.
 #pragma once
 
 #include <chrono>
 
 #include "sim/cluster/keys/catalog.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/run/failure_end.hpp"
 
 namespace kraftsim::assess {
 
 using kraft::Duration;
+using scenario::kLongestFailure;
 
 /// Clients have written and read by then.
 inline constexpr Duration kFailureStart = std::chrono::seconds(5);
-inline constexpr Duration kLongestFailure = std::chrono::hours(1);
 /// In a shorter absence, an outage that needs the node's return could not be told from a leader election.
 inline constexpr Duration kShortestRestart = std::chrono::seconds(5);
 inline constexpr Duration kLongestRecovery = std::chrono::hours(6);

@@ -7,9 +7,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
-#include "core/base/check.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
@@ -70,12 +70,33 @@ void put_severe_first(std::vector<Placement>& placements, const Catalog& catalog
 
 }  // namespace
 
+bool Branch::lasts_until_failure_ends(const measure::Metric& metric) const {
+  return metric.role != measure::Role::kRecovery &&
+         std::ranges::any_of(failure_ends, [&](const scenario::FailureEnd& end) { return end.is_open(metric); });
+}
+
 Variant::Variant(Document document, const std::string& path, const Settings& settings)
     : own_expectations_(expectations_per_run(document, path)),
       settle_(settings.settle),
       document_(prepared(std::move(document), settle_)),
       scenario_(scenario::read_text(scenario::text_of(document_), path)),
-      catalog_(scenario_, document_, path, with_default_step(settings, own_expectations_)) {}
+      catalog_(scenario_, document_, path, with_default_step(settings, own_expectations_)) {
+  std::size_t index = 0;
+  for (const scenario::Expectation& expected : scenario_.expect) {
+    if (expected.over_sweep || expected.coordination.value_or(spec().coordination) != spec().coordination) continue;
+    if (expected.no_alert || !expected.metric.empty()) limits_.push_back({&expected, index});
+    ++index;
+  }
+}
+
+const Limit* Variant::slowest_limit(const std::function<bool(const scenario::Expectation&)>& matches) const {
+  const Limit* slowest = nullptr;
+  for (const Limit& limit : limits_) {
+    const bool is_slower = slowest == nullptr || time_to_exceed(*limit.expected) > time_to_exceed(*slowest->expected);
+    if (is_slower && matches(*limit.expected)) slowest = &limit;
+  }
+  return slowest;
+}
 
 /// A fault cannot be added to a run in which another one waits for a state of the migration.
 bool Variant::forks() const {
@@ -132,12 +153,12 @@ Instants Trunk::instants(Window window, scenario::Positions wanted) const {
 
 Settled Trunk::settle(scenario::Run& run, const std::vector<Placement>& faults, Duration earliest) const {
   const Duration duration = variant_->scenario().duration;
-  if (run.is_over() || !run.began()) return {duration};
+  if (!run.began()) return {duration};
   for (const Placement& placement : faults) {
-    earliest = std::max(earliest, placement.at + variant_->catalog().of(placement).lasts + kMargin);
+    earliest = std::max(earliest, variant_->catalog().end_of(placement) + kMargin);
   }
   const Duration limit = std::max(duration, earliest) + variant_->settle() + kMargin;
-  Settled settled = run_until_settled(run, variant_->spec(), earliest, limit, *stepper_);
+  Settled settled = run_until_settled(run, earliest, limit, *stepper_);
   // A violation has ended the run. A scenario is valid only if it lasts until its own later faults.
   if (run.is_over()) settled.at = std::max(settled.at + kMargin, duration);
   return settled;
@@ -148,13 +169,38 @@ Duration Trunk::recovery_time() const {
   return settle(run, faults_, Duration{}).at;
 }
 
+const Limit* Trunk::await_limits(scenario::Run& run, Settled& settled) const {
+  constexpr Duration kFirstWait = std::chrono::seconds(1);
+  if (variant_->limits().empty() || !run.began()) return nullptr;
+  const Duration start = settled.at;
+  while (!run.is_over()) {
+    const scenario::FailureEnd now(run, variant_->scenario());
+    const Limit* const limit = variant_->slowest_limit([&](const auto& each) { return now.threatens(each); });
+    if (limit == nullptr) break;
+    const std::optional<Duration> wait = scenario::longer_failure(kFirstWait, std::max(kFirstWait, settled.at - start),
+                                                                  time_to_exceed(*limit->expected), variant_->spec());
+    if (!wait) return limit;
+    const Duration patience = settled.pending.empty() ? variant_->settle() : Duration{};
+    settled = run_until_settled(run, start + *wait, start + *wait + patience, *stepper_);
+    if (run.is_over()) settled.at += kMargin;
+  }
+  return nullptr;
+}
+
 Branch Trunk::finish(scenario::Run run, std::vector<Placement> faults) const {
+  std::vector<scenario::FailureEnd> failure_ends;
+  for (const Placement& placement : faults) {
+    if (!run.began() || !variant_->catalog().is_extensible(placement, faults.back())) continue;
+    stepper_->run_to(run, variant_->catalog().end_of(placement) - Duration(1));
+    if (!run.is_over()) failure_ends.emplace_back(run, variant_->scenario());
+  }
   const Duration duration = variant_->scenario().duration;
   const Duration planned = std::min(last_planned_operation(variant_->spec()) + kMargin, duration);
-  const Settled settled = settle(run, faults, is_checked_whole_ || faults.empty() ? duration : planned);
+  Settled settled = settle(run, faults, is_checked_whole_ || faults.empty() ? duration : planned);
+  const Limit* const undecided = await_limits(run, settled);
   if (run.began() && !run.is_over()) run.set_duration(settled.at);
   stepper_->finish(run);
-  Branch branch{std::move(faults), settled, run.result()};
+  Branch branch{std::move(faults), std::move(settled), run.result(), std::move(failure_ends), undecided};
   const auto failed = std::ranges::find(branch.run.expect, std::optional(false), &scenario::ExpectationResult::held);
   const bool is_liveness = std::cmp_equal(failed - branch.run.expect.begin(), variant_->own_expectations());
   if (is_liveness) scenario::exempt_epoch_lockout(branch.run);
@@ -168,17 +214,17 @@ Branch Trunk::branch(const Placement& placement) {
     if (!run_) run_.emplace(start(faults_));
     stepper_->run_to(*run_, placement.at - Duration(1));
   }
-  return branch_later(placement, placement.at);
-}
-
-Branch Trunk::branch_later(Placement placement, Duration at) const {
-  ENSURE(at >= placement.at);
-  placement.at = at;
   std::vector<Placement> faults = faults_;
   faults.push_back(placement);
-  if (!run_) return finish(start(faults), faults);
+  return repeat(std::move(faults));
+}
+
+Branch Trunk::repeat(std::vector<Placement> faults) const {
+  const auto is_lengthened = [](const Placement& placement) { return placement.length.has_value(); };
+  if (!run_ || std::any_of(faults.begin(), std::prev(faults.end()), is_lengthened))
+    return finish(start(faults), faults);
   scenario::Run fork = *run_;
-  fork.add(variant_->catalog().fault(placement));
+  fork.add(variant_->catalog().fault(faults.back()));
   return finish(std::move(fork), std::move(faults));
 }
 

@@ -45,6 +45,38 @@ bool allows_permanent_crash(const scenario::Scenario& scenario) {
          scenario.clusters.front().coordinators.size() >= 3 && std::ranges::none_of(scenario.faults, waits_for_nodes);
 }
 
+/// The nodes of a shared machine or a rack.
+std::vector<NodeId> nodes_of(const scenario::FailureDomain& domain, const cluster::ClusterSpec& spec) {
+  const auto is_target = [&](const std::string& name) { return std::ranges::count(domain.targets, name) > 0; };
+  std::vector<NodeId> found;
+  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      if (is_target(scenario::numbered_target(node.id, spec.coordination)) ||
+          (node.rack && is_target("rack:" + *node.rack))) {
+        found.push_back(node.id);
+      }
+    }
+  }
+  return found;
+}
+
+/// Replaces the length of a fault.
+struct NewLength final : cluster::Keys {
+  explicit NewLength(Duration length) : value(length) {}
+  void span(const cluster::Key& /*key*/, cluster::Span& length) override { length = value; }
+
+  Duration value;
+};
+
+void set_length(cluster::FaultAction& action, Duration length) {
+  NewLength keys(length);
+  go_over(action, keys);
+}
+
+cluster::BadLinkFault delay_by(Duration length) {
+  return {.damage = {.latency = engine::Quantiles(length)}, .length = kOneInstant};
+}
+
 /// Collects the candidates of nodes, each with its item of a scenario's "faults".
 class NodeFaults {
  public:
@@ -54,7 +86,11 @@ class NodeFaults {
         length_(length),
         allows_permanent_crash_(allows_permanent_crash(scenario)) {
     for (const auto* nodes : {&spec_.coordinators, &spec_.brokers}) {
-      for (const cluster::NodeSpec& node : *nodes) add_faults_of(node.id);
+      for (const cluster::NodeSpec& node : *nodes) add_faults_of_process(node.id);
+    }
+    for (const scenario::FailureDomain& domain : scenario::failure_domains(spec_)) {
+      using enum scenario::FailureDomain::Kind;
+      if (domain.kind == kMachine || domain.kind == kRack) add_faults_of_group(domain);
     }
   }
 
@@ -65,36 +101,51 @@ class NodeFaults {
     ENSURE_EQ(read.faults.size(), candidates_.size());
     for (std::size_t i = 0; i < candidates_.size(); ++i) {
       candidates_[i].action = read.faults[i].action;  // the reader keeps the order of faults that have the same time
+      if (!candidates_[i].has_own_length) set_length(candidates_[i].action, length_);
       candidates_[i].lasts = cluster::length(candidates_[i].action);
     }
     return std::move(candidates_);
   }
 
  private:
-  void add_faults_of(NodeId node) {
+  void add_faults_of_process(NodeId node) {
     const std::optional<NodeId> partner = cluster::partner_of(spec_, node);
-    scenario::FailureDomain domain{.targets = {scenario::numbered_target(node, spec_.coordination)},
-                                   .has_brokers = cluster::is_broker(node) || partner.has_value()};
     if (partner && cluster::is_broker(node)) return;  // the faults of its controller name both
-    if (partner) domain.targets.push_back(scenario::numbered_target(*partner, spec_.coordination));
-    for (const scenario::DomainFaultType& type : scenario::domain_fault_types()) {
-      if (!is_selected(settings_, type.name) || type.name == kCut || type.suitable({domain}, spec_).empty()) continue;
-      if (type.name == kCrash) {
-        add_crashes(node, targets_of(domain));
-        continue;
-      }
-      scenario::Dice dice(0, "explore");
-      const Trigger trigger = std::ranges::count(kDiskTypes, type.name) > 0 ? Trigger::kDisk : Trigger::kProcess;
-      add({.type = type.name, .trigger = trigger, .node = node}, type.generate(dice, targets_of(domain), length_));
-    }
+    std::vector<NodeId> nodes{node};
+    if (partner) nodes.push_back(*partner);
+    const scenario::FailureDomain domain = named_one_by_one(nodes);
+    if (is_selected(settings_, kCrash)) add_crashes(nodes, targets_of(domain));
+    add_other_faults(nodes, domain);
   }
 
-  void add_crashes(NodeId node, const Document& targets) {
+  /// All of them crash only by losing power. Clients that would fail with their rack are spared, because their outage
+  /// says nothing about the cluster.
+  void add_faults_of_group(scenario::FailureDomain domain) {
+    const std::vector<NodeId> nodes = nodes_of(domain, spec_);
+    if (std::ranges::count(candidates_, nodes, &Candidate::nodes) > 0) return;
+    const auto is_in_it = [&](const cluster::DataClients& clients) {
+      return clients.rack && domain.targets.front() == "rack:" + *clients.rack;
+    };
+    if (std::ranges::any_of(spec_.workload.data_clients, is_in_it)) domain = named_one_by_one(nodes);
+    if (is_selected(settings_, kCrash)) {
+      add({.type = kCrash, .nodes = nodes},
+          {{"machine", true}, {"node", targets_of(domain)}, {"restart_after", duration_value(length_)}});
+    }
+    add_other_faults(nodes, domain);
+  }
+
+  [[nodiscard]] scenario::FailureDomain named_one_by_one(const std::vector<NodeId>& nodes) const {
+    scenario::FailureDomain domain{.has_brokers = std::ranges::any_of(nodes, cluster::is_broker)};
+    for (const NodeId node : nodes) domain.targets.push_back(scenario::numbered_target(node, spec_.coordination));
+    return domain;
+  }
+
+  void add_crashes(const std::vector<NodeId>& nodes, const Document& targets) {
     const bool models_disks = spec_.coordination == cluster::Coordination::kKraft;
     const auto crash = [&](Duration downtime, Document fields, Need need = Need::kNothing) {
       fields["node"] = targets;
       if (downtime > Duration{}) fields["restart_after"] = duration_value(downtime);
-      add({.type = kCrash, .need = need, .node = node}, std::move(fields));
+      add({.type = kCrash, .need = need, .nodes = nodes, .has_own_length = downtime != length_}, std::move(fields));
     };
     const Document killed = models_disks ? Document{{"unsynced", "kept"}} : Document::object();
     const Duration quick = std::min(kQuickRestart, length_);
@@ -102,7 +153,21 @@ class NodeFaults {
     if (models_disks) crash(quick, Document::object(), Need::kUnsyncedWrites);
     if (length_ > quick) crash(length_, killed);
     crash(length_, {{"machine", true}});
-    if (allows_permanent_crash_ && !cluster::is_broker(node)) crash({}, Document::object(), Need::kAllControllers);
+    if (allows_permanent_crash_ && !cluster::is_broker(nodes.front())) {
+      crash({}, Document::object(), Need::kAllControllers);
+    }
+  }
+
+  /// The phases of a flaky link follow from the length that it is generated for, and must not grow with a longer one.
+  void add_other_faults(const std::vector<NodeId>& nodes, const scenario::FailureDomain& domain) {
+    for (const scenario::DomainFaultType& type : scenario::domain_fault_types()) {
+      if (!is_selected(settings_, type.name) || type.name == kCrash || type.name == kCut) continue;
+      if (type.suitable({domain}, spec_).empty()) continue;
+      scenario::Dice dice(0, "explore");
+      const Trigger trigger = std::ranges::count(kDiskTypes, type.name) > 0 ? Trigger::kDisk : Trigger::kProcess;
+      add({.type = type.name, .trigger = trigger, .nodes = nodes},
+          type.generate(dice, targets_of(domain), detection_time(spec_)));
+    }
   }
 
   void add(Candidate candidate, Document fields) {
@@ -120,13 +185,13 @@ class NodeFaults {
 
 /// TCP retransmits a lost message. A late one delays the later messages of its connection too.
 std::array<Candidate, 3> link_candidates(Duration length) {
-  const cluster::BadLinkFault delay{.damage = {.latency = engine::Quantiles(length)}, .length = kOneInstant};
   return {{{.type = kCut, .trigger = Trigger::kLink, .action = cluster::CutFault{.length = length}, .lasts = length},
            {.type = kLostMessage,
             .trigger = Trigger::kArrival,
             .action = cluster::CutFault{.length = kOneInstant},
-            .lasts = kQuickRestart},
-           {.type = kLateMessage, .trigger = Trigger::kSend, .action = delay, .lasts = length}}};
+            .lasts = kQuickRestart,
+            .has_own_length = true},
+           {.type = kLateMessage, .trigger = Trigger::kSend, .action = delay_by(length), .lasts = length}}};
 }
 
 }  // namespace
@@ -165,6 +230,7 @@ Catalog::Catalog(const scenario::Scenario& scenario, const Document& document, c
                  const Settings& settings)
     : spec_(&scenario.clusters.front()),
       length_(settings.length.value_or(detection_time(*spec_))),
+      has_chosen_length_(settings.length.has_value()),
       step_(settings.step),
       skips_equivalent_(!settings.keeps_equivalent),
       candidates_(NodeFaults(scenario, settings, length_).read(document, path)) {
@@ -183,10 +249,30 @@ cluster::Target Catalog::end_of_link(NodeId node) const {
   return *target;  // NOLINT(bugprone-unchecked-optional-access): ENSURE has checked it
 }
 
+Duration Catalog::end_of(const Placement& placement) const {
+  return placement.at + placement.length.value_or(of(placement).lasts);
+}
+
+bool Catalog::is_extensible(const Placement& placement, const Placement& last) const {
+  return !of(placement).has_own_length && end_of(placement) > last.at;
+}
+
+std::vector<Placement> Catalog::lengthened(std::vector<Placement> faults, Duration length) const {
+  for (Placement& placement : faults) {
+    if (is_extensible(placement, faults.back())) placement.length = length;
+  }
+  return faults;
+}
+
 cluster::Fault Catalog::fault(const Placement& placement) const {
   const kraft::Time at(placement.at);
   cluster::Fault fault{.at = at, .action = of(placement).action, .latest = at};
-  if (of(placement).node != NodeId(-1)) return fault;
+  if (placement.length && of(placement).trigger == Trigger::kSend) {
+    fault.action = delay_by(*placement.length);
+  } else if (placement.length) {
+    set_length(fault.action, *placement.length);
+  }
+  if (!of(placement).nodes.empty()) return fault;
   const auto set_ends = [&](auto& action) {
     if constexpr (requires { action.both; }) {
       action.from = {end_of_link(placement.from)};
@@ -204,7 +290,7 @@ std::string Catalog::label(const Placement& placement) const {
   }
   const std::string link = line(end_of_link(placement.from)) + " -> " + line(end_of_link(placement.to));
   if (candidate.trigger == Trigger::kArrival) return "lose a message " + link;
-  return fmt::format("delay a message {} by {}", link, kraft::line(length_));
+  return fmt::format("delay a message {} by {}", link, kraft::line(end_of(placement) - placement.at));
 }
 
 }  // namespace kraftsim::explore

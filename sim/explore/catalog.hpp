@@ -33,9 +33,10 @@ struct Candidate {
   std::string_view type;
   Trigger trigger = Trigger::kProcess;
   Need need = Need::kNothing;
-  NodeId node{-1};                // of a process or a disk
+  std::vector<NodeId> nodes{};    // of a process, a shared machine or a rack; empty for a link
   cluster::FaultAction action{};  // that of a link lacks its ends
   Duration lasts{};               // until its effect is over
+  bool has_own_length = false;    // a quick restart, a lost message or a permanent crash, whose length is what it tests
 
   [[nodiscard]] bool is_permanent() const { return lasts == Duration{}; }
 };
@@ -47,6 +48,7 @@ struct Placement {
   std::uint32_t candidate = 0;
   NodeId from{-1};  // of a link; kClientNode stands for all clients
   NodeId to{-1};
+  std::optional<Duration> length{};  // in place of Candidate::lasts
 };
 
 class Catalog {
@@ -56,14 +58,21 @@ class Catalog {
           const Settings& settings);
 
   [[nodiscard]] const cluster::ClusterSpec& spec() const { return *spec_; }
-  /// Those of one node are adjacent, and those of links come last.
+  /// Those of single nodes come first, then those of machines and racks, and then those of links.
   [[nodiscard]] const std::vector<Candidate>& candidates() const { return candidates_; }
   [[nodiscard]] const Candidate& of(const Placement& placement) const { return candidates_.at(placement.candidate); }
   [[nodiscard]] bool has(std::string_view type) const;
-  /// How long its faults last.
+  /// How long its faults last, unless they are lengthened or have their own length.
   [[nodiscard]] Duration length() const { return length_; }
+  [[nodiscard]] bool has_chosen_length() const { return has_chosen_length_; }
   [[nodiscard]] std::optional<Duration> step() const { return step_; }
   [[nodiscard]] bool skips_equivalent() const { return skips_equivalent_; }
+
+  [[nodiscard]] Duration end_of(const Placement& placement) const;
+  /// Whether it can be lengthened, and is still in effect when the `last` fault of its run is placed.
+  [[nodiscard]] bool is_extensible(const Placement& placement, const Placement& last) const;
+  /// The faults of a run, with this length for each extensible one.
+  [[nodiscard]] std::vector<Placement> lengthened(std::vector<Placement> faults, Duration length) const;
 
   [[nodiscard]] cluster::Fault fault(const Placement& placement) const;
   /// The fault without its time: "pause controller:1 for 5s".
@@ -74,6 +83,7 @@ class Catalog {
 
   const cluster::ClusterSpec* spec_;
   Duration length_;
+  bool has_chosen_length_;
   std::optional<Duration> step_;
   bool skips_equivalent_;
   std::vector<Candidate> candidates_;

@@ -12,6 +12,7 @@
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/explore/search.hpp"
 #include "sim/measure/catalogue/queries.hpp"
+#include "sim/scenario/fault_aliases.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/mode_document.hpp"
 
@@ -80,14 +81,17 @@ std::vector<std::string> omitted_faults(const Catalog& catalog, const Settings& 
     std::vector<NodeId> omitted;
     const auto is_on = [&](NodeId node) {
       return std::ranges::any_of(catalog.candidates(), [&](const Candidate& candidate) {
-        return candidate.type == type && (candidate.node == node || candidate.node == NodeId(-1));
+        return candidate.type == type && (candidate.nodes.empty() || std::ranges::count(candidate.nodes, node) > 0);
       });
     };
     for (const cluster::NodeSpec& broker : catalog.spec().brokers) {
-      if (!is_on(cluster::partner_of(catalog.spec(), broker.id).value_or(broker.id))) omitted.push_back(broker.id);
+      if (!is_on(broker.id)) omitted.push_back(broker.id);
     }
     if (omitted.empty() || !catalog.has(type)) continue;
     notes.push_back(fmt::format("{} is not placed on brokers, because its effect there is not modelled.", type));
+  }
+  if (catalog.has("cut") && !catalog.spec().topics.empty() && catalog.spec().workload.data_clients.empty()) {
+    notes.emplace_back("The links of producers and consumers are not cut, because the scenario has none.");
   }
   return notes;
 }
@@ -112,6 +116,9 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
   std::vector<std::string> notes{
       timing_note(first.catalog()),
       fmt::format("Faults last {}, except for quick restarts and lost messages.", fmt::join(lengths, " and "))};
+  if (has_property || std::ranges::any_of(variants, [](const auto& variant) { return !variant->limits().empty(); })) {
+    notes.back() += " Where a limit could depend on the end of a fault, that placement is repeated with longer faults.";
+  }
   if (!first.scenario().faults.empty()) notes.back() += " The scenario's own faults are injected as well.";
   for (std::string& note : omitted_faults(first.catalog(), settings)) notes.push_back(std::move(note));
   const auto has_expectations = [](const auto& variant) { return variant->own_expectations() > 0; };
@@ -127,6 +134,32 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
   return notes;
 }
 
+/// What the run of one seed without a placed fault shows about the limits.
+struct Scouted {
+  Reach reach;
+  std::vector<scenario::ExpectationResult> expect;
+};
+
+/// `scouted` has an entry for each run of the plan.
+std::vector<std::string> untested_limits(const std::vector<std::unique_ptr<const Variant>>& variants, const Plan& plan,
+                                         const std::vector<Scouted>& scouted, const Settings& settings) {
+  std::vector<std::string> untested;
+  for (std::size_t mode = 0; mode < variants.size(); ++mode) {
+    Reach reach;
+    for (std::size_t i = 0; i < plan.runs.size(); ++i) {
+      if (plan.runs[i].mode == mode) reach.add(scouted[i].reach);
+    }
+    for (const Limit& limit : variants[mode]->limits()) {
+      for (const std::string& type : settings.types) {
+        if (reach.tests(type, *limit.expected, variants[mode]->spec().coordination)) continue;
+        untested.push_back(
+            fmt::format("{}: {} for {}", plan.modes[mode], type, scouted[mode].expect.at(limit.index).text));
+      }
+    }
+  }
+  return untested;
+}
+
 }  // namespace
 
 std::string seeds_text(const scenario::SeedList& seeds) {
@@ -139,6 +172,7 @@ Exploration::Exploration(std::string_view text, std::string path, const scenario
       only_(options.only),
       settings_(std::move(settings)),
       scenario_(scenario::read_text(text, path_, options)) {
+  for (std::string& type : settings_.types) type = scenario::resolve_fault_alias(type, fault_types());
   check_settings(settings_, scenario_.duration);
   for (const cluster::Coordination mode : scenario_.coordination) {
     variants_.push_back(
@@ -189,6 +223,7 @@ std::optional<Plan> Exploration::plan(const scenario::SeedList& seeds, const Sea
     throw OptionError("seeds", fmt::format("expected at most {} seeds, got {}", kMostSeeds, line(seeds)));
   }
   Plan plan = empty_plan(seeds, options);
+  std::vector<Scouted> scouted(plan.runs.size());
   try {
     scenario::Workers workers(plan.runs.size(), options.keep_going);
     workers.work(options.jobs, [&](std::uint64_t number) {
@@ -200,7 +235,8 @@ std::optional<Plan> Exploration::plan(const scenario::SeedList& seeds, const Sea
       run.equivalent = instants.equivalent;
       run.ended_early = instants.ended_early;
       const Branch whole = trunk.finish();
-      run.settles = !whole.settled.pending;
+      run.settles = whole.settled.pending.empty();
+      scouted[number] = {instants.reach, whole.run.expect};
       if (cluster::uses_external_engine(variants_[run.mode]->spec()) && run.seed == seeds.first) {
         plan.engine_builds = whole.run.engine_builds;
         plan.engine_release = whole.run.engine_release;
@@ -210,6 +246,7 @@ std::optional<Plan> Exploration::plan(const scenario::SeedList& seeds, const Sea
   } catch (const Stopped&) {
     return std::nullopt;
   }
+  plan.untested_limits = untested_limits(variants_, plan, scouted, settings_);
   return plan;
 }
 

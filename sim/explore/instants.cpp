@@ -19,9 +19,15 @@ constexpr Duration kNextInstant{1};
 
 /// The versions of all subjects after one instant. A version is a sum, so the order of its terms does not matter.
 struct Versions {
-  std::map<NodeId, std::uint64_t> traffic;  // the connections and messages of each node
-  std::map<Link, std::uint64_t> links;      // only those that a fault can name
+  std::map<NodeId, std::uint64_t> traffic{};  // the connections and messages of each node
+  std::map<Link, std::uint64_t> links{};      // only those that a fault can name
 };
+
+/// The client that has created the initial topics does not count, although its connections remain.
+bool has_clients(const cluster::Workload& workload) {
+  return !workload.data_clients.empty() || !workload.create_topics.empty() || !workload.administration.empty() ||
+         !workload.quorum_changes.empty() || !workload.partition_changes.empty();
+}
 
 class Scout {
  public:
@@ -31,7 +37,8 @@ class Scout {
         catalog_(catalog),
         window_(window),
         wanted_(wanted),
-        zero_(run.began().value_or(kraft::Time{})) {}
+        zero_(run.began().value_or(kraft::Time{})),
+        links_(all_links()) {}
 
   Instants search(Stepper& stepper) && {
     Duration now = window_.from - kNextInstant;
@@ -95,12 +102,30 @@ class Scout {
     if (from == to || !can_be_named(from) || !can_be_named(to) || !cluster::can_be_linked(from, to))
       return std::nullopt;
     const bool is_between_nodes = !cluster::is_client(from) && !cluster::is_client(to);
+    if (!is_between_nodes && !has_clients(catalog_.spec().workload)) return std::nullopt;
     if (is_between_nodes && cluster::partner_of(catalog_.spec(), from) == to) return std::nullopt;
     return link;
   }
 
+  /// Each with version 0. Those of clients exist only if the scenario has producers or consumers.
+  [[nodiscard]] std::map<Link, std::uint64_t> all_links() const {
+    std::map<Link, std::uint64_t> links;
+    if (std::ranges::count(catalog_.candidates(), Candidate::Trigger::kLink, &Candidate::trigger) == 0) return links;
+    std::vector<NodeId> ends;
+    if (!catalog_.spec().workload.data_clients.empty()) ends.push_back(cluster::kClientNode);
+    for (const auto* nodes : {&catalog_.spec().coordinators, &catalog_.spec().brokers}) {
+      for (const cluster::NodeSpec& node : *nodes) ends.push_back(node.id);
+    }
+    for (const NodeId from : ends) {
+      for (const NodeId to : ends) {
+        if (const std::optional<Link> link = link_between(from, to)) links.emplace(*link, 0);
+      }
+    }
+    return links;
+  }
+
   [[nodiscard]] Versions versions(Duration now) const {
-    Versions all;
+    Versions all{.links = links_};
     const auto add = [&](NodeId from, NodeId to, std::uint64_t version) {
       all.traffic[from] += version;
       all.traffic[to] += version;
@@ -120,7 +145,7 @@ class Scout {
 
   [[nodiscard]] std::uint64_t version_of(const Candidate& candidate, Versions& all) const {
     std::uint64_t version = 0;
-    for (const NodeId node : world_.sharing(candidate.node)) {
+    for (const NodeId node : candidate.nodes) {
       const bool is_of_disk = candidate.trigger == Candidate::Trigger::kDisk;
       version += is_of_disk ? world_.disk_version(node) : world_.process_version(node) + all.traffic[node];
     }
@@ -129,12 +154,12 @@ class Scout {
 
   [[nodiscard]] bool applies(const Candidate& candidate) const {
     const auto runs = [&](NodeId node) { return world_.process(node) != world::ProcessState::kDown; };
-    if (!runs(candidate.node)) return false;
+    if (std::ranges::none_of(candidate.nodes, runs)) return false;
     switch (candidate.need) {
       case Candidate::Need::kNothing: break;
       case Candidate::Need::kUnsyncedWrites:
         if (!catalog_.skips_equivalent()) break;
-        return std::ranges::any_of(world_.sharing(candidate.node),
+        return std::ranges::any_of(candidate.nodes,
                                    [&](NodeId node) { return run_.plane().has_unsynced_writes(node); });
       case Candidate::Need::kAllControllers:
         return std::ranges::all_of(catalog_.spec().coordinators, runs, &cluster::NodeSpec::id);
@@ -150,7 +175,7 @@ class Scout {
         for (const auto& [link, version] : all.links) {
           place_if_changed({.at = at, .candidate = index, .from = link.first, .to = link.second}, version);
         }
-      } else if (candidate.node != NodeId(-1)) {
+      } else if (!candidate.nodes.empty()) {
         const auto version = applies(candidate) ? std::optional(version_of(candidate, all)) : std::nullopt;
         place_if_changed({.at = at, .candidate = index}, version);
       }
@@ -194,6 +219,11 @@ class Scout {
 
   /// Returns its index in the result, if it is wanted.
   std::optional<std::size_t> add(const Placement& placement) {
+    const Candidate& candidate = catalog_.of(placement);
+    for (const NodeId node : candidate.nodes) found_.reach.add(candidate.type, node);
+    if (candidate.nodes.empty()) {
+      for (const NodeId end : {placement.from, placement.to}) found_.reach.add(candidate.type, end);
+    }
     const std::uint64_t number = found_.count++;
     if (number < wanted_.first || number >= wanted_.end) return std::nullopt;
     found_.placements.push_back(placement);
@@ -206,6 +236,7 @@ class Scout {
   Window window_;
   scenario::Positions wanted_;
   kraft::Time zero_;
+  std::map<Link, std::uint64_t> links_;
   std::vector<world::MessageInFlight> messages_;
   std::map<std::tuple<std::uint32_t, NodeId, NodeId>, Last> last_;
   std::size_t open_ = 0;  // entries of `last_` that have an index

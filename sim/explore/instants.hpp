@@ -3,13 +3,15 @@
 // The subject of a fault of a node is its process, its connections and the messages in flight from and to it. That of
 // a cut is the connections and messages of the link, and that of a disk fault the pending writes. Between two changes,
 // all placements of a fault find the same state, so only the first is kept. With a step, each multiple of it counts
-// as a change too.
+// as a change too. A link between two nodes is cut even if it has no connection, because it stands for the replication
+// that is not simulated without producers, and for the connections that are opened later.
 #pragma once
 
 #include <cstdint>
 #include <vector>
 
 #include "sim/explore/catalog.hpp"
+#include "sim/explore/reach.hpp"
 #include "sim/explore/stepping.hpp"
 #include "sim/swarm/parts.hpp"
 
@@ -27,6 +29,7 @@ struct Instants {
   std::uint64_t count = 0;       // of all placements
   std::uint64_t equivalent = 0;  // the placements that a fault after every event of the cluster would add
   bool ended_early = false;      // the run ended within the window
+  Reach reach{};
 };
 
 /// Advances `run`, which has begun and has not passed the start of the window. Placements are numbered from 0. The

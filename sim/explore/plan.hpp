@@ -45,6 +45,8 @@ struct Plan {
   std::vector<PlannedRun> runs;
   std::vector<external::EngineBuild> engine_builds{};  // of the first run
   bool has_default_metrics = false;
+  /// Each requested fault type that has reached no node that a limit concerns, with that limit.
+  std::vector<std::string> untested_limits{};
 
   /// Whether a report has a maximum of 0 for this metric. By default, it has that only for the outages.
   [[nodiscard]] bool reports_zero(const measure::Metric& metric) const {

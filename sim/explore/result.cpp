@@ -48,7 +48,10 @@ void combine(Worst& total, const Worst& later) {
   if (later.value > total.value) {
     total.value = later.value;
     total.example = later.example;
+    total.example_lasts = later.example_lasts;
   }
+  if (total.lasting == 0) total.first_lasting = later.first_lasting;
+  total.lasting += later.lasting;
   for (const auto& [type, points] : later.series) {
     for (const auto& [interval, point] : points) add_point(total.series[type], interval, point);
   }

@@ -59,17 +59,31 @@ struct Point {
   std::int64_t value = 0;
   bool is_lower_bound = false;
   std::string fault{};
+  bool lasts = false;  // until the failure ends
 };
 
 /// The maximum of one metric in one metadata mode.
 struct Worst {
   static constexpr std::int64_t kIntervals = 300;  // into which a plot divides the window
 
+  /// The interval of a time within a window.
+  [[nodiscard]] static std::int64_t interval_of(std::int64_t at_ns, std::int64_t from_ns, std::int64_t to_ns) {
+    return (at_ns - from_ns) / ((to_ns - from_ns) / kIntervals + 1);
+  }
+
   std::uint64_t runs = 0;          // that have a value
   std::uint64_t lower_bounds = 0;  // those in which the true value may be larger
   std::int64_t value = 0;
-  Example example;                                              // the first run with that value
-  std::map<std::string, std::map<std::int64_t, Point>> series;  // by fault type and interval, the largest value
+  Example example;  // the first run with that value
+  /// By fault type and interval, the largest value. That can be of an earlier placement, which stands for equivalent
+  /// ones in the whole interval.
+  std::map<std::string, std::map<std::int64_t, Point>> series;
+  // ---- the value grew until the failure ended, so a longer fault would give a larger one ----
+  bool example_lasts = false;
+  std::uint64_t lasting = 0;                 // runs
+  std::vector<std::string> first_lasting{};  // the faults of the first, as Example::faults
+
+  [[nodiscard]] bool is_lower_bound() const { return lower_bounds > 0 || lasting > 0; }
 };
 
 struct Result {

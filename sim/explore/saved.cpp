@@ -35,8 +35,8 @@ KRAFTSIM_SAVED_MEMBERS(Occurrences, runs, text, first, reason)
 KRAFTSIM_SAVED_MEMBERS(FailingWindow, seed, after, from_ns, to_ns)
 KRAFTSIM_SAVED_MEMBERS(FailingFault, placements, width_ns, windows, has_more_windows)
 KRAFTSIM_SAVED_MEMBERS(FailureGroup, first, first_faults, placements, faults)
-KRAFTSIM_SAVED_MEMBERS(Point, at_ns, value, is_lower_bound, fault)
-KRAFTSIM_SAVED_MEMBERS(Worst, runs, lower_bounds, value, example, series)
+KRAFTSIM_SAVED_MEMBERS(Point, at_ns, value, is_lower_bound, fault, lasts)
+KRAFTSIM_SAVED_MEMBERS(Worst, runs, lower_bounds, value, example, series, example_lasts, lasting, first_lasting)
 KRAFTSIM_SAVED_MEMBERS(Result, baselines, first_placements, second_placements, recoveries, passed, events, digest,
                        by_type, failures, inconclusive, known_bugs, passed_with, not_modelled, decided, worst)
 KRAFTSIM_SAVED_MEMBERS(PlannedRun, seed, mode, placements, equivalent, ended_early, settles)
@@ -47,6 +47,7 @@ KRAFTSIM_SAVED_MEMBERS(Plan, name, identity, seeds, modes, types, metrics, from_
 Document saved_plan(const Plan& plan) {
   Document json = plan;
   if (plan.has_default_metrics) json["has_default_metrics"] = true;
+  if (!plan.untested_limits.empty()) json["untested_limits"] = plan.untested_limits;
   for (const external::EngineBuild& build : plan.engine_builds) {
     json["engine_builds"].push_back(
         {{"release", build.release}, {"local", build.is_local}, {"program", build.program}});
@@ -57,6 +58,7 @@ Document saved_plan(const Plan& plan) {
 Plan parse_plan(const Document& json) {
   Plan plan = json.get<Plan>();
   plan.has_default_metrics = json.value("has_default_metrics", false);
+  plan.untested_limits = json.value("untested_limits", std::vector<std::string>());
   for (const Document& build : json.value("engine_builds", Document::array())) {
     plan.engine_builds.push_back(
         {.release = build.at("release"), .program = build.at("program"), .is_local = build.at("local")});
@@ -69,13 +71,25 @@ std::string part_text(const Part& part) {
   return json.dump(-1, ' ', false, Document::error_handler_t::replace);
 }
 
+/// Adds the members that release 0.5.0 did not save.
+static void add_newer_members(Document& result) {
+  for (const char* const name : {"inconclusive", "known_bugs", "passed_with", "not_modelled"}) {
+    for (const auto& [key, these] : result.at(name).items()) these.emplace("reason", Document::array({"", key}));
+  }
+  for (Document& metrics : result.at("worst")) {
+    for (Document& worst : metrics) {
+      if (worst.contains("lasting")) continue;
+      worst.update({{"example_lasts", false}, {"lasting", 0}, {"first_lasting", Document::array()}});
+      for (Document& points : worst.at("series")) {
+        for (Document& entry : points) entry.at(1)["lasts"] = false;
+      }
+    }
+  }
+}
+
 Part parse_part(std::string_view text) {
   Document json = scenario::parse_document(text);
-  // Release 0.5.0 saved no typed reasons.
-  for (const char* const name : {"inconclusive", "known_bugs", "passed_with", "not_modelled"}) {
-    for (const auto& [key, these] : json.at("result").at(name).items())
-      these.emplace("reason", Document::array({"", key}));
-  }
+  add_newer_members(json.at("result"));
   return {{json.at("first"), json.at("end")}, json.at("result").get<Result>()};
 }
 

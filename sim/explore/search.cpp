@@ -8,6 +8,7 @@
 #include <mutex>
 #include <utility>
 
+#include "sim/explore/lengthening.hpp"
 #include "sim/support/workers.hpp"
 
 namespace kraftsim::explore {
@@ -44,7 +45,6 @@ class Search {
   [[nodiscard]] Tally tally_of(const PlannedRun& run) const {
     Tally tally{.plan = &plan_,
                 .variant = variants_[run.mode].get(),
-                .window = window(),
                 .property = options_.property,
                 .expects_settling = run.settles};
     for (const std::string& name : plan_.metrics) tally.metrics.push_back(measure::find_metric(name));
@@ -58,10 +58,15 @@ class Search {
   }
 
   /// A property that raises an exception stops the search, and its run must not count as passed.
-  [[nodiscard]] Branch evaluated(const Tally& tally, Branch branch) const {
+  void evaluate(const Tally& tally, Branch& branch) const {
     tally.evaluate(branch);
     if (!keep_going_()) throw Stopped();
-    return branch;
+  }
+
+  [[nodiscard]] Decision decided(const Tally& tally, const Trunk& trunk, Branch first) const {
+    Decision decision = decide(tally, trunk, std::move(first), [&](Branch& branch) { evaluate(tally, branch); });
+    if (!keep_going_()) throw Stopped();
+    return decision;
   }
 
   /// The time until which the fault of a failed branch fails. The state is the same until the next placement, but the
@@ -69,7 +74,11 @@ class Search {
   [[nodiscard]] Duration end_of_failure(const Tally& tally, const Trunk& trunk, const Branch& failed) const {
     const Placement& placement = failed.placements.back();
     const auto fails = [&](Duration at) {
-      return evaluated(tally, trunk.branch_later(placement, at)).run.invariant == failed.run.invariant;
+      std::vector<Placement> faults = failed.placements;
+      faults.back().at = at;
+      Branch later = trunk.repeat(std::move(faults));
+      evaluate(tally, later);
+      return later.run.invariant == failed.run.invariant;
     };
     Duration failing = placement.at;
     Duration passing = placement.until - Duration(1);
@@ -82,11 +91,12 @@ class Search {
   }
 
   void count(const Tally& tally, Trunk& trunk, const Placement& placement, Result& result) const {
-    Branch branch = evaluated(tally, trunk.branch(placement));
+    auto [branch, shorter] = decided(tally, trunk, trunk.branch(placement));
     if (branch.run.verdict == scenario::Verdict::kViolated) {
       branch.placements.back().until = end_of_failure(tally, trunk, branch);
     }
     tally.count(branch, result);
+    for (const Branch& passed : shorter) tally.count_findings(passed, result);
   }
 
   /// Returns false if the work was stopped.
@@ -131,7 +141,8 @@ class Search {
       Part part{{positions.first, positions.first + 1}, {}};
       const Tally tally = tally_of(run);
       const auto count_baseline = [&] {
-        tally.count(evaluated(tally, trunk_of(run, {}, stepper).finish()), part.result);
+        const Trunk trunk = trunk_of(run, {}, stepper);
+        tally.count(decided(tally, trunk, trunk.finish()).branch, part.result);
       };
       if (completes(count_baseline)) deliver(part);
       return part.positions.end;
@@ -191,8 +202,7 @@ class Search {
     Stepper stepper(keep_going_);
     const Placement first = trunk_of(run, {}, stepper).instants(window(), {number, number + 1}).placements.at(0);
     Trunk trunk = trunk_of(run, {first}, stepper);
-    Branch alone = trunk.finish();
-    tally.evaluate(alone);
+    const Branch alone = decided(tally, trunk, trunk.finish()).branch;
     // A failure of the first fault alone is reported at depth 1, and a second fault would only repeat it.
     bool has_more = alone.run.verdict == scenario::Verdict::kHeld;
     const Window recovery{first.at + Duration(1), has_more ? trunk.recovery_time() : Duration{}};

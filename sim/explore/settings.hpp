@@ -20,7 +20,7 @@ struct Settings {
   // The window in which the first fault is placed, from time 0 of the scenario. It excludes `to`.
   Duration from{};
   std::optional<Duration> to{};      // none: the scenario's duration
-  std::optional<Duration> length{};  // of a fault; none: derived from the cluster's timeouts
+  std::optional<Duration> length{};  // of a fault; none: derived from the cluster's timeouts and the limits
   std::optional<Duration> step{};    // faults of nodes and links are also placed this often; none: see Variant
   Duration settle = std::chrono::seconds(60);  // the time to recover, after the faults and the scenario's duration
   std::int64_t depth = 1;                      // faults per run, 1 or 2
@@ -39,7 +39,8 @@ struct Settings {
       {"faults", &settings.types, "TYPE,...", "place only these of " + fault_types_help()},
       {"from", &settings.from, "TIME", "start of the window for the first fault", "start"},
       {"to", &settings.to, "TIME", "end of that window (default: the scenario's duration)", "end"},
-      {"length", &settings.length, "DURATION", "how long a fault lasts (default: longer than the failure detection)"},
+      {"length", &settings.length, "DURATION",
+       "how long a fault lasts (default: until it is detected, and longer if a limit needs that)"},
       {"step", &settings.step, "DURATION",
        "also place faults this often between events (default: 10ms with expectations)"},
       {"settle", &settings.settle, "DURATION", "simulated time to recover, beyond the faults and the duration"},

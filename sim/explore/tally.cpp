@@ -26,17 +26,26 @@ class Counter {
   void count() {
     count_run();
     switch (run_.verdict) {
-      case Verdict::kHeld: count_pass(); break;
+      case Verdict::kHeld: result_.passed += branch_.placements.empty() ? 0U : 1U; break;
       case Verdict::kInconclusive: count_inconclusive(); break;
       case Verdict::kViolated: count_failure(); break;
     }
+    count_findings(/*is_superseded=*/false);
+  }
+
+  void count_findings(bool is_superseded) {
+    result_.events += run_.events;
+    result_.digest += run_.digest;
+    if (run_.verdict == Verdict::kHeld) count_caveats();
     for (const check::KnownBugHit& hit : run_.known_bugs) note(result_.known_bugs, hit.name, hit.summary);
     for (const measure::NotModelled& gap : run_.measures.not_modelled)
       note(result_.not_modelled, line(gap.mechanism), gap.text);
     for (std::size_t i = 0; i < std::min(run_.expect.size(), tally_.variant->own_expectations()); ++i) {
       result_.decided[in_mode(run_.expect[i].text)] += run_.expect[i].held ? 1U : 0U;
     }
-    for (const measure::Metric* metric : tally_.metrics) count_value(*metric);
+    for (const measure::Metric* metric : tally_.metrics) {
+      if (!is_superseded || !branch_.lasts_until_failure_ends(*metric)) count_value(*metric);
+    }
   }
 
  private:
@@ -70,8 +79,6 @@ class Counter {
     const std::size_t depth = branch_.placements.size();
     ++(depth == 0 ? result_.baselines : depth == 1 ? result_.first_placements : result_.second_placements);
     if (depth > 0) ++result_.by_type[std::string(catalog_.of(branch_.placements.back()).type)];
-    result_.events += run_.events;
-    result_.digest += run_.digest;
   }
 
   [[nodiscard]] bool is_final_exit(const measure::Entry& entry) const {
@@ -81,8 +88,7 @@ class Counter {
     return entry.kind == measure::Kind::kProcessEnded && std::ranges::any_of(run_.measures.processes, stays_down);
   }
 
-  void count_pass() {
-    if (!branch_.placements.empty()) ++result_.passed;
+  void count_caveats() {
     if (const auto loss = measure::data_loss(run_.measures)) note(result_.passed_with, line(*loss), title(*loss));
     if (std::ranges::any_of(run_.measures.events, [&](const measure::Entry& entry) { return is_final_exit(entry); })) {
       note(result_.passed_with, "exit", "a process that exited by itself and was not restarted");
@@ -116,6 +122,15 @@ class Counter {
     return in_mode(fmt::format("{}; {}; {}", invariant, bug, detail));
   }
 
+  [[nodiscard]] bool exceeds_limit_until_failure_ends() const {
+    const auto lasts = [&](const Limit& limit) {
+      const measure::Metric* const metric = measure::find_metric(limit.expected->metric);
+      return metric != nullptr && run_.expect.at(limit.index).held == false &&
+             branch_.lasts_until_failure_ends(*metric);
+    };
+    return run_.invariant == "Expectation" && std::ranges::any_of(tally_.variant->limits(), lasts);
+  }
+
   void count_failure() {
     const auto [entry, is_new] = result_.failures.try_emplace(cause());
     FailureGroup& group = entry->second;
@@ -123,6 +138,7 @@ class Counter {
       scenario::Document document = tally_.variant->document_of(branch_);
       if (run_.invariant == scenario::kPropertyFailure) document["replay"]["property"] = tally_.property->name;
       group.first = scenario::failure_of(std::move(document), run_);
+      if (exceeds_limit_until_failure_ends()) group.first.detail += "; it lasts until the failure ends";
       group.first_faults = faults();
     }
     if (branch_.placements.empty()) return;
@@ -138,18 +154,28 @@ class Counter {
     if (samples.empty()) return;
     const std::int64_t value = std::ranges::max(samples, {}, &measure::Sample::value).value;
     const bool is_open = std::ranges::any_of(samples, &measure::Sample::open) || is_lower_bound(metric, run_.measures);
+    const bool lasts = value > 0 && branch_.lasts_until_failure_ends(metric);
     Worst& worst = result_.worst[line(run_.coordination)][std::string(metric.name)];
     if (worst.runs++ == 0 || value > worst.value) {
       worst.value = value;
+      worst.example_lasts = lasts;
       if (value > 0 || tally_.plan->reports_zero(metric)) worst.example = example();
     }
     if (is_open) ++worst.lower_bounds;
+    if (lasts && worst.lasting++ == 0) worst.first_lasting = faults();
     if (branch_.placements.size() != 1) return;
     const Placement& placement = branch_.placements.front();
-    const Duration interval = (tally_.window.to - tally_.window.from) / Worst::kIntervals + Duration(1);
+    const auto interval_of = [&](Duration at) {
+      return Worst::interval_of(at.count(), tally_.plan->from_ns, tally_.plan->to_ns);
+    };
     if (label_.empty()) label_ = catalog_.label(placement);
-    add_point(worst.series[std::string(catalog_.of(placement).type)], (placement.at - tally_.window.from) / interval,
-              {placement.at.count(), value, is_open, label_});
+    const Point point{placement.at.count(), value, is_open, label_, lasts};
+    const std::int64_t first = interval_of(placement.at);
+    const std::int64_t end = interval_of(placement.until) + (placement.until.count() == tally_.plan->to_ns ? 1 : 0);
+    std::map<std::int64_t, Point>& points = worst.series[std::string(catalog_.of(placement).type)];
+    for (std::int64_t interval = first; interval == first || (value > 0 && interval < end); ++interval) {
+      add_point(points, interval, point);
+    }
   }
 
   const Tally& tally_;
@@ -169,14 +195,23 @@ void Tally::evaluate(Branch& branch) const {
   // A placement need not cause what an expectation measures: a follower's crash causes no failover. The exploration is
   // inconclusive only if no placement has a value.
   if (run.only_lacks_samples()) run.set_passed();
+  const std::optional<measure::Availability>& availability = run.measures.availability;
+  if (run.reason.code == scenario::ReasonCode::kLowerBound && availability && availability->longest_at_least) {
+    run.detail += R"(; a leader removes a lagging follower from the ISR only with producers or "recovery": {})";
+  }
   if (run.verdict != Verdict::kHeld) return;
   if (property != nullptr && property->apply(variant->document_of(branch), run) != Verdict::kHeld) return;
   // With a node down for good, some partitions may never recover. Only the liveness check knows what must.
   const auto is_permanent = [&](const Placement& each) { return variant->catalog().of(each).is_permanent(); };
-  if (!expects_settling || !branch.settled.pending || std::ranges::any_of(branch.placements, is_permanent)) return;
-  const std::string pending(describe(*branch.settled.pending));
-  run.set_inconclusive({scenario::ReasonCode::kNotSettled, pending},
-                       fmt::format("{} after {} without faults", pending, kraft::line(variant->settle())));
+  const std::vector<scenario::Pending>& pending = branch.settled.pending;
+  if (!expects_settling || pending.empty() || std::ranges::any_of(branch.placements, is_permanent)) return;
+  run.set_inconclusive({scenario::ReasonCode::kNotSettled, describe(pending.front().kind)},
+                       fmt::format("after {} without faults, {}", kraft::line(variant->settle()),
+                                   describe(pending, variant->spec().naming())));
+}
+
+void Tally::count_findings(const Branch& branch, Result& result) const {
+  Counter(*this, branch, result).count_findings(/*is_superseded=*/true);
 }
 
 void Tally::count(const Branch& branch, Result& result) const { Counter(*this, branch, result).count(); }

@@ -14,7 +14,6 @@ namespace kraftsim::explore {
 struct Tally {
   const Plan* plan = nullptr;
   const Variant* variant = nullptr;
-  Window window{};
   std::vector<const measure::Metric*> metrics{};
   const scenario::UserProperty* property = nullptr;
   /// The run without a placed fault settles. Only then is it a finding that a branch does not.
@@ -24,6 +23,8 @@ struct Tally {
   void evaluate(Branch& branch) const;
   /// The branch has been evaluated.
   void count(const Branch& branch, Result& result) const;
+  /// Of a branch that has passed, and whose placement is counted with a longer fault. Only its final values count.
+  void count_findings(const Branch& branch, Result& result) const;
 };
 
 }  // namespace kraftsim::explore

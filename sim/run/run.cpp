@@ -153,12 +153,6 @@ void Run::set_duration(Duration duration) {
   ends_at_ = *began_ + duration;
 }
 
-bool Run::has_recovered() const {
-  if (!strokes_.over() || load_.awaits_quorum_change() || !has_active_controller(*plane_)) return false;
-  // An idle cluster in a migration may commit nothing.
-  return spec_->coordination == Coordination::kMigration || recovery_.live_at(*plane_);
-}
-
 void Run::begin() {
   world::World& world = plane_->world();
   const Time start = world.now() + begin_warm_up(*scenario_, *spec_, stream_seed_, *plane_);

@@ -22,6 +22,7 @@
 #include "sim/run/page_caches.hpp"
 #include "sim/run/partition_changes.hpp"
 #include "sim/run/pauses.hpp"
+#include "sim/run/pending.hpp"
 #include "sim/run/recovery.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/strokes.hpp"
@@ -115,9 +116,8 @@ class Run {
   /// No fault is in effect, due or waiting, and every rolling restart has completed or given up. Faults without an end
   /// count as over once they are injected.
   [[nodiscard]] bool faults_are_over() const { return strokes_.over(); }
-  /// The faults are over, a controller has committed since, the reachable voters have caught up, and no change of the
-  /// quorum is pending. Says nothing of brokers and clients.
-  [[nodiscard]] bool has_recovered() const;
+  /// What the cluster has not finished; empty once it has settled. Requires that the run has begun.
+  [[nodiscard]] std::vector<Pending> pending(PendingScope scope) const;
   /// Increases whenever processes have started, exited, paused or resumed.
   [[nodiscard]] std::uint64_t process_changes() const { return process_changes_; }
   /// The faults have had their time, and a core is healed for good (healing.hpp): no fault strikes any more.

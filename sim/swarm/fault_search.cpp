@@ -9,6 +9,7 @@
 
 #include "sim/cluster/faults/fault_words.hpp"
 #include "sim/cluster/recovery_spec.hpp"
+#include "sim/scenario/fault_aliases.hpp"
 #include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/mode_document.hpp"
@@ -22,7 +23,8 @@ using std::chrono::seconds;
 constexpr std::int64_t kMostOverlap = 10;
 constexpr Duration kLongestSettle = std::chrono::hours(6);
 
-void check(const FaultSearchSettings& settings) {
+/// With the aliases of its fault types resolved.
+FaultSearchSettings checked(FaultSearchSettings settings) {
   if (settings.overlap < 1 || settings.overlap > kMostOverlap) {
     throw OptionError("overlap", fmt::format("expected a number from 1 to {}, got {}", kMostOverlap, settings.overlap));
   }
@@ -30,10 +32,12 @@ void check(const FaultSearchSettings& settings) {
     throw OptionError("settle", "expected a duration from 1s to 6h, got " + duration_value(settings.settle));
   }
   const std::vector<std::string_view> known = searched_fault_types();
-  for (const std::string& type : settings.types) {
+  for (std::string& type : settings.types) {
+    type = resolve_fault_alias(type, known);
     if (std::ranges::count(known, type) > 0) continue;
     throw OptionError("faults", fmt::format("expected some of {}, got '{}'", fmt::join(known, ", "), type));
   }
+  return settings;
 }
 
 }  // namespace
@@ -52,7 +56,7 @@ FaultSearch::FaultSearch(std::string_view text, std::string path, const ReadOpti
       only_(options.only),
       settings_(std::move(settings)),
       scenario_(read_text(text, path_, options)) {
-  fault_search::check(settings_);
+  settings_ = fault_search::checked(std::move(settings_));
   for (const Coordination coordination : scenario_.coordination) {
     modes_.push_back(prepare(mode_document(text, path_, options, coordination), coordination));
   }

@@ -62,6 +62,7 @@ void add_options(Options& options) {
       "write the imported scenario to this file, as 'kraftsim import --out' does");
   add("anonymise", po::bool_switch(), "hide the names in imported files; requires --save-scenario");
   add("all", po::bool_switch(), "also list every failure, warning and note");
+  add("verbose", po::bool_switch(), "the same as --all");
   add("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
   add_html_option(options);
   add_result_options(options);
@@ -142,7 +143,7 @@ void print_runs(const report::AssessmentReport& found, const scenario::ReadOptio
       options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
       const scenario::RunResult run = scenario::run(subject, mode.mode, row.seed, options);
       if (interrupted()) return;
-      print("\n" + report::run_text(found.build, subject, {run}, text_options(arguments)));
+      print("\n" + report::run_text(found.build, subject, {run}, {.colour = text_options(arguments).colour}));
     }
   }
 }
@@ -168,9 +169,9 @@ int assess_and_report(const Arguments& arguments) {
   const std::optional<OutputFile> page = html(arguments);
 
   const report::AssessmentReport found = simulate(std::move(input), read, options, flag(arguments, "quiet"));
-  print(format(arguments) == Format::kJson ? report::assessment_json(found)
-                                           : report::assessment_text(found, {.colour = text_options(arguments).colour,
-                                                                             .all = flag(arguments, "all")}));
+  const report::AssessmentTextOptions style{.colour = text_options(arguments).colour,
+                                            .all = flag(arguments, "all") || flag(arguments, "verbose")};
+  print(format(arguments) == Format::kJson ? report::assessment_json(found) : report::assessment_text(found, style));
   if (!options.only.empty() && format(arguments) == Format::kText) print_runs(found, read, arguments);
   if (junit) junit->write(report::assessment_junit(found));
   if (page) page->write(report::assessment_page(found));

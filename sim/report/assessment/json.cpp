@@ -36,7 +36,9 @@ Document figures_json(const assess::Figures& figures) {
           {"librdkafka_outage_ns", figures.librdkafka_outage.count()},
           {"recovery_ns", or_null(figures.recovery)},
           {"lost_acks_1_records", figures.lost_acks_1_records},
-          {"failed_records", figures.failed_records}};
+          {"failed_records", figures.failed_records},
+          {"java_lasting", figures.java_lasting},
+          {"librdkafka_lasting", figures.librdkafka_lasting}};
 }
 
 Document override_json(const scenario::Override& change) {

@@ -88,7 +88,7 @@ std::string stats_html(const assess::ModeAssessment& mode) {
                      stat("Data loss", loses_data ? "yes" : "none", loses_data),
                      stat("Longest partition outage", cells[2], figures.partitions_lasting > 0),
                      stat("Longest controller outage", cells[3], figures.quorum_lasting),
-                     stat("Longest client stall", cells[4], false));
+                     stat("Longest client stall", cells[4], figures.clients_lasting()));
 }
 
 /// The rows that count towards the verdict come first. All bars have the same scale.
@@ -113,12 +113,12 @@ std::string ranking_html(const AssessmentReport& report, const assess::ModeAsses
           badge(tone_of(status_of(row)), status_mark(status_of(row))), markup_text(row.title),
           outage("Partition", cells[2], row.worst.partition_outage, row.worst.partitions_lasting > 0),
           outage("Controller", cells[3], row.worst.controller_outage, row.worst.quorum_lasting),
-          outage("Clients", cells[4], row.worst.client_outage, false), details_html(row_details(report, mode, row)));
+          outage("Clients", cells[4], row.worst.client_outage, row.worst.clients_lasting()),
+          details_html(row_details(report, mode, row)));
     }
   }
   return html +
-         "<p class=\"faint\"><small>Each value is the worst over all seeds. A lasting outage continues until the "
-         "failure ends. "
+         "<p class=\"faint\"><small>Each value is the worst over all seeds. "
          "A failure marked - does not count towards the verdict. Select a row for its causes.</small></p>\n";
 }
 

@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "sim/scenario/fault_aliases.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -39,12 +40,13 @@ std::vector<std::string> failure_kind_names() {
 
 std::vector<assess::FailureKind> failure_kinds_named(const std::vector<std::string>& names) {
   const std::vector<std::string> known = failure_kind_names();
+  std::vector<std::string> resolved;
   for (const std::string& name : names) {
-    if (std::ranges::count(known, name) > 0) continue;
+    if (std::ranges::count(known, resolved.emplace_back(scenario::resolve_fault_alias(name, known))) > 0) continue;
     throw std::invalid_argument(fmt::format("expected one of {}, got '{}'", fmt::join(known, "|"), name));
   }
   std::vector<assess::FailureKind> kinds = assess::failure_kinds();
-  std::erase_if(kinds, [&](assess::FailureKind kind) { return std::ranges::count(names, line(kind)) == 0; });
+  std::erase_if(kinds, [&](assess::FailureKind kind) { return std::ranges::count(resolved, line(kind)) == 0; });
   return kinds;
 }
 

@@ -13,7 +13,8 @@ namespace kraftsim::report {
 inline constexpr std::uint64_t kMostAssessmentSeeds = 1000;
 
 [[nodiscard]] std::vector<std::string> failure_kind_names();
-/// In the order of assess::failure_kinds(), without repetitions. Throws std::invalid_argument for an unknown name.
+/// In the order of assess::failure_kinds(), without repetitions. Accepts the aliases of fault_aliases.hpp, and throws
+/// std::invalid_argument for an unknown name.
 [[nodiscard]] std::vector<assess::FailureKind> failure_kinds_named(const std::vector<std::string>& names);
 
 /// Adds up the runs of an assessment, whose own counts restart with each phase and mode.

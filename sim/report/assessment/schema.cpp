@@ -48,7 +48,9 @@ Json figures() {
        {"recovery_ns",
         said(maybe(count()), "from the end of the failure to full ISRs and voters; null if not within the run")},
        {"lost_acks_1_records", said(count(), "acknowledged records of the scenario's acks=1 producers")},
-       {"failed_records", said(count(), "records that producers gave up on, without an acknowledgement")}});
+       {"failed_records", said(count(), "records that producers gave up on, without an acknowledgement")},
+       {"java_lasting", said(flag(), "a Java client stalled until the failure ended, so its outage is a lower bound")},
+       {"librdkafka_lasting", said(flag(), "the same for librdkafka")}});
 }
 
 Json trial() {

@@ -22,7 +22,8 @@ using enum Table::Align;
 constexpr std::size_t kMostFindings = 3;  // in the short form, as are the next two
 constexpr std::size_t kMostSuggestions = 2;
 constexpr std::size_t kMostItems = 4;
-constexpr std::size_t kTitleWidth = 27;
+constexpr std::size_t kTitleWidth = 24;
+constexpr std::size_t kFigureWidth = 12;
 constexpr std::size_t kDetailIndent = 15;
 
 std::vector<std::string> lines_of(const std::string& text) {
@@ -32,6 +33,12 @@ std::vector<std::string> lines_of(const std::string& text) {
     lines.push_back(text.substr(at, end - at));
     at = end + 1;
   }
+  return lines;
+}
+
+std::vector<std::string> wrapped(const std::string& text, std::size_t width) {
+  std::vector<std::string> lines = lines_of(paragraph(text, kPageWidth - width));
+  for (std::string& each : lines) each.erase(0, kPageWidth - width);
   return lines;
 }
 
@@ -93,15 +100,16 @@ std::string ranking_text(const std::vector<Row>& rows) {
   table.row(header);
   for (std::size_t index = 0; index < rows.size(); ++index) {
     const Row& row = rows[index];
-    const std::size_t margin = kPageWidth - kTitleWidth;
-    const std::vector<std::string> title = lines_of(paragraph(printable_text(row.title), margin));
-    for (std::size_t i = 0; i < title.size(); ++i) {
-      std::vector<std::string> cells{"", "", title[i].substr(margin)};
-      if (i == 0) {
-        cells[0] = std::to_string(index + 1);
-        cells[1] = status_mark(status_of(row));
-        for (const std::string& cell : figure_cells(row)) cells.push_back(cell);
-      }
+    std::vector<std::vector<std::string>> columns{{std::to_string(index + 1)},
+                                                  {std::string(status_mark(status_of(row)))},
+                                                  wrapped(printable_text(row.title), kTitleWidth)};
+    for (const std::string& cell : figure_cells(row)) columns.push_back(wrapped(cell, kFigureWidth));
+    const std::size_t height = std::ranges::max(columns, {}, &std::vector<std::string>::size).size();
+    for (std::size_t i = 0; i < height; ++i) {
+      std::vector<std::string> cells;
+      cells.reserve(columns.size());
+      for (const std::vector<std::string>& lines : columns) cells.push_back(i < lines.size() ? lines[i] : "");
+      while (!cells.empty() && cells.back().empty()) cells.pop_back();
       table.row(cells);
     }
   }
@@ -115,8 +123,8 @@ std::string outages_text(const ModeAssessment& mode) {
     const Row worst = worst_counted(mode, kind);
     const auto cells = figure_cells(worst);
     if (worst.title.empty()) continue;
-    table.row({worst.title, cells[2], cells[3], outage_cell(false, worst.worst.java_outage),
-               outage_cell(false, worst.worst.librdkafka_outage)});
+    table.row({worst.title, cells[2], cells[3], outage_cell(worst.worst.java_lasting, worst.worst.java_outage),
+               outage_cell(worst.worst.librdkafka_lasting, worst.worst.librdkafka_outage)});
   }
   return "\n" + table.text();
 }

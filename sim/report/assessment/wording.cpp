@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <span>
+#include <tuple>
 
 #include "sim/assess/rows.hpp"
 #include "sim/cluster/keys/client_libraries.hpp"
@@ -16,13 +17,15 @@
 namespace kraftsim::report::assessment_wording {
 namespace {
 
-/// "30 s (Java client) or 61 s (librdkafka)".
+/// "for up to 30 s (Java client) or until the failure ends (librdkafka)".
 std::string client_stall_text(const assess::Figures& figures) {
   std::string text;
-  for (const auto& [library, outage] : {std::pair(cluster::ClientLibrary::kJava, figures.java_outage),
-                                        std::pair(cluster::ClientLibrary::kLibrdkafka, figures.librdkafka_outage)}) {
+  for (const auto& [library, outage, is_lasting] :
+       {std::tuple(cluster::ClientLibrary::kJava, figures.java_outage, figures.java_lasting),
+        std::tuple(cluster::ClientLibrary::kLibrdkafka, figures.librdkafka_outage, figures.librdkafka_lasting)}) {
     if (outage == kraft::Duration{}) continue;
-    text += fmt::format("{}{} ({})", text.empty() ? "" : " or ", duration_text(outage.count()), title(library));
+    text += fmt::format("{}{}{} ({})", text.empty() ? "" : " or ", is_lasting ? "" : "for up to ",
+                        outage_cell(is_lasting, outage), title(library));
   }
   return text;
 }
@@ -63,8 +66,11 @@ std::vector<std::string> losses(const Figures& figures) {
   return parts;
 }
 
-std::string failed_records_text(std::int64_t records) {
-  return fmt::format("producers give up on up to {} (delivery.timeout.ms)", plural(records, "record", "records"));
+/// A longer failure would fail more records if a client stalls until it ends.
+std::string failed_records_text(const Figures& figures) {
+  const bool can_grow = figures.lasts() || figures.clients_lasting();
+  return fmt::format("producers give up on {} {} (delivery.timeout.ms)", can_grow ? "at least" : "up to",
+                     plural(figures.failed_records, "record", "records"));
 }
 
 std::string provided_that(const std::vector<std::string>& conditions) {
@@ -73,14 +79,14 @@ std::string provided_that(const std::vector<std::string>& conditions) {
 
 /// What a reader must know together with a pass.
 std::string reservations(const assess::Assessment& result, bool is_selection) {
-  std::int64_t failed = 0;
+  Figures worst;
   std::vector<std::string> conditions;
   for (const assess::ModeAssessment& mode : result.modes) {
-    failed = std::max(failed, worst_counted(mode, std::nullopt).worst.failed_records);
+    worst = assess::worst_figures({worst, worst_counted(mode, std::nullopt).worst});
     std::ranges::copy(mode.conditions, std::back_inserter(conditions));
   }
   return provided_that(conditions) + (is_selection ? "; the others are not assessed" : "") +
-         (failed > 0 ? ". However, " + failed_records_text(failed) : "");
+         (worst.failed_records > 0 ? ". However, " + failed_records_text(worst) : "");
 }
 
 std::string impact_text(const Figures& figures) {
@@ -99,9 +105,9 @@ std::string impact_text(const Figures& figures) {
                                 duration_text(figures.partition_outage.count())));
   }
   if (figures.client_outage > kraft::Duration{}) {
-    parts.push_back("clients stalled for up to " + client_stall_text(figures));
+    parts.push_back("clients stall " + client_stall_text(figures));
   }
-  if (figures.failed_records > 0) parts.push_back(failed_records_text(figures.failed_records));
+  if (figures.failed_records > 0) parts.push_back(failed_records_text(figures));
   if (parts.empty()) parts.emplace_back("no outage");
   if (!figures.recovery) {
     parts.emplace_back("not fully recovered when the run ended");
@@ -297,7 +303,7 @@ std::string scope_text(const assess::Assessment& result, const assess::ModeAsses
 }
 
 std::string outage_cell(bool lasting, kraft::Duration outage) {
-  if (lasting) return "lasting";
+  if (lasting) return "until the failure ends";
   return outage == kraft::Duration{} ? "-" : duration_text(outage.count());
 }
 
@@ -306,7 +312,8 @@ std::array<std::string, kFigureColumns.size()> figure_cells(const Row& row) {
   const std::int64_t partitions = worst.partitions_lasting > 0 ? worst.partitions_lasting : worst.partitions_affected;
   return {title(row.severity), partitions > 0 ? support::grouped(partitions) : "-",
           outage_cell(worst.partitions_lasting > 0, worst.partition_outage),
-          outage_cell(worst.quorum_lasting, worst.controller_outage), outage_cell(false, worst.client_outage)};
+          outage_cell(worst.quorum_lasting, worst.controller_outage),
+          outage_cell(worst.clients_lasting(), worst.client_outage)};
 }
 
 std::vector<Detail> row_details(const AssessmentReport& report, const assess::ModeAssessment& mode, const Row& row) {
@@ -374,7 +381,7 @@ std::string outcome_text(Severity severity, const Figures& figures) {
     parts.push_back("no controller for " + duration_text(figures.controller_outage.count()));
   }
   if (!figures.lasts() && figures.client_outage > kraft::Duration{}) {
-    parts.push_back("clients stall for " + client_stall_text(figures));
+    parts.push_back("clients stall " + client_stall_text(figures));
   }
   if (figures.recovery && *figures.recovery > kraft::Duration{}) {
     parts.push_back("recovery takes " + duration_text(figures.recovery->count()));

@@ -46,7 +46,7 @@ inline constexpr std::string_view kTableLegend =
     "Values are the worst over all seeds. partitions: the most that were offline or rejected acks=all writes at one "
     "time, or for a lasting outage those that stayed so. unavailable: the longest such time of one partition. "
     "controller: the longest time without an active controller. clients: the longest stall of a client. "
-    "lasting: until the failure ended. A failure marked - does not count towards the verdict.";
+    "A failure marked - does not count towards the verdict.";
 [[nodiscard]] std::array<std::string, kFigureColumns.size()> figure_cells(const assess::Row& row);
 
 /// One labelled line of the description of a row or a suggestion.

@@ -66,7 +66,8 @@ Document worst_json(const Report& report, const std::string& mode, const std::st
                {"coordination", mode},
                {"unit", known != nullptr ? line(known->unit) : ""},
                {"value", worst.value},
-               {"lower_bound", worst.lower_bounds > 0},
+               {"lower_bound", worst.is_lower_bound()},
+               {"until_failure_ends", worst.lasting > 0},
                {"runs", worst.runs}};
   one.update(example_json(report, worst.example));
   one["points"] = Document::array();
@@ -76,7 +77,8 @@ Document worst_json(const Report& report, const std::string& mode, const std::st
                                {"fault", point.fault},
                                {"at_ns", point.at_ns},
                                {"value", point.value},
-                               {"lower_bound", point.is_lower_bound}});
+                               {"lower_bound", point.is_lower_bound || point.lasts},
+                               {"until_failure_ends", point.lasts}});
     }
   }
   return one;

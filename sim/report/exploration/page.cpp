@@ -53,10 +53,11 @@ std::string plot(const explore::Plan& plan, const std::string& metric, std::int6
                        anchor, at == 0 ? "0 s" : duration_text(at));
   }
   for (const auto& [interval, point] : points) {
-    svg += fmt::format(R"(<circle cx="{:.1f}" cy="{:.1f}" r="1.6"{}><title>{} at {}: {}</title></circle>)",
-                       x_of(point.at_ns), y_of(point.value), point.is_lower_bound ? R"( class="open")" : "",
-                       markup_text(point.fault), kraft::line(kraft::Duration(point.at_ns)),
-                       markup_text(value_text(metric, point.value, point.is_lower_bound)));
+    svg += fmt::format(
+        R"(<circle cx="{:.1f}" cy="{:.1f}" r="1.6"{}><title>{} at {}: {}{}</title></circle>)", x_of(point.at_ns),
+        y_of(point.value), point.is_lower_bound || point.lasts ? R"( class="open")" : "", markup_text(point.fault),
+        kraft::line(kraft::Duration(point.at_ns)), markup_text(value_text(metric, point.value, point.is_lower_bound)),
+        point.lasts ? ", until the failure ends" : "");
   }
   return fmt::format(R"(<svg viewBox="0 0 360 152" role="img" aria-label="{} by the time of the fault">{}</svg>)",
                      markup_text(metric), svg);
@@ -74,17 +75,18 @@ std::string worst_html(const Report& report, const std::string& metric, const ex
   for (const auto& [type, points] : worst.series) {
     for (const auto& [interval, point] : points) highest = std::max(highest, point.is_lower_bound ? 0 : point.value);
   }
-  std::string html = fmt::format("<p>The maximum is <b>{}</b>: {}.</p>\n{}<div class=\"plots\">\n",
-                                 markup_text(value_text(metric, worst.value, worst.lower_bounds > 0)),
-                                 markup_text(run_text(worst.example.seed, worst.example.faults)),
-                                 replay_html(report, worst.example.scenario));
+  std::string html = fmt::format(
+      "<p>The maximum is <b>{}</b>: {}{}.</p>\n{}<div class=\"plots\">\n", markup_text(worst_value_text(metric, worst)),
+      markup_text(run_text(worst.example.seed, worst.example.faults)),
+      worst.lasting > 0 ? "; " + markup_text(lasting_text(worst)) : "", replay_html(report, worst.example.scenario));
   for (const auto& [type, points] : worst.series) {
     html += fmt::format("<figure><figcaption>{}</figcaption>{}</figure>\n", markup_text(type),
                         plot(report.plan, metric, highest, points));
   }
   return html + fmt::format(
                     "</div>\n<p class=\"faint\">The value by the time of a single fault. Each point is the "
-                    "largest in 1/{} of the window. A hollow point is a lower bound, and may lie above the axis.</p>\n",
+                    "largest in 1/{} of the window. Until the next point, the worst fault would find the same state. A "
+                    "hollow point is a lower bound or lasts until the failure ends, and may lie above the axis.</p>\n",
                     explore::Worst::kIntervals);
 }
 

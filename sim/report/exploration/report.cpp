@@ -59,6 +59,18 @@ void omit_harmless(Report& report) {
   std::erase_if(report.plan.metrics, [&](const std::string& metric) { return !kept.contains(metric); });
 }
 
+/// An interval whose worst placement was skipped as equivalent has no point. Its other placements would understate it.
+void omit_repeated_points(Report& report) {
+  const auto is_of_earlier_interval = [&](const auto& each) {
+    return explore::Worst::interval_of(each.second.at_ns, report.plan.from_ns, report.plan.to_ns) != each.first;
+  };
+  for (auto& [mode, metrics] : report.result.worst) {
+    for (auto& [metric, worst] : metrics) {
+      for (auto& [type, points] : worst.series) std::erase_if(points, is_of_earlier_interval);
+    }
+  }
+}
+
 }  // namespace
 
 std::string Report::file_of(const std::string& scenario) const {
@@ -69,6 +81,7 @@ std::string Report::file_of(const std::string& scenario) const {
 Report report_of(const explore::Plan& plan, explore::Result result, const scenario::PassRule& rule) {
   Report report{.plan = plan, .result = std::move(result), .rule = rule};
   if (plan.has_default_metrics) omit_harmless(report);
+  omit_repeated_points(report);
   return report;
 }
 
@@ -82,6 +95,7 @@ scenario::Conclusion conclusion(const Report& report) {
       run != report.plan.runs.end()) {
     evidence.doubts[{ReasonCode::kWindowNotCovered, fmt::format("seed {}", run->seed)}];
   }
+  for (const std::string& limit : report.plan.untested_limits) evidence.doubts[{ReasonCode::kFaultNotPlaced, limit}];
   if (report.rule.ending == Ending::kComplete) {
     if (result.passed == 0) evidence.doubts[{ReasonCode::kNoRunPassed}];
     for (const auto& [expectation, runs] : result.decided) {
@@ -208,6 +222,19 @@ std::string value_text(const std::string& metric, std::int64_t value, bool is_lo
   const bool has_unit = known != nullptr && known->unit == measure::Unit::kPartitionNanoseconds;
   const std::string number = is_duration || has_unit ? duration_text(value) : std::to_string(value);
   return (is_lower_bound ? "at least " : "") + number + (has_unit ? " summed over partitions" : "");
+}
+
+std::string worst_value_text(const std::string& metric, const explore::Worst& worst) {
+  const std::string value = value_text(metric, worst.value, worst.is_lower_bound());
+  return worst.example_lasts ? fmt::format("until the failure ends ({})", value) : value;
+}
+
+std::string lasting_text(const explore::Worst& worst) {
+  if (worst.lasting == 0) return {};
+  return fmt::format(
+      "in {} of {}, it lasts until the failure ends, so it can grow with a longer fault{}", count_text(worst.lasting),
+      count_text(worst.runs, "run", "runs"),
+      worst.example_lasts ? "" : fmt::format("; the first is {}", fmt::join(worst.first_lasting, "; then ")));
 }
 
 std::vector<std::pair<std::string, const std::string*>> scenarios(const explore::Result& result) {

@@ -53,6 +53,10 @@ struct Report {
 [[nodiscard]] std::vector<std::vector<std::string>> window_rows(const explore::FailureGroup& group);
 /// "at least 3.100 s".
 [[nodiscard]] std::string value_text(const std::string& metric, std::int64_t value, bool is_lower_bound);
+/// The same, or "until the failure ends (at least 13.578 s)".
+[[nodiscard]] std::string worst_value_text(const std::string& metric, const explore::Worst& worst);
+/// In how many runs the value lasts until the failure ends; empty if in none.
+[[nodiscard]] std::string lasting_text(const explore::Worst& worst);
 /// Every scenario that the report refers to, with the name of a file for it. The name depends only on the content.
 [[nodiscard]] std::vector<std::pair<std::string, const std::string*>> scenarios(const explore::Result& result);
 

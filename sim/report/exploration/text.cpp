@@ -59,7 +59,8 @@ std::string worst_text(const Report& report) {
         continue;
       }
       const explore::Worst& worst = of_mode->second.at(metric);
-      text += fmt::format("{}: {}\n", title, value_text(metric, worst.value, worst.lower_bounds > 0));
+      text += fmt::format("{}: {}\n", title, worst_value_text(metric, worst));
+      if (worst.lasting > 0) text += labelled("lasting", lasting_text(worst));
       if (worst.lower_bounds > 0) {
         text +=
             labelled("bound", fmt::format("in {} of {}, it had not ended when the run did, or was not measured in full",

@@ -78,7 +78,7 @@ TEST_CASE("the reduced search meets every state of a node and its messages that 
     for (Duration now = window.from - Duration(1); now + Duration(1) < window.to;) {
       for (; next != reduced.end() && next->at - Duration(1) <= now; ++next) {
         stepper.run_to(run, next->at - Duration(1));
-        for (const NodeId node : run.plane().world().sharing(variant.catalog().of(*next).node)) {
+        for (const NodeId node : variant.catalog().of(*next).nodes) {
           met.insert(state_of(run, node));
         }
       }
