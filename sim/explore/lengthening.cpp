@@ -26,6 +26,14 @@ const Limit* undecided_limit(const Variant& variant, const Branch& branch, const
   });
 }
 
+/// A failed branch can still show that the limits are met, as when it only needs more time to recover. A property is
+/// not evaluated on it.
+bool meets_limits(const Tally& tally, const Branch& failed, const Branch& shorter) {
+  const auto is_met = [&](const Limit& limit) { return failed.run.expect.at(limit.index).held == true; };
+  return tally.property == nullptr && std::ranges::all_of(tally.variant->limits(), is_met) &&
+         undecided_limit(*tally.variant, failed, &shorter) == nullptr;
+}
+
 void leave_limit_undecided(Branch& branch, const Limit& limit, const std::string& when) {
   const std::string text = branch.run.expect.at(limit.index).text;
   branch.run.set_inconclusive({ReasonCode::kUntilFailureEnds, text},
@@ -88,10 +96,12 @@ Decision decide(const Tally& tally, const Trunk& trunk, Branch first, const std:
     length = std::max(*longer, detection);
     Branch next = trunk.repeat(catalog.lengthened(branch.placements, length));
     evaluate(next);
-    decision.shorter.push_back(std::exchange(branch, std::move(next)));
-    if (branch.run.verdict == scenario::Verdict::kViolated && catalog.has_chosen_length()) {
-      return passed_only_by_length(std::move(decision.shorter.front()), branch, catalog.length(), length);
+    if (next.run.verdict == scenario::Verdict::kViolated && catalog.has_chosen_length()) {
+      if (meets_limits(tally, next, branch)) break;
+      Branch& chosen = decision.shorter.empty() ? branch : decision.shorter.front();
+      return passed_only_by_length(std::move(chosen), next, catalog.length(), length);
     }
+    decision.shorter.push_back(std::exchange(branch, std::move(next)));
   }
   return decision;
 }

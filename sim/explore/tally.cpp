@@ -125,7 +125,8 @@ class Counter {
   [[nodiscard]] bool exceeds_limit_until_failure_ends() const {
     const auto lasts = [&](const Limit& limit) {
       const measure::Metric* const metric = measure::find_metric(limit.expected->metric);
-      return metric != nullptr && run_.expect.at(limit.index).held == false &&
+      const scenario::ExpectationResult& judged = run_.expect.at(limit.index);
+      return metric != nullptr && judged.held == false && !judged.lower_bound &&
              branch_.lasts_until_failure_ends(*metric);
     };
     return run_.invariant == "Expectation" && std::ranges::any_of(tally_.variant->limits(), lasts);
@@ -154,7 +155,7 @@ class Counter {
     if (samples.empty()) return;
     const std::int64_t value = std::ranges::max(samples, {}, &measure::Sample::value).value;
     const bool is_open = std::ranges::any_of(samples, &measure::Sample::open) || is_lower_bound(metric, run_.measures);
-    const bool lasts = value > 0 && branch_.lasts_until_failure_ends(metric);
+    const bool lasts = value > 0 && !is_open && branch_.lasts_until_failure_ends(metric);
     Worst& worst = result_.worst[line(run_.coordination)][std::string(metric.name)];
     if (worst.runs++ == 0 || value > worst.value) {
       worst.value = value;
