@@ -67,9 +67,9 @@ bool FailureEnd::threatens(const Expectation& limit) const {
 bool FailureEnd::accumulates(const Expectation& limit, const FailureEnd* shorter,
                              const measure::Measures& whole) const {
   const measure::Metric* const metric = measure::find_metric(limit.metric);
-  if (metric == nullptr || !(limit.most || (limit.below && metric->derivation == measure::Derivation::kTotal))) {
-    return false;
-  }
+  if (metric == nullptr) return false;
+  const bool is_sum = limit.most || (limit.below && metric->derivation == measure::Derivation::kTotal);
+  if (!is_sum) return false;
   // Other diagnostic counts, such as the bytes on a disk, grow with time in a healthy cluster too.
   if (!metric->is_harm() && metric->subject != measure::Subject::kFailovers) return false;
   // Records are lost only afterwards, and more are at risk the longer the failure lasts.
