@@ -53,6 +53,7 @@ void bind_incident(pybind11::module_& module);
 void bind_scenario(pybind11::module_& module);
 void bind_run(pybind11::module_& module);
 void bind_sweep(pybind11::module_& module);
+void bind_table_sweep(pybind11::module_& module);
 void bind_shrink(pybind11::module_& module);
 void bind_explain(pybind11::module_& module);
 void bind_explore(pybind11::module_& module);

@@ -32,6 +32,7 @@ PYBIND11_MODULE(_core, module) {
   kraftsim::python::bind_run(module);
   kraftsim::python::bind_search(module);
   kraftsim::python::bind_sweep(module);
+  kraftsim::python::bind_table_sweep(module);
   kraftsim::python::bind_commands(module);
   kraftsim::python::bind_assess(module);
   kraftsim::python::bind_incident(module);

@@ -29,7 +29,8 @@ py::tuple run(const ScenarioPtr& scenario, std::uint64_t seed, const std::option
       [&](const std::atomic<bool>& going) {
         const auto keep_going = [&going](std::uint64_t, kraft::Time) { return going.load(); };
         return scenario::run(*scenario, chosen, seed,
-                             {.shuffle_ties = shuffle_ties, .trace = trace, .keep_going = keep_going, .engine_log = level});
+                             {.shuffle_ties = shuffle_ties, .trace = trace, .keep_going = keep_going,
+                              .engine_log = level});
       },
       [] {});
   if (!shuffle_ties) return shown(*scenario, result);

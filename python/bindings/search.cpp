@@ -54,10 +54,9 @@ std::string python_message(const scenario::OptionError& error) {
   return error.what();
 }
 
-// NOLINTNEXTLINE(performance-unnecessary-value-param): pybind11 requires this signature
 void translate_search_errors(std::exception_ptr thrown) {
   try {
-    std::rethrow_exception(thrown);
+    std::rethrow_exception(std::move(thrown));
   } catch (const scenario::OptionError& error) {
     PyErr_SetString(PyExc_ValueError, python_message(error).c_str());
   } catch (const search::ResultsError& error) {

@@ -1,4 +1,4 @@
-// The search driver (sim/search/driver.hpp) in Python. sweep.cpp, swarm.cpp and explore.cpp each add a subclass.
+// The search driver (sim/search/driver.hpp) in Python. Each kind of search adds a subclass.
 // Headers and results pass as the text that a results file has, so they can be pickled and sent to workers.
 #pragma once
 

@@ -53,7 +53,8 @@ class DrivenSwarm final : public DrivenSearch {
     if (seeds) chosen.given = scenario::SeedList::of(ranges_of(*seeds));
     swarm_.emplace(chosen, options, search::Invocation{arguments.first, arguments.second}, property);
   }
-  explicit DrivenSwarm(const std::string& header) : swarm_(std::in_place, search::Header::parse("this swarm", header)) {}
+  explicit DrivenSwarm(const std::string& header)
+      : swarm_(std::in_place, search::Header::parse("this swarm", header)) {}
 
   search::SwarmSearch& search() override { return swarm_.value(); }
   [[nodiscard]] std::uint64_t end() const override { return swarm_.value().parts().end(); }
@@ -67,11 +68,14 @@ class DrivenSwarm final : public DrivenSearch {
     std::vector<std::uint64_t> fatal_seeds;
     for (const auto* failure : report::unexplained_first(result)) fatal_seeds.push_back(failure->seed);
     SeedRanges missing;
-    for (const search::Piece& gap : search().missing(search().is_open_ended() ? search::Pieces() : search().planned())) {
-      for (const auto& [first, last] : seeds_of(gap, search().parts().seeds().ranges())) missing.emplace_back(first, last);
+    for (const search::Piece& gap :
+         search().missing(search().is_open_ended() ? search::Pieces() : search().planned())) {
+      for (const auto& [first, last] : seeds_of(gap, search().parts().seeds().ranges()))
+        missing.emplace_back(first, last);
     }
     return py::make_tuple(report::swarm_json(report::this_build(), facts, result),
-                          report::swarm_text(report::this_build(), facts, result, {}), runs_by_bug, fatal_seeds, missing);
+                          report::swarm_text(report::this_build(), facts, result, {}), runs_by_bug, fatal_seeds,
+                          missing);
   }
 
  private:
@@ -89,7 +93,8 @@ void bind_swarm(py::module_& module) {
       .def(py::init<const std::string&>())
       .def_property_readonly("lines", [](DrivenSwarm& self) { return self.search().lines(); })
       .def("report", &DrivenSwarm::report,
-           "The result as JSON and as text, the runs by known bug, the seeds that fail the swarm, and the missing seeds.");
+           "The result as JSON and as text, the runs by known bug, the seeds that fail the swarm, and the missing "
+           "seeds.");
   module.def(
       "swarm_release",
       [](const std::string& coordination, const std::string& engine, const std::string& release,

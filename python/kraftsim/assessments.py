@@ -102,7 +102,7 @@ class Assessment(Report):
     def tables(self) -> Timeline:
         """The tables "failures", with the worst value of each figure, and "suggestions"."""
         texts = ("coordination", "id", "title", "severity", "breaches", "causes")
-        figures = [field.name for field in dataclasses.fields(FailureImpact) if "tuple" not in str(field.type)]
+        figures = [field.name for field in dataclasses.fields(FailureImpact)]
         failures = [
             *(Field(name, "text", f"see AssessedFailure.{name}") for name in texts),
             *(Field(name, "ns" if name.endswith("_ns") else "count", f"see FailureImpact.{name}") for name in figures),

@@ -92,7 +92,8 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
     runs = f" in {lines[0].runs} runs" if len({line.runs for line in lines}) == 1 else ""
     with plt.rc_context({"font.size": TEXT, "axes.linewidth": 0.6, "xtick.major.width": 0.6, "ytick.major.width": 0.6}):
         if axes is None:
-            axes = plt.subplots(figsize=(3.4 if len(lines) <= MOST_LINES_WITH_LABELS else 5.2, 2.4), layout="constrained")[1]
+            width = 3.4 if len(lines) <= MOST_LINES_WITH_LABELS else 5.2
+            axes = plt.subplots(figsize=(width, 2.4), layout="constrained")[1]
         most = finite.max()
         if 0 < finite.min() and most > 30 * min(line.quantile(0.5) for line in lines):
             axes.set(xscale="log", xlim=(finite.min() / 1.3, most * 1.3))

@@ -45,7 +45,7 @@ def work(version: str, function: Callable[..., Any], arguments: tuple[Any, ...],
 
 def fill(executor: Executor, gaps: list[Gap], task: Callable[[Gap], tuple[Callable[..., Any], tuple[Any, ...]]],
          collect: Callable[[Gap, Any], object], end: Callable[[], float]) -> None:
-    """Divides the gaps into units, calls the function of `task(unit)` with its arguments in a worker, and passes the results
+    """Divides the gaps into units, runs `task(unit)` in a worker for each, and passes the results
     to `collect` in any order. Units that start at position `end()` or later are cancelled; it must not increase.
 
     Raises ExecutorError, EngineError, and whatever `collect` does.

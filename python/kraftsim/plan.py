@@ -125,7 +125,10 @@ class Plan:
         columns = {f"{name}_": name for name in labels} | self.aliases() | {name: name for name in labels}
         values = dict(zip(labels, self.grid.values()))
         chosen = {columns.get(name, name): plain(value) for name, value in where.items()}
-        return {name: _label(value, values[name]) if name in values else value for name, value in chosen.items()}
+        for name in chosen.keys() & values.keys():
+            as_in_grid = next((one for one in values[name] if one == chosen[name]), chosen[name])  # 1 may be 1.0 there
+            chosen[name] = _label(as_in_grid, values[name])
+        return chosen
 
     def aliases(self) -> dict[str, str]:
         """The columns of grid parameters, by the other name that an earlier release gave them."""
@@ -205,9 +208,7 @@ def _as_option(value: Any) -> str:
 
 def _label(value: Any, values: list[Any]) -> Any:
     """A grid parameter's value in its column, which has texts unless all `values` are integers."""
-    if isinstance(value, str) or all(type(one) is int for one in values):
-        return value
-    return json.dumps(next((one for one in values if one == value and isinstance(one, bool) == isinstance(value, bool)), value))
+    return value if isinstance(value, str) or all(type(one) is int for one in values) else json.dumps(value)
 
 
 def _count(ranges: Iterable[Stretch]) -> int:

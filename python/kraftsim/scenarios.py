@@ -208,9 +208,10 @@ class Scenario:
 
 
 class _Described(Scenario):
-    """The scenario of saved results, whose profile or checkpoint is not here. It suffices for reports, but cannot run."""
+    """The scenario of saved results, without its profile or checkpoint. It suffices for reports, but cannot run."""
 
-    def __init__(self, text: str | bytes, path: str, settings: tuple[tuple[str, str], ...], home: KafkaHome | None) -> None:
+    def __init__(self, text: str | bytes, path: str, settings: tuple[tuple[str, str], ...],
+                 home: KafkaHome | None) -> None:
         self._text, self._path, self._settings, self._home = text, path, settings, home
         self._checked = _core.read(text, path, settings, home, side_files=False)
 
@@ -219,7 +220,7 @@ class _Described(Scenario):
 
     def _expect_runnable(self) -> None:
         Scenario(*self._source)
-        raise ValueError(f"{self._path}: its profile or checkpoint was missing when the results were read; read them again")
+        raise ValueError(f"{self._path}: a profile or checkpoint was missing; read the results again")
 
 
 def saved_scenario(source: _core.Source, coordination: str | None) -> Scenario:

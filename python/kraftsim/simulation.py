@@ -195,7 +195,8 @@ class Simulation:
         """
         for prefix, number in (("", end), ("..., most=", most)):
             if isinstance(number, numbers.Real) and 1 < number < 1000 and number % 1 == 0:
-                warnings.warn(f'run_until({prefix}{number}) means {number} ns; write "{number}s" for seconds', stacklevel=2)
+                warnings.warn(f'run_until({prefix}{number}) means {number} ns; write "{number}s" for seconds',
+                              stacklevel=2)
         latest_ns = 2**63 - 1 if most is None else self.time_ns + nanoseconds("most", most)
         if isinstance(end, Mapping):
             condition = json.dumps(_with_targets(plain(end)), allow_nan=False)

@@ -19,7 +19,7 @@ from .kafka_home import Directory, KafkaHome, argument, locate, selected
 from .plan import Stretch, stretches
 from .properties import Predicate, Property
 from .scenarios import Scenario, Source
-from .searching import Course, PartWork, Summed, drive, option_texts
+from .searching import Course, PartWork, Summed, drive, is_path, option_texts
 from .spec import Mode
 from .tables import Field, Timeline, table_from
 
@@ -170,7 +170,8 @@ class Swarm(Summed):
 
         def counted(name: str, what: str, column: str, key: str) -> Any:
             fields = [Field(column, "text", f"the {column}"), Field("runs", "count", "the number of runs")]
-            return table_from(name, what, fields, ({column: one, "runs": runs} for one, runs in self._result[key].items()))
+            rows = ({column: one, "runs": runs} for one, runs in self._result[key].items())
+            return table_from(name, what, fields, rows)
 
         return Timeline([
             table_from("failures", "the runs with a violation", failures,
@@ -229,8 +230,8 @@ def _scenario_may_come_first(function: Callable[Arguments, Swarm]) -> Callable[A
     @functools.wraps(function)
     def reordered(*arguments: Any, **keywords: Any) -> Swarm:
         first = arguments[0] if arguments else None
-        is_name = isinstance(first, str) and not re.match(r"[\s,-]*(\d|$)[^./]*$", first)
-        if "scenario" not in keywords and (is_name or isinstance(first, Scenario | Mapping) or hasattr(first, "__fspath__")):
+        are_seeds = isinstance(first, str) and re.match(r"[\s,-]*(\d|$)[^./]*$", first)
+        if "scenario" not in keywords and not are_seeds and (is_path(first) or isinstance(first, Scenario | Mapping)):
             arguments, keywords = arguments[1:], {"scenario": first, **keywords}
         return function(*arguments, **keywords)
 
@@ -258,8 +259,8 @@ def swarm(seeds: Iterable[int] | str | None = None, *, seconds: Duration | None 
     - coordination: "kraft", "zookeeper" or "migration". Default: "kraft", or the modes of `scenario` in turn.
     - allow_known_bugs: a violation that a known Kafka bug explains neither fails nor stops the swarm. This always holds
       for generated scenarios on the native engine.
-    - jobs, progress, executor, shard, save, max_inconclusive: as for `sweep`. An executor must be able to send `holds` or
-      `fails` to its workers.
+    - jobs, progress, executor, shard, save, max_inconclusive: as for `sweep`. An executor must be able to send
+      `holds` or `fails` to its workers.
     - resume: an earlier swarm with the same seeds and options, or its results file. Only the missing runs are executed.
     - engine: as for `run`, or "mixed" to choose an engine for each controller. Default: "native".
     - kafka: the Kafka release of that engine. Default: the newest, or the one in `kafka_home`.
@@ -282,8 +283,8 @@ def swarm(seeds: Iterable[int] | str | None = None, *, seconds: Duration | None 
     course = Course.of(arguments, in_seconds("seconds", seconds))
     is_open_ended = seeds is None and seconds is not None
     if is_open_ended and (shard or save is not None):
-        raise ValueError(f"{'shard' if shard else 'save'}: expected seeds as well as seconds, because only a fixed range "
-                         "can be divided or resumed")
+        raise ValueError(f"{'shard' if shard else 'save'}: expected seeds as well as seconds, because only a fixed "
+                         "range can be divided or resumed")
     some = None if seeds is None else list(stretches(seeds))
     if some == []:
         raise ValueError(f'seeds: expected a range such as "1-10000", got {seeds!r}')

@@ -188,7 +188,8 @@ def table_from(name: str, what: str, fields: Sequence[Field], rows: Iterable[Map
         if field.kind == "seed":
             return _core.seed_column(field.name, field.what, [int(value or 0) for value in values])
         if field.kind != "text":
-            return _core.column(field.name, field.kind, field.what, [None if one is None else round(one) for one in values])
+            numbers = [None if one is None else round(one) for one in values]
+            return _core.column(field.name, field.kind, field.what, numbers)
         texts = ["; ".join(value) if isinstance(value, list | tuple) else value or "" for value in values]
         return _core.column(field.name, "", field.what, texts or [""], int(bool(texts)))
 

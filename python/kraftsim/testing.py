@@ -59,7 +59,8 @@ def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | 
     elif isinstance(subject, Sweep | Comparison):
         for sweep in subject.designs.values() if isinstance(subject, Comparison) else [subject]:
             _check_sweep(sweep)
-            _check_property(checked, (_run_at(sweep, row) for row in range(len(sweep))), len(sweep), sweep.max_inconclusive)
+            runs = (_run_at(sweep, row) for row in range(len(sweep)))
+            _check_property(checked, runs, len(sweep), sweep.max_inconclusive)
     elif isinstance(subject, Swarm):
         _check_swarm(subject)
     elif isinstance(subject, Exploration):
@@ -91,7 +92,8 @@ def _check_property(checked: Property | None, runs: Iterable[Run], count: int = 
     first_doubt, undecided = None, 0
     for row, run in enumerate(runs):
         if run.passed and (detail := checked.failure(run)):
-            raise PropertyFailed(run, checked, detail, f"; run {row + 1} of {count} is the first that fails" * bool(count))
+            place = f"; run {row + 1} of {count} is the first that fails" if count else ""
+            raise PropertyFailed(run, checked, detail, place)
         doubt = checked.doubt(run) if run.passed else None
         undecided += bool(doubt) or not run.passed
         first_doubt = first_doubt or (doubt and (run, doubt))

@@ -135,7 +135,8 @@ void add_jobs_option(Options& options) {
 
 void add_set_option(Options& options, const std::string& prefix) {
   const std::string help = prefix + "override a scenario value by JSON pointer or Kafka key, such as "
-                                    "/cluster/brokers/count=15 or controller.quorum.fetch.timeout.ms=1000; may be repeated";
+                                    "/cluster/brokers/count=15 or controller.quorum.fetch.timeout.ms=1000; "
+                                    "may be repeated";
   options.add_options()("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
                         help.c_str());
 }

@@ -1,5 +1,5 @@
-// A search on the command line: the options, progress, Ctrl-C and exit code that `sweep`, `swarm`, `explore` and `merge`
-// have in common. sim/search/driver.hpp has its course.
+// A search on the command line: the options, progress, Ctrl-C and exit code that `sweep`, `swarm`, `explore` and
+// `merge` have in common. sim/search/driver.hpp has its course.
 #pragma once
 
 #include <optional>

@@ -77,8 +77,10 @@ std::vector<std::string> divided(const std::string& text) {
 void add_grid_option(Options& options) {
   options.add_options()(
       "grid",
-      po::value<std::vector<std::string>>()->value_name("POINTER=A,B")->composing()->notifier(
-          [](const std::vector<std::string>& all) {
+      po::value<std::vector<std::string>>()
+          ->value_name("POINTER=A,B")
+          ->composing()
+          ->notifier([](const std::vector<std::string>& all) {
             for (const std::string& text : all) static_cast<void>(axis_of(text));
           }),
       "run with each of these values of a JSON pointer or Kafka key, such as /cluster/controllers/count=3,5; if "
@@ -108,9 +110,10 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
   if (!runs_are_saved) {
     for (Point& point : points) report::sample_jmx(point.scenario);
   } else if (std::ranges::any_of(points, [](const Point& point) { return point.scenario.jmx == kraft::Duration{}; })) {
-    std::fputs("kraftsim: --table jmx: saved results have JMX samples only if the scenario sets \"jmx\"; run the sweep "
-               "with --set /jmx=1s and a new --save file\n",
-               stderr);
+    std::fputs(
+        "kraftsim: --table jmx: saved results have JMX samples only if the scenario sets \"jmx\"; run the sweep "
+        "with --set /jmx=1s and a new --save file\n",
+        stderr);
   }
 }
 

@@ -1,5 +1,5 @@
-// Frame: the rows of a table (sim/measure/catalogue/tables.hpp), of one run or of many, as columns in memory. They are laid out
-// as Arrow wants them, so that data frames can take them without a copy.
+// Frame: the rows of a table (sim/measure/catalogue/tables.hpp), of one run or of many, as columns in memory.
+// They are laid out as Arrow wants them, so that data frames can take them without a copy.
 #pragma once
 
 #include <cstdint>

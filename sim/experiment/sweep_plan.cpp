@@ -32,6 +32,7 @@ std::uint64_t position_of(std::uint64_t seed, const scenario::SeedList& seeds) {
 
 std::vector<std::size_t> axis_sizes(const Plan& plan) {
   std::vector<std::size_t> sizes;
+  sizes.reserve(plan.grid.size());
   for (const Axis& axis : plan.grid) sizes.push_back(axis.values.size());
   return sizes;
 }
@@ -77,6 +78,7 @@ std::vector<ScenarioSource> sources_of(const Plan& plan) {
 
 std::vector<Point> points_of(const Plan& plan, bool side_files) {
   std::vector<std::string> pointers;
+  pointers.reserve(plan.grid.size());
   for (const Axis& axis : plan.grid) {
     pointers.push_back(plan.point_sources.empty() ? scenario::setting_pointers(axis.pointer, "--grid").front()
                                                   : axis.pointer);
@@ -89,6 +91,7 @@ std::vector<Point> points_of(const Plan& plan, bool side_files) {
     const scenario::ReadOptions options{
         .overrides = source.settings, .only = plan.coordination, .side_files = side_files};
     std::vector<PointValue> values;
+    values.reserve(choice.size());
     for (std::size_t i = 0; i < choice.size(); ++i)
       values.push_back({names[i], pointers[i], plan.grid[i].values[choice[i]]});
     points.push_back({.values = std::move(values), .scenario = scenario::read_text(source.text, source.path, options)});

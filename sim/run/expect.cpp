@@ -8,8 +8,8 @@
 #include "sim/measure/catalogue/lower_bounds.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
-#include "sim/measure/waves.hpp"
 #include "sim/measure/watched_faults.hpp"
+#include "sim/measure/waves.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::scenario {
@@ -184,9 +184,9 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
       // The first reason stays, unless it is only the lack of a sample.
       const bool is_weightier = result.only_lacks_samples() && judged.why_undecided != ReasonCode::kNoSample;
       if (result.verdict == Verdict::kInconclusive && !is_weightier) continue;
-      result.set_inconclusive({judged.why_undecided, judged.text},
-                              judged.observed.empty() ? "no sample for the expectation: " + judged.text
-                                                      : judged.text + ": " + judged.observed);
+      result.set_inconclusive({judged.why_undecided, judged.text}, judged.observed.empty()
+                                                                       ? "no sample for the expectation: " + judged.text
+                                                                       : judged.text + ": " + judged.observed);
     } else if (!*judged.held) {
       const std::string observed = !judged.observed.empty() ? (expected.most ? "observed " : "") + judged.observed
                                    : judged.observed_ns     ? "observed " + report::duration_text(*judged.observed_ns)

@@ -29,7 +29,7 @@ class Driver {
 
   /// The search's header, with the settings that a merge takes over.
   [[nodiscard]] Header header() const;
-  /// Restores the results in the file, or writes its header, and appends to it from now on. It must outlive this object.
+  /// Restores the results in the file, or writes its header, and appends to it until `close`.
   void save_to(const scenario::OutputFile& file);
   /// Restores the results of these files.
   void add_files(const std::vector<std::string>& paths);
@@ -57,7 +57,7 @@ class Driver {
   [[nodiscard]] scenario::PassRule rule() const;
 
  private:
-  using Clock = std::chrono::steady_clock;
+  using Clock = std::chrono::steady_clock;  // tidy: allow(wall-clock) because it only decides when to save and stop
 
   /// Returns whether there is a results file that lacks some of them.
   bool restore(const Header& header, const SavedLines& lines);

@@ -47,8 +47,7 @@ void add_options(Options& options) {
       "assess only this case, such as crash:broker:1, and print the timeline of its worst run");
   add("seeds", po::value<Seeds>()->default_value(Seeds{{1, 3}}, "1-3")->value_name("A-B"),
       "seed range or list; every failure runs with each seed");
-  add("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-      "number of parallel runs; does not affect the result");
+  add_jobs_option(options);
   add("no-suggestions", po::bool_switch(), "skip the reruns that look for a helpful change");
   add_duration_option(options, "max-partition-outage", "", "also fail if a partition is unavailable for longer");
   add_duration_option(options, "max-controller-outage", "", "also fail if there is no active controller for longer");
@@ -56,14 +55,12 @@ void add_options(Options& options) {
   add("fail-on-stalls", po::bool_switch(), "count GC pauses and disk stalls towards the verdict");
   add("fail-on-pairs", po::bool_switch(), "count pairs of failures towards the verdict; requires --depth 2");
   add_coordination_option(options, "assess only this metadata mode");
-  add("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
-      "override a value of the given or imported scenario by JSON pointer; may be repeated");
+  add_set_option(options);
   add("save-scenario", po::value<std::string>()->value_name("FILE"),
       "write the imported scenario to this file, as 'kraftsim import --out' does");
   add("anonymise", po::bool_switch(), "hide the names in imported files; requires --save-scenario");
-  add("all", po::bool_switch(), "also list every failure, warning and note");
-  add("verbose", po::bool_switch(), "the same as --all");
-  add("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
+  add("all,verbose,v", po::bool_switch(), "also list every failure, warning and note");
+  add_junit_option(options);
   add_html_option(options);
   add_result_options(options);
 }
@@ -169,8 +166,7 @@ int assess_and_report(const Arguments& arguments) {
   const std::optional<OutputFile> page = html(arguments);
 
   const report::AssessmentReport found = simulate(std::move(input), read, options, flag(arguments, "quiet"));
-  const report::AssessmentTextOptions style{.colour = text_options(arguments).colour,
-                                            .all = flag(arguments, "all") || flag(arguments, "verbose")};
+  const report::AssessmentTextOptions style{.colour = text_options(arguments).colour, .all = flag(arguments, "all")};
   print(format(arguments) == Format::kJson ? report::assessment_json(found) : report::assessment_text(found, style));
   if (!options.only.empty() && format(arguments) == Format::kText) print_runs(found, read, arguments);
   if (junit) junit->write(report::assessment_junit(found));

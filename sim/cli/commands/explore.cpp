@@ -87,9 +87,10 @@ Command explore_command() {
       .least = 1,
       .most = 1,
       .help =
-          "Runs FILE, a scenario or a built-in name, and places each fault on each node, link or disk after every\n"
-          "event that concerns it. Each placement is a run of its own, which is checked against the invariants,\n"
-          "liveness and the scenario's expectations. The scenario's own faults are injected as well.\n\n"
+          "Runs FILE, a scenario or a built-in name, and places each fault on each node, rack, link or disk after\n"
+          "every event that concerns it. Each placement is a run of its own, which is checked against the\n"
+          "invariants, liveness and the scenario's expectations. The scenario's own faults are injected as well.\n"
+          "An outage that lasts until the failure ends meets no limit.\n\n"
           "The search is exhaustive over the instants of the chosen seeds' runs, not over the order of messages\n"
           "or the timing after a fault. A busy cluster has very many instants, so choose a window around the\n"
           "operation of interest. The built-in scenarios operation_* each perform one operation.\n\n"
@@ -97,7 +98,8 @@ Command explore_command() {
           "--out as scenarios for 'kraftsim replay', 'shrink' and 'explain'. Ctrl-C reports the completed runs.\n"
           "With --save, the same command resumes the search, and 'kraftsim merge' combines shards.\n\n"
           "The exit code is 1 if a placement failed, also through a known Kafka bug unless that is allowed. It is\n"
-          "4 if none failed, but the time budget was exhausted or a placement was inconclusive.\n\n"
+          "4 if none failed, but the time budget was exhausted, a placement was inconclusive, or a type in\n"
+          "--faults reached no node that a limit concerns.\n\n"
           "  kraftsim explore operation_remove_voter --faults crash\n"
           "  kraftsim explore cluster.json --from 10s --to 10500ms --html explore.html\n"
           "  kraftsim explore operation_failover --depth 2 --for 10m --save failover.runs\n"

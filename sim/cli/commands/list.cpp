@@ -195,7 +195,8 @@ Listing services(const std::optional<std::string>&) {
 
 Listing metrics(const std::optional<std::string>&) {
   Listing listing{
-      {"name", "unit", "per", "what", "kafka", "role", "subject", "title", "event"}, {}, {"name", "unit", "per", "role"},
+      {"name", "unit", "per", "what", "kafka", "role", "subject", "title", "event"}, {},
+      {"name", "unit", "per", "role"},
       "what", true};
   for (const measure::Metric& metric : measure::metrics()) {
     listing.rows.push_back({std::string(metric.name), line(metric.unit), std::string(metric.per),

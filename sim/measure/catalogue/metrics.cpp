@@ -3,14 +3,14 @@
 #include "sim/measure/catalogue/metrics.hpp"
 
 #include <algorithm>
-#include <numeric>
 #include <array>
+#include <numeric>
 
 #include "core/base/check.hpp"
 #include "sim/measure/catalogue/lower_bounds.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
 #include "sim/measure/metadata_disk.hpp"
-#include "sim/measure/catalogue/tables.hpp"
 #include "sim/measure/watched_faults.hpp"
 
 namespace kraftsim::measure {
@@ -27,13 +27,11 @@ using Samples = std::vector<std::int64_t>;
 
 Value nanoseconds(const std::optional<Duration>& duration) { return duration ? Value(duration->count()) : Value(); }
 
-template <Phase kPhase>
-Value phase(const Measures& measures, std::size_t failover) {
+template <Phase kPhase> Value phase(const Measures& measures, std::size_t failover) {
   return nanoseconds(measures.failovers[failover].at(kPhase));
 }
 
-template <Phase kPhase>
-Value phase_so_far(const Measures& measures, std::size_t failover) {
+template <Phase kPhase> Value phase_so_far(const Measures& measures, std::size_t failover) {
   return so_far::phase(measures, failover, kPhase);
 }
 
@@ -44,14 +42,12 @@ Value election_latency(const Measures& measures, std::size_t failover) {
   return detected && elected ? Value((*elected - *detected).count()) : Value();
 }
 
-template <std::optional<Duration> Turned::*kWith>
-Value turned(const Measures& measures, std::size_t broker) {
+template <std::optional<Duration> Turned::* kWith> Value turned(const Measures& measures, std::size_t broker) {
   return nanoseconds(turned_at(measures, broker).second->*kWith);
 }
 
 /// Of a broker that had asked for it, being fenced is no harm done.
-template <std::optional<Duration> Fenced::*kWhat>
-Value fenced(const Measures& measures, std::size_t which) {
+template <std::optional<Duration> Fenced::* kWhat> Value fenced(const Measures& measures, std::size_t which) {
   const Fenced& fencing = measures.fencings[which];
   return fencing.asked ? Value() : nanoseconds(fencing.*kWhat);
 }
@@ -67,8 +63,7 @@ Samples commit_latencies(const Measures& measures, When when) {
   return samples;
 }
 
-template <When kWhen>
-Value commit_median(const Measures& measures, std::size_t) {
+template <When kWhen> Value commit_median(const Measures& measures, std::size_t) {
   return select_quantile(commit_latencies(measures, kWhen), 500'000);
 }
 
@@ -90,12 +85,18 @@ using enum Role;
 using enum Subject;
 
 constexpr Metric kUnavailableController =
-    Metric{"unavailable_controller", "controller unavailability", kOutage, kController, Kind::kControllerLost,
-           Unit::kNanoseconds, "run",
+    Metric{"unavailable_controller",
+           "controller unavailability",
+           kOutage,
+           kController,
+           Kind::kControllerLost,
+           Unit::kNanoseconds,
+           "run",
            "total time without a controller that can commit: none is active, or it is paused or has no majority",
            "kafka.controller:type=KafkaController,name=ActiveControllerCount",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.controller.count()); }}
-        .open_if(so_far::controller).total_of("unavailable_controller_longest");
+        .open_if(so_far::controller)
+        .total_of("unavailable_controller_longest");
 
 constexpr std::array kMetrics{
     // After the fault, until ...

@@ -58,7 +58,7 @@ struct Metric {
   Subject subject;            // which gaps of the model hide it
   std::optional<Kind> event;  // the events that it measures, which `explain` and `shrink` follow
   Unit unit;
-  std::string_view per;    // "failover", "batch", "operation", "run": what one value stands for (tables.hpp)
+  std::string_view per;  // "failover", "batch", "operation", "run": what one value stands for (tables.hpp)
   std::string_view what;
   std::string_view kafka;  // Kafka's own name of it; empty where it has none
   Getter value;
@@ -74,8 +74,16 @@ struct Metric {
   constexpr Metric(std::string_view its_name, std::string_view its_title, Role its_role, Subject its_subject,
                    std::optional<Kind> its_event, Unit its_unit, std::string_view one_value_per,
                    std::string_view description, std::string_view kafka_name, Getter its_value)
-      : name(its_name), title(its_title), role(its_role), subject(its_subject), event(its_event), unit(its_unit),
-        per(one_value_per), what(description), kafka(kafka_name), value(its_value) {}
+      : name(its_name),
+        title(its_title),
+        role(its_role),
+        subject(its_subject),
+        event(its_event),
+        unit(its_unit),
+        per(one_value_per),
+        what(description),
+        kafka(kafka_name),
+        value(its_value) {}
 
   [[nodiscard]] constexpr Metric only_in(cluster::Coordination mode) const { return with(&Metric::only, mode); }
   [[nodiscard]] constexpr Metric maximised() const { return with(&Metric::more_is_better, true); }
