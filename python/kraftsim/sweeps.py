@@ -148,7 +148,11 @@ class Sweep(Concluded):
 
     @property
     def _engine_notes(self) -> list[str]:
-        return [note for side in self._sides for note in side.engine_notes(side.label)]
+        notes = [note for side in self._sides for note in side.engine_notes(side.label)]
+        if build := self.plan.recorded_by:
+            notes.append(f"These runs were recorded by kraftsim {build}. The simulator differs in this version, so "
+                         "rerunning a seed may give a different result.")
+        return notes
 
     @property
     def different_roles(self) -> list[str]:

@@ -185,7 +185,7 @@ TEST_CASE("threads continue the same warm-up at once") {
 
 TEST_CASE("a grid groups its variants, and their sweep has the results of separate sweeps") {
   report::Plan plan;
-  plan.text = kCluster;
+  plan.source.text = kCluster;
   plan.grid = {{"/faults/0/at", {"5s", "1s"}}, {"/cluster/brokers/count", {"3", "4"}}};
   plan.seeds = {1, 2};
   const std::vector<report::Point> points = report::points_of(plan);
