@@ -16,12 +16,16 @@ from scenario_cli import kraftsim as cli
 HARM = {
     "controller": [("unavailable_controller", "unavailable_controller_longest")],
     "metadata_operations": [("unavailable_changes", "unavailable_changes_longest"), ("operations_failed",)],
-    "brokers": [("brokers_fenced",)],
+    "brokers": [("brokers_fenced",), ("log_recovery",), ("catch_up",)],
     "partitions": [("unavailable_partitions_longest",), ("unavailable_acks_all_longest",)],
     "producers": [("unavailable_writing_longest",), ("records_failed",)],
-    "consumers": [("unavailable_reading_longest",), ("group_rebalances",), ("records_reread",)],
+    "consumers": [
+        ("unavailable_reading_longest",),
+        ("group_rebalances",),
+        ("records_reread",),
+        ("unavailable_offset_commits_longest",),
+    ],
     "data_loss": [("records_lost",), ("partitions_with_loss",), ("metadata_lost",)],
-    "restarts": [("log_recovery",), ("catch_up",)],
 }
 # The limits that an area decides when the table calls it unknown.
 LIMITED = {
@@ -57,7 +61,7 @@ def outputs_of(path, scenario, change, out):
         "grid": cli("sweep", path, "--seeds", "1", "--grid", f"/duration={scenario['duration']},5s"),
         "compare": cli("compare", path, "--seeds", "1-2", "--variant", f"changed: {pointer}={value}"),
         "explore": cli("explore", path, *explored),
-        "notebook": kraftsim.sweep(path, "1")._repr_html_().partition("<table>")[2],
+        "notebook": kraftsim.sweep(path, "1")._repr_html_(),
     }
 
 
@@ -67,7 +71,7 @@ def test_each_loss_and_outage_is_in_every_default_output(seed, tmp_path):
     harms = []
     while not harms:
         scenario = harm_cases.scenario(draw)
-        harms = harms_of(kraftsim.run(scenario, seed=1))
+        harms = harms_of(run := kraftsim.run(scenario, seed=1))
     outputs = outputs_of(write(tmp_path, scenario), scenario, harm_cases.change(draw, scenario), str(tmp_path))
     omitted = [
         (output, names[0])
@@ -75,12 +79,18 @@ def test_each_loss_and_outage_is_in_every_default_output(seed, tmp_path):
         for names in harms
         if not any(mentions(text, name) for name in names)
     ]
+    if run.data_loss == "possible":  # which no metric counts
+        omitted += [
+            (output, "possible loss")
+            for output, text in outputs.items()
+            if not re.search(r"with\s+(possible\s+)?data\s+loss", text)
+        ]
     assert not omitted
 
 
 def test_no_effect_means_that_no_metric_differs(tmp_path):
     without_effect = 0
-    for seed in harm_cases.property_seeds(16):
+    for seed in harm_cases.property_seeds(30):
         draw = random.Random(seed)
         scenario = harm_cases.scenario(draw, seconds=(12, 25))
         pointer, value = harm_cases.change(draw, scenario)

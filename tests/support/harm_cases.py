@@ -47,7 +47,7 @@ def scenario(draw, faults=(outage_fault,), seconds=(20, 40)):
     clients = {"producers": 1, "consumers": 1, "acks": draw.choice(["1", "all"])}
     if draw.random() < 0.3:
         clients["commit"] = "auto"
-    if draw.random() < 0.4:
+    if draw.random() < 0.7:
         clients["config"] = {"request.timeout.ms": 2000, "delivery.timeout.ms": draw.choice([3000, 120000])}
     operations = {"create_topics": {"every": "2s", "replication": 1}}
     injected = [draw.choice(faults)(draw) for _ in range(draw.randint(1, 2))]
@@ -74,5 +74,5 @@ def change(draw, case):
     ]
     clients = case["workload"][0].get("clients") if case["workload"] else None
     if clients and "config" in clients:
-        changes += [("/workload/0/clients/config/delivery.timeout.ms", 4000)] * 3
+        changes += [("/workload/0/clients/config/delivery.timeout.ms", 4000)] * 10
     return draw.choice(changes)

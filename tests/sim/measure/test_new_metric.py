@@ -43,7 +43,7 @@ def shell(command):
 
 
 def compile_catalogue(folder):
-    """Returns an object that replaces the one with the catalogue, because the linker finds it before the library."""
+    """Returns the build's object with the catalogue, and its replacement."""
     commands = json.loads((BUILD / "compile_commands.json").read_text())
     [entry] = [
         one for one in commands if one["file"] == str(CATALOGUE) or str(CATALOGUE) in Path(one["file"]).read_text()
@@ -54,25 +54,26 @@ def compile_catalogue(folder):
     source = f'#include "{CATALOGUE}"\n' if entry["file"] == str(CATALOGUE) else Path(entry["file"]).read_text()
     (folder / "group.cpp").write_text(source.replace(str(CATALOGUE), str(folder / "metrics.cpp")))
     shell(f"{entry['command'].partition(' -o ')[0]} -O0 -c {folder / 'group.cpp'} -o {folder / 'group.o'}")
-    return folder / "group.o"
+    return entry["command"].partition(" -o ")[2].split()[0], folder / "group.o"
 
 
-def link(target, replacement, output):
+def link(target, objects, output):
+    original, replacement = objects
     command = last_command(str(target.relative_to(BUILD)))
     old = f" -o {target.relative_to(BUILD)} "
     assert command.count(old) == 1
-    shell(command.replace(old, f" -o {output} {replacement} "))
+    shell(command.replace(f" {original} ", " ").replace(old, f" -o {output} {replacement} "))
 
 
 @pytest.fixture(scope="module")
 def extended(tmp_path_factory):
     """A folder with the command, the Python package and a scenario."""
     folder = tmp_path_factory.mktemp("extended")
-    replacement = compile_catalogue(folder)
-    link(Path(BIN).resolve(), replacement, folder / "command")
+    objects = compile_catalogue(folder)
+    link(Path(BIN).resolve(), objects, folder / "command")
     [module] = (BUILD / "python/kraftsim").glob("_core*.so")
     shutil.copytree(module.parent, folder / "kraftsim", ignore=shutil.ignore_patterns(module.name))
-    link(module, replacement, folder / "kraftsim" / module.name)
+    link(module, objects, folder / "kraftsim" / module.name)
     (folder / "s.json").write_text(json.dumps(SCENARIO))
     return folder
 
