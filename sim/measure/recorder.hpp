@@ -99,6 +99,9 @@ class Recorder {
   /// `cut_short`: see Measures.
   [[nodiscard]] Recording finish(Time end, std::vector<NodeId> behind = {}, bool cut_short = false,
                                  WatchedFaults watched = {}) const;
+  /// Removes from the finished measures of this run the gaps of the model that cannot affect what happened from `from`
+  /// until before `to`, both since time 0. The result describes only that period, so no verdict may be based on it.
+  void keep_gaps_during(Time from, Time to, Measures& measures) const;
 
  private:
   [[nodiscard]] FailoverContext context() const { return {inputs_, causes_, command_.lost_since()}; }
@@ -114,7 +117,7 @@ class Recorder {
   [[nodiscard]] bool has_blocked_appends(NodeId broker) const {
     return episodes().is_open(Kind::kAppendsBlocked, broker);
   }
-  [[nodiscard]] bool are_records_at_risk(Time end) const;
+  [[nodiscard]] bool may_have_unreplicated_writes(Time end) const;
   [[nodiscard]] Duration floor_of(const Operations& operations) const;
   /// A fault that takes away who commands, or the majority, strikes the leader, whomever it hits.
   void look_at_command(Time at);

@@ -204,7 +204,8 @@ Unfinished Recorder::unfinished(const Measures& measures, Time end) const {
   });
   open.pending_fault =
       std::ranges::any_of(inputs_.waiting, [&](const auto& fault) { return fault.is_pending(end); });
-  open.records_at_risk = open.recent_fault || are_records_at_risk(end);
+  open.records_at_risk =
+      open.recent_fault || !last_copies_destroyed(inputs_, episodes()).empty() || may_have_unreplicated_writes(end);
   for (const Episode& overload : episodes().of(Kind::kWritesCached)) {
     if (overload.is_open() && !has_blocked_appends(overload.node)) open.recent_fault = true;
   }
@@ -220,8 +221,7 @@ Unfinished Recorder::unfinished(const Measures& measures, Time end) const {
 }
 
 /// A leader that is isolated, paused or deposed without knowing it acknowledges acks=1 writes that no follower gets.
-bool Recorder::are_records_at_risk(Time end) const {
-  if (!last_copies_destroyed(inputs_, episodes()).empty()) return true;
+bool Recorder::may_have_unreplicated_writes(Time end) const {
   const auto acks_one = [](const cluster::DataClients& each) {
     return !each.reads && each.acks == cluster::Acks::kLeader;
   };

@@ -72,10 +72,11 @@ std::vector<NodeId> brokers_with_unmodelled_delays(const RunInputs& seen, const 
   return brokers;
 }
 
-std::vector<NodeId> brokers_with_absorbed_stalls(const Episodes& episodes, Time end) {
+std::vector<NodeId> brokers_with_absorbed_stalls(const Episodes& episodes, Time end, Period period) {
   constexpr Duration kJournalCommitInterval = std::chrono::seconds(5);  // of ext4
   std::vector<NodeId> brokers;
   for (const Episode& overload : episodes.of(Kind::kWritesCached)) {
+    if (overload.at >= period.to || overload.to.value_or(end) < period.from) continue;
     const auto& [since, disk, blocks] = overload.as<Overload>();
     if (disk.disk_rate == 0 && !blocks && overload.length(end) > kJournalCommitInterval)
       brokers.push_back(overload.node);
@@ -155,7 +156,14 @@ EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episode
   return changes;
 }
 
-std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, bool slow_commits, Time end) {
+bool can_affect(const FaultSeen& fault, Period period) {
+  using namespace cluster;
+  const bool only_delays = fault.action && is_one_of<SlowCpuFault, SlowDiskFault, StallDiskFault, BadLinkFault>(fault);
+  return fault.at < period.to && !(only_delays && fault.ended.value_or(kraft::kNever) < period.from);
+}
+
+std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, bool slow_commits, Time end,
+                                    Period period) {
   std::vector<NotModelled> found;
   const auto pending = std::ranges::find_if(seen.waiting, [&](const auto& fault) { return fault.is_pending(end); });
   if (pending != seen.waiting.end()) {
@@ -211,7 +219,7 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
                      .general_text = what + "a broker. " + consequence});
   };
   if (seen.models_recovery) {
-    note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end),
+    note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end, period),
          "the file system's journal and segment rolls on ",
          "With a stalled disk they can block appends before the page cache is full.");
     note(GapId::kDataDisk, brokers_with_unmodelled_delays(seen, episodes, end),

@@ -1,0 +1,103 @@
+// The symptoms are the events of the harm metrics, and those of a table for events that no such metric classifies.
+#include "sim/measure/catalogue/events.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <stdexcept>
+#include <vector>
+
+#include "sim/measure/catalogue/queries.hpp"
+#include "sim/support/suggest.hpp"
+
+namespace kraftsim::measure {
+namespace {
+
+Severity severity_of_harm(const Metric& harm) {
+  if (harm.role == Role::kLoss) return Severity::kLoss;
+  if (harm.role == Role::kRecovery) return Severity::kRecovery;
+  return harm.is_outage_duration() ? Severity::kOutage : Severity::kDisruption;
+}
+
+}  // namespace
+
+std::vector<Symptom> symptoms() {
+  using enum Severity;
+  std::vector<Symptom> rows{
+      {Kind::kMoveEnded, kBlockedMigration},
+      {Kind::kMoveStuck, kBlockedMigration},
+      {Kind::kMoveStood, kBlockedMigration},
+      {Kind::kVoterBehind, kNodeFailure},
+      {Kind::kIncompatibleNode, kNodeFailure},
+      {Kind::kCrashLoop, kNodeFailure},
+      {Kind::kStartLimitReached, kNodeFailure},
+      {Kind::kProbeFailed, kNodeFailure},
+      {Kind::kSessionsExpired, kNodeFailure},
+      {Kind::kProcessEnded, kError},
+      {Kind::kChangesHung, kError},
+      {Kind::kRegistrationFailed, kError},
+      {Kind::kUncleanElection, kError},
+      {Kind::kController, kChange},
+      {Kind::kEnsembleLeader, kChange},
+      {Kind::kIsrShrunk, kChange},
+  };
+  Metrics harms = harm_metrics();
+  std::ranges::stable_sort(harms, {}, &Metric::subject);
+  for (const Metric* harm : harms) {
+    if (!harm->event || metric_of(*harm->event) != harm) continue;
+    if (std::ranges::count(rows, *harm->event, &Symptom::event) == 0)
+      rows.push_back({*harm->event, severity_of_harm(*harm)});
+  }
+  std::ranges::stable_sort(rows, {}, &Symptom::severity);
+  return rows;
+}
+
+bool has_severity(Kind event, Severity severity) {
+  return std::ranges::any_of(symptoms(),
+                             [&](const Symptom& each) { return each.event == event && each.severity == severity; });
+}
+
+std::optional<Subject> subject_of(Kind event) {
+  const Metric* const metric = metric_of(event);
+  return metric != nullptr ? std::optional(metric->subject) : std::nullopt;
+}
+
+bool depends_on_partitions(std::optional<Subject> subject) {
+  using enum Subject;
+  return subject == kPartitions || subject == kClients || subject == kRecords || subject == kRollingRestarts;
+}
+
+bool is_operation(Kind event) {
+  using enum Kind;
+  return event == kVotersChange || event == kAdminChange || event == kPartitionChange || event == kMove;
+}
+
+Kind kind_named(const std::string& name) {
+  using enum Kind;
+  // Standard terms for the kinds whose released names are not.
+  const std::map<Kind, std::string> aliases{{kGaveUp, "leader_resigned"},
+                                            {kWritingStood, "producers_stalled"},
+                                            {kReadingStood, "consumers_stalled"},
+                                            {kChangesStood, "metadata_writes_unavailable"},
+                                            {kChangesHung, "metadata_operations_stalled"},
+                                            {kMove, "migration_step"},
+                                            {kMoveState, "migration_state"},
+                                            {kMoveStood, "migration_stalled"},
+                                            {kMoveStuck, "zookeeper_writes_failed"},
+                                            {kMoveEnded, "migration_finalised_early"},
+                                            {kNeverStruck, "fault_not_injected"}};
+  std::vector<std::string> names;
+  for (int i = 0; i < kKinds; ++i) {
+    const auto kind = static_cast<Kind>(i);
+    names.push_back(aliases.contains(kind) ? aliases.at(kind) : line(kind));
+    if (names.back() == name || line(kind) == name) return kind;
+  }
+  const std::string meant = scenario::nearest(name, names);
+  throw std::invalid_argument(fmt::format("unknown event type '{}'{}; expected one of: {}", name,
+                                          meant.empty() ? "" : " (did you mean " + meant + "?)",
+                                          fmt::join(names, ", ")));
+}
+
+}  // namespace kraftsim::measure
