@@ -11,6 +11,7 @@
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
 #include "sim/external/machine/environment.hpp"
+#include "sim/measure/catalogue/events.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/shell_word.hpp"
@@ -36,7 +37,7 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
   document["coordination"] = chosen;
   write_engine_of_mode(text, path, choose(scenario, coordination), document);
   scenario::Question question{.kind = {}, .at = {}, .metric = metric};
-  if (what) question.kind = scenario::kind_named(*what);
+  if (what) question.kind = measure::kind_named(*what);
   if (at_ns) question.at = kraft::Time(kraft::Duration(*at_ns));
   const bool has_custom_engine = external::environment_variable(external::kCommandVariable).has_value();
   std::exception_ptr stopped;

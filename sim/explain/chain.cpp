@@ -10,6 +10,7 @@
 
 #include "sim/explain/election_steps.hpp"
 #include "sim/explain/explain.hpp"
+#include "sim/measure/catalogue/events.hpp"
 #include "sim/narrative/narrative.hpp"
 #include "sim/narrative/reason_text.hpp"
 
@@ -22,9 +23,6 @@ using measure::Entry;
 
 constexpr std::size_t kMostSteps = 16;
 
-/// A verdict or a metric of a whole run has no recorded causes.
-bool is_an_event(const Effect& effect) { return effect.entry && !effect.is_verdict(); }
-
 bool is_step_of(const Step& step, const Entry& entry) { return step.at == entry.at && step.text == entry.text; }
 
 class Chain {
@@ -33,20 +31,20 @@ class Chain {
       : run_(explanation.run),
         faults_(explanation.faults),
         effect_(effect.entry.value_or(Entry{.at = effect.until, .text = effect.text})),
-        is_event_(is_an_event(effect)),
+        is_event_(effect.is_event()),
         ends_(effect.until) {}
 
   std::vector<Step> tell(Effect effect, const std::vector<Tried>& candidates) {
     const std::vector<std::size_t> roots = tell_roots(candidates);
     if (is_event_) effect.entry = effect_;
-    tell_silence(effect_);
+    if (is_event_) tell_silence(effect_);
     for (const Entry& entry : chain_entries(run_.measures, effect)) {
       if (!is_event_ && !entry.faults.empty() && !intersect(entry.faults, effect_.faults)) continue;
-      if (is_operation(entry)) std::erase_if(steps_, [&](const Step& root) { return is_step_of(root, entry); });
+      if (is_operation(entry.kind)) std::erase_if(steps_, [&](const Step& root) { return is_step_of(root, entry); });
       tell_silence(entry);
-      add(entry.at, entry.nodes, entry.text).is_kept = is_operation(entry);
+      add(entry.at, entry.nodes, entry.text).is_kept = is_operation(entry.kind);
     }
-    if (is_about_partitions(effect_)) {
+    if (measure::depends_on_partitions(effect.subject)) {
       if (run_.coordination == Coordination::kKraft) tell_still_heard(roots);
     } else if (run_.coordination != Coordination::kZookeeper && effect_.kind != measure::Kind::kBrokersFenced) {
       tell_elections();
@@ -192,18 +190,6 @@ class Chain {
 
 }  // namespace
 
-bool is_operation(const Entry& entry) {
-  using enum measure::Kind;
-  return entry.kind == kVotersChange || entry.kind == kAdminChange || entry.kind == kPartitionChange ||
-         entry.kind == kMove;
-}
-
-bool is_about_partitions(const Entry& effect) {
-  using enum measure::Kind;
-  return effect.kind == kPartitionsUnserved || effect.kind == kWritingStood || effect.kind == kReadingStood ||
-         effect.kind == kRecordsLost || effect.kind == kRollIncomplete;
-}
-
 const Entry& origin_of(const measure::Measures& measures, const Entry& entry) {
   const Entry* origin = &entry;
   for (std::size_t i = 0; origin->cause && i < measures.events.size(); ++i) origin = &measures.events[*origin->cause];
@@ -213,7 +199,7 @@ const Entry& origin_of(const measure::Measures& measures, const Entry& entry) {
 std::vector<Entry> chain_entries(const measure::Measures& measures, const Effect& subject) {
   using measure::Kind;
   std::vector<Entry> entries;
-  if (!is_an_event(subject)) {
+  if (!subject.is_event()) {
     std::ranges::copy_if(measures.events, std::back_inserter(entries), [&](const Entry& entry) {
       const bool is_notable = entry.kind == Kind::kFault ? is_roll_step(entry) : entry.kind != Kind::kNeverStruck;
       return entry.visibility.is_shown() && is_notable && entry.at <= subject.until;
@@ -222,8 +208,7 @@ std::vector<Entry> chain_entries(const measure::Measures& measures, const Effect
   }
   const Entry& effect = *subject.entry;
   // Events during a stalled migration have no part in the stall.
-  const bool is_stall =
-      effect.kind == Kind::kMoveStood || effect.kind == Kind::kMoveStuck || effect.kind == Kind::kMoveEnded;
+  const bool is_stall = measure::has_severity(effect.kind, measure::Severity::kBlockedMigration);
   const Time until = is_stall ? effect.at : subject.until;
   // Entries without a recorded fault count from the effect's last cause.
   const Time since =
@@ -236,8 +221,8 @@ std::vector<Entry> chain_entries(const measure::Measures& measures, const Effect
     const measure::Affects affects = descriptor(entry.kind).affects;
     const bool ends_effect =
         entry.kind == Kind::kFaultOver && entry.cause && end_of(effect) - entry.at <= measure::kNoticed;
-    if (affects == measure::Affects::kAnything || is_roll_step(entry) || is_operation(entry) || ends_effect ||
-        (affects == measure::Affects::kPartitions && is_about_partitions(effect))) {
+    if (affects == measure::Affects::kAnything || is_roll_step(entry) || is_operation(entry.kind) || ends_effect ||
+        (affects == measure::Affects::kPartitions && measure::depends_on_partitions(subject.subject))) {
       entries.push_back(entry);
     }
   }

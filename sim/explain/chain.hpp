@@ -42,9 +42,6 @@ struct Step {
   return std::ranges::find_first_of(some, others) != some.end();
 }
 [[nodiscard]] inline Time end_of(const measure::Entry& entry) { return entry.at + entry.duration.value_or(Duration{}); }
-/// A request of an administrator, or a step of a migration.
-[[nodiscard]] bool is_operation(const measure::Entry& entry);
-[[nodiscard]] bool is_about_partitions(const measure::Entry& effect);
 /// The first entry in the chain of initiating causes; the entry itself if it has none.
 [[nodiscard]] const measure::Entry& origin_of(const measure::Measures& measures, const measure::Entry& entry);
 /// The entries that share a recorded cause with the effect and can have led to it. An effect that is not an event of

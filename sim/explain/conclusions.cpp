@@ -7,6 +7,7 @@
 
 #include "sim/explain/explainer.hpp"
 #include "sim/explain/finding.hpp"
+#include "sim/measure/catalogue/events.hpp"
 
 namespace kraftsim::scenario {
 
@@ -17,7 +18,7 @@ void Explainer::judge_luck() {
   std::vector<Rerun> unsplit;
   for (const Rerun& rerun : seeds) {
     luck.most = std::max(luck.most, rerun.value);
-    if (effect_.is_as_severe(rerun.value)) ++luck.as_much;
+    if (effect_.limit ? rerun.outcome == Limit::Outcome::kFails : effect_.is_as_severe(rerun.value)) ++luck.as_much;
     if (rerun.split_votes == 0) unsplit.push_back(rerun);
   }
   luck.runs = seeds.size();
@@ -25,9 +26,11 @@ void Explainer::judge_luck() {
   luck.usual = median_value(seeds);
   luck.mean = mean_value(seeds);
   luck.splits = seeds.size() - unsplit.size();
-  if (luck.runs < kFewestRecurrences || effect_.is_binary() || std::ranges::any_of(seeds, &Rerun::open)) return;
+  if (luck.runs < kFewestRecurrences || effect_.is_binary() || effect_.is_too_low() ||
+      std::ranges::any_of(seeds, &Rerun::open))
+    return;
   // A split vote delays only a failover, and whatever waits for it.
-  const bool of_failover = effect_.entry && !is_about_partitions(*effect_.entry) && effect_.is_time;
+  const bool of_failover = effect_.entry && !measure::depends_on_partitions(effect_.subject) && effect_.is_time;
   if (of_failover && !unsplit.empty()) luck.split_votes = measure_effect(effect_, scenario_, result_.run).split_votes;
   const bool is_unusual = 5 * luck.as_much <= luck.runs;
   const std::int64_t added = effect_.full_size - (luck.split_votes > 0 ? median_value(unsplit) : luck.usual);
@@ -48,8 +51,8 @@ std::string Explainer::timing_text() const {
   std::string splits;
   if (luck.split_votes > 0)
     splits = luck.split_votes == 1 ? "a split vote; " : fmt::format("{} split votes; ", luck.split_votes);
-  return fmt::format("timing adds {}: {}the symptom is this severe with {} of {} other seeds",
-                     amount(static_cast<double>(luck.cost)), splits,
+  return fmt::format("timing adds {}: {}{} with {} of {} other seeds", amount(static_cast<double>(luck.cost)), splits,
+                     effect_.limit ? "the expectation fails" : "the symptom is this severe",
                      measure::grouped(static_cast<std::int64_t>(severe.hits)),
                      measure::grouped(static_cast<std::int64_t>(severe.trials)));
 }
@@ -58,7 +61,7 @@ void Explainer::answer() {
   using enum Tried::Verdict;
   const auto add = [&](const std::string& part) { result_.causes.push_back(part); };
   const Luck& luck = result_.luck;
-  const auto gain = [&](const Tried& tried) { return amount(tried.unchanged_mean - tried.mean); };
+  const auto gain = [&](const Tried& tried) { return amount(std::abs(tried.unchanged_mean - tried.mean)); };
   // A difference is measured with other seeds, where the symptom can be larger than in this run.
   const auto basis = [&](const Tried& tried) {
     if (effect_.is_binary() || tried.unchanged_mean - tried.mean < static_cast<double>(effect_.size))
@@ -73,7 +76,8 @@ void Explainer::answer() {
     if (tried.verdict == kNeeded) add(what);
     if (tried.verdict == kEnough) add(what + " (sufficient alone, like other faults in this run)");
     if (tried.verdict == kTogether) together.push_back(what);
-    if (tried.verdict == kAdds) add(fmt::format("{} (adds {}{})", what, gain(tried), basis(tried)));
+    if (tried.verdict == kAdds)
+      add(fmt::format("{} ({} {}{})", what, effect_.is_too_low() ? "subtracts" : "adds", gain(tried), basis(tried)));
   }
   const bool has_redundant = std::ranges::any_of(result_.tried, [](const Tried& each) { return each.enough_runs > 0; });
   for (const Tried& tried : result_.tried) {
@@ -89,7 +93,10 @@ void Explainer::answer() {
     const std::string text = !is_one_value
                                  ? "with " + setting.changed
                                  : "if set to " + (value.is_string() ? value.get<std::string>() : value.dump());
-    const char* const less = effect_.is_time ? "shorter" : effect_.is_binary() ? "less likely" : "fewer";
+    const char* const less = effect_.is_too_low()  ? "longer"
+                             : effect_.is_time     ? "shorter"
+                             : effect_.is_binary() ? "less likely"
+                                                   : "fewer";
     add(setting.mean == 0 ? fmt::format("{} (no symptom {})", setting.text, text)
                           : fmt::format("{} ({} {} {}{})", setting.text, gain(setting), less, text, basis(setting)));
   }

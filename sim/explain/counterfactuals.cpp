@@ -20,8 +20,6 @@ namespace {
 
 constexpr int kAnalyses = 5;
 constexpr int kAnalysesOfRarity = 3;
-/// In the units of Rerun::work. The first analysis of every candidate is made even if it exceeds the budget.
-constexpr std::uint64_t kBudget = 40'000'000;
 
 /// A candidate that is still undecided.
 struct Experiment {
@@ -62,9 +60,9 @@ Series& Explainer::baseline(Time fork_at) {
 }
 
 /// None if the change contradicts another setting.
-std::optional<Scenario> Explainer::variant(const Tried& candidate) const {
+std::optional<Scenario> Explainer::variant(const Tried& candidate, bool with_pins) const {
   try {
-    const Document base = candidate.uses_forks ? document_ : with(document_, result_.pins);
+    const Document base = with_pins ? with(document_, result_.pins) : document_;
     return read_text(text_of(with(base, candidate.changes)), scenario_.path);
   } catch (const ScenarioError&) {
     return std::nullopt;
@@ -77,25 +75,26 @@ bool Explainer::is_rare() {
   const std::vector<measure::Look> looks = planned_looks(options_);
   for (std::size_t i = 0; i < looks.size() && i < kAnalysesOfRarity; ++i) {
     const std::vector<Reruns::Request> request{{.series = &seeds, .size = looks[i].seeds}};
-    if (i > 0 && reruns_.work() + work_to_reach(request) > kBudget) break;
+    if (i > 0 && work_of_tests() + work_to_reach(request) > kRerunBudget) break;
     reruns_.extend(request);
-    if (recurrences(effect_, seeds.reruns) >= kFewestRecurrences) return false;
+    if (comparable_reruns(effect_, seeds.reruns) >= kFewestRecurrences) return false;
   }
   return seeds.reruns.size() >= kFewestRecurrences;
 }
 
 /// Gives each candidate a verdict. If other seeds lack the effect, a candidate is tested in forks of the run from the
-/// time at which it begins. A setting applies from the start, so it then remains unknown.
-void Explainer::test(const std::vector<Tried*>& candidates) {
+/// time at which it begins. A setting applies from the start, so it then remains unknown, unless the effect is a
+/// limit on a metric that the other seeds have too. The first analysis is made even if it exceeds the budget.
+void Explainer::test(const std::vector<Tried*>& candidates, double error) {
   using namespace counterfactuals;
   std::list<Experiment> undecided;  // a list, because each series points to its scenario
   for (Tried* const tried : candidates) {
     if (is_rare_) tried->doubt = Tried::Doubt::kRare;
     tried->uses_forks = is_rare_ && tried->begins > Time{} && can_reseed();
-    std::optional<Scenario> scenario = variant(*tried);
-    if (!scenario || (is_rare_ && !tried->uses_forks)) continue;
+    std::optional<Scenario> scenario = variant(*tried, /*with_pins=*/!tried->uses_forks);
+    if (!scenario || (is_rare_ && !tried->uses_forks && effect_.quantity != Effect::Quantity::kLimit)) continue;
     Experiment& experiment = undecided.emplace_back(Experiment{.tried = tried, .scenario = *std::move(scenario)});
-    experiment.changed = {.scenario = &experiment.scenario, .fork_at = is_rare_ ? tried->begins : Time{}};
+    experiment.changed = {.scenario = &experiment.scenario, .fork_at = tried->uses_forks ? tried->begins : Time{}};
   }
   const std::vector<measure::Look> looks = planned_looks(options_);
   for (std::size_t look = 0; look < looks.size() && looks[look].seeds > 0 && !reruns_.is_interrupted(); ++look) {
@@ -105,7 +104,7 @@ void Explainer::test(const std::vector<Tried*>& candidates) {
     for (Experiment& experiment : undecided) fork_times.insert(experiment.changed.fork_at);
     for (const Time at : fork_times) requests.push_back({.series = &baseline(at), .size = looks[look].seeds});
     for (Experiment& each : undecided) requests.push_back({.series = &each.changed, .size = looks[look].seeds});
-    if (look > 0 && reruns_.work() + work_to_reach(requests) > kBudget) break;
+    if (look > 0 && work_of_tests() + work_to_reach(requests) > kRerunBudget) break;
     reruns_.extend(requests);
     undecided.remove_if([&](const Experiment& experiment) {
       const std::span<const Rerun> before = baseline(experiment.changed.fork_at).reruns;
@@ -114,9 +113,9 @@ void Explainer::test(const std::vector<Tried*>& candidates) {
       const Evidence evidence{.unchanged = before.first(after.size()),
                               .changed = after,
                               .looks = std::span(looks).first(look + 1),
-                              .error = error_per_test_};
+                              .error = error};
       if (!find_verdict(effect_, evidence, *experiment.tried)) return true;
-      return look + 1 >= kAnalysesOfRarity && recurrences(effect_, evidence.unchanged) < kFewestRecurrences;
+      return look + 1 >= kAnalysesOfRarity && comparable_reruns(effect_, evidence.unchanged) < kFewestRecurrences;
     });
   }
 }
@@ -126,7 +125,7 @@ void Explainer::name_tickets(Tried& release, std::vector<Tried> tickets) {
   std::vector<Tried*> candidates;
   candidates.reserve(tickets.size());
   for (Tried& ticket : tickets) candidates.push_back(&ticket);
-  test(candidates);
+  test(candidates, error_per_test_);
   std::set<std::string> names;
   for (const Tried& ticket : tickets) {
     if (ticket.is_cause()) names.insert(ticket.text);
@@ -147,7 +146,7 @@ void Explainer::find_what_is_enough() {
     std::ranges::copy_if(faults, std::back_inserter(removed),
                          [&](const Tried* fault) { return std::ranges::count(kept, fault) == 0; });
     Tried trial{.text = {}, .changes = all_removals(removed)};
-    test({&trial});
+    test({&trial}, error_per_test_);
     return trial;
   };
   const auto conclude = [](Tried& fault, Tried::Verdict verdict, const Tried& evidence) {

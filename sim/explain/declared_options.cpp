@@ -35,13 +35,14 @@ void add_resets(const Stated& object, const ObjectType& type, std::initializer_l
     if (field.kind == Kind::kChoice) usual = field.fallback;
     const std::string changed = usual.is_null() ? fmt::format("the default of {}{}", prefix, key)
                                                 : fmt::format("{}{} = {}, the default", prefix, key, field.fallback);
-    add_setting(tried, fmt::format("{}{} = {}", prefix, key, stated), changed, {object.pointer + "/" + key}, usual);
+    add_setting(tried, fmt::format("{}{} = {}", prefix, key, stated), changed, {object.pointer + "/" + key}, usual)
+        .range = range_of(prefix + key, field.kind, stated);
   }
 }
 
 /// The recorded causes of the effect, or without any, all faults before its end, as indexes into Scenario::faults.
 std::set<std::size_t> relevant_faults(const std::vector<Settled>& faults, const Effect& effect) {
-  const bool has_causes = effect.entry && !effect.entry->faults.empty();
+  const bool has_causes = effect.is_event() && !effect.entry->faults.empty();
   std::set<std::size_t> relevant;
   for (const Settled& fault : faults) {
     // A rolling restart that waits for something else has not injected a fault that the run could record.

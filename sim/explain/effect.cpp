@@ -4,12 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <stdexcept>
+#include <tuple>
 #include <utility>
 
 #include "sim/explain/chain.hpp"
+#include "sim/measure/catalogue/events.hpp"
 #include "sim/measure/catalogue/queries.hpp"
 
 namespace kraftsim::scenario {
@@ -17,32 +18,12 @@ namespace {
 
 using measure::about;
 using measure::Entry;
+using measure::Severity;
+using measure::Symptom;
 using Quantity = Effect::Quantity;
 
 /// The same event comes this much sooner or later with another seed.
 constexpr Duration kShift = std::chrono::seconds(3);
-
-/// What was not to be had, the root of the others first where two lasted equally long.
-constexpr std::array kOutages{measure::Kind::kMoveEnded,          measure::Kind::kMoveStuck,
-                              measure::Kind::kMoveStood,          measure::Kind::kControllerLost,
-                              measure::Kind::kPartitionsUnserved, measure::Kind::kWritingStood,
-                              measure::Kind::kReadingStood,       measure::Kind::kChangesStood};
-constexpr int kOfMove = 3;  // of these the first, which keep a move to KRaft from going on
-constexpr std::array kOthers{
-    measure::Kind::kMetadataLost,     measure::Kind::kRecordsLost,     measure::Kind::kVoterBehind,
-    measure::Kind::kIncompatibleNode, measure::Kind::kCrashLoop,       measure::Kind::kStartLimitReached,
-    measure::Kind::kProbeFailed,      measure::Kind::kSessionsExpired, measure::Kind::kBrokersFenced,
-    measure::Kind::kProcessEnded,     measure::Kind::kChangesHung,     measure::Kind::kRegistrationFailed,
-    measure::Kind::kUncleanElection,  measure::Kind::kController,      measure::Kind::kEnsembleLeader,
-    measure::Kind::kIsrShrunk};
-
-int rank(measure::Kind kind) {
-  const auto outage = std::ranges::find(kOutages, kind);
-  if (outage != kOutages.end()) return static_cast<int>(outage - kOutages.begin());
-  const auto other = std::ranges::find(kOthers, kind);
-  if (other == kOthers.end()) return -1;  // the faults themselves, and what merely ends something
-  return static_cast<int>(kOutages.size() + static_cast<std::size_t>(other - kOthers.begin()));
-}
 
 /// With each entry at the time when it began.
 std::vector<Entry> by_start(std::vector<Entry> events) {
@@ -149,13 +130,14 @@ Effect of_metric(const Scenario& scenario, const RunResult& run, const std::vect
                  const measure::Metric& metric, std::optional<Time> at = {}) {
   const measure::Censored samples(samples_of(metric, run.measures, at));
   if (!samples.max()) throw std::invalid_argument(fmt::format("this run has no sample of '{}'", metric.name));
-  const bool is_time = metric.unit == measure::Unit::kNanoseconds;
+  const bool is_time = metric.unit != measure::Unit::kCount;
   const measure::Sample largest = *samples.max();
   const std::string size =
       (largest.open ? "at least " : "") + (is_time ? about(Duration(largest.value)) : measure::grouped(largest.value));
   Effect effect{.quantity = Quantity::kMetric,
                 .text = fmt::format("{} is {} ({})", metric.name, size, metric.what),
                 .metric = &metric,
+                .subject = metric.subject,
                 .until = run.measures.end,
                 .size = largest.value,
                 .is_time = is_time,
@@ -173,24 +155,34 @@ Effect of_metric(const Scenario& scenario, const RunResult& run, const std::vect
     effect.scope = scope_of(scenario, run.measures, *effect.entry);
     effect.scope.from = std::min(effect.scope.from, failover.fault_at);
   }
-  if (effect.entry && is_time) effect.until = end_of(*effect.entry);
+  if (effect.entry && is_time) {
+    effect.onset = std::min(effect.entry->at, scope_of(scenario, run.measures, *effect.entry).from);
+    effect.until = end_of(*effect.entry);
+  }
   return effect;
 }
 
 /// `entry` is one of `events`. Unless a time selects it, a loss counts in the whole run.
 Effect effect_of(const Scenario& scenario, const RunResult& run, const std::vector<Entry>& events, const Entry& entry,
                  bool is_selected_by_time) {
-  using enum measure::Kind;
-  Effect effect{.text = entry.text, .entry = entry, .until = end_of(entry), .size = 1, .open = entry.open};
-  if (entry.kind == kRollIncomplete) {
+  Effect effect{.text = entry.text,
+                .entry = entry,
+                .subject = measure::subject_of(entry.kind),
+                .until = end_of(entry),
+                .size = 1,
+                .open = entry.open};
+  if (entry.kind == measure::Kind::kRollIncomplete) {
     effect.quantity = Quantity::kRollGivesUp;
     if (!entry.open) return effect;
-    effect = of_metric(scenario, run, events, *measure::find_metric("rolling_restart_duration"));
+    const auto is_its_duration = [&](const measure::Metric& each) {
+      return each.subject == effect.subject && each.unit == measure::Unit::kNanoseconds;
+    };
+    effect = of_metric(scenario, run, events, *std::ranges::find_if(measure::metrics(), is_its_duration));
     effect.text = entry.text;
     effect.entry = entry;
     return effect;
   }
-  const bool is_loss = entry.kind == kRecordsLost || entry.kind == kMetadataLost;
+  const bool is_loss = measure::has_severity(entry.kind, Severity::kLoss);
   effect.is_time = !is_loss && entry.duration > Duration{};
   effect.quantity = is_loss ? Quantity::kTotal : effect.is_time ? Quantity::kLongest : Quantity::kNodes;
   if (effect.quantity != Quantity::kNodes) effect.metric = quantity_metric(entry.kind);
@@ -199,6 +191,7 @@ Effect effect_of(const Scenario& scenario, const RunResult& run, const std::vect
     exclude_others(scenario, run.measures, events, entry, is_selected_by_time && effect.quantity == Quantity::kNodes,
                    effect.scope);
   }
+  effect.onset = effect.scope.from;
   effect.size = effect.is_time ? entry.duration->count() : measure_effect(effect, scenario, run).value;
   if (is_loss && effect.size > entry.count) {
     effect.text += fmt::format("; {} {} in total", is_selected_by_time ? "these faults lose" : "the run loses",
@@ -212,65 +205,106 @@ Effect effect_of(const Scenario& scenario, const RunResult& run, const std::vect
 }
 
 Effect of_violation(const RunResult& run, const std::string& invariant) {
-  Effect effect{.quantity = Quantity::kViolation,
-                .text = invariant + ": " + run.detail,
-                .entry = as_entry(run.violated_at, {}, invariant + " is violated"),
-                .invariant = invariant,
-                .until = run.violated_at,
-                .size = 1};
-  const auto missed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
-  if (invariant == "Expectation" && missed != run.expect.end()) {
-    effect.quantity = Quantity::kExpectation;
-    effect.text = "an expectation failed: " + run.detail;
-    effect.entry->text = "an expectation failed";
-    effect.expectation = static_cast<std::size_t>(missed - run.expect.begin());
+  return {.quantity = Quantity::kViolation,
+          .text = invariant + ": " + run.detail,
+          .entry = as_entry(run.violated_at, {}, invariant + " is violated"),
+          .invariant = invariant,
+          .until = run.violated_at,
+          .size = 1};
+}
+
+/// None unless a failed expectation has determined the verdict.
+std::optional<Limit> failed_limit(const Scenario& scenario, const RunResult& run) {
+  const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
+  if (run.invariant != "Expectation" || failed == run.expect.end()) return std::nullopt;
+  std::vector<Expectation> checked = scenario.expect;
+  std::erase_if(checked, [&](const Expectation& each) {
+    return each.over_sweep || each.coordination.value_or(run.coordination) != run.coordination;
+  });
+  const auto index = static_cast<std::size_t>(failed - run.expect.begin());
+  Limit limit{.expected = checked.at(index), .text = failed->text, .index = index};
+  limit.is_too_low = limit.expected.above && failed->observed_ns <= limit.expected.above->count();
+  for (std::size_t i = 0; i < run.expect.size(); ++i) {
+    if (run.expect[i].held == true) limit.passed.push_back(i);
   }
+  return limit;
+}
+
+/// An expectation concerns the whole run. Its entry has the causes of the metric's worst event.
+Effect of_limit(const Scenario& scenario, const RunResult& run, const std::vector<Entry>& events, const Limit& limit) {
+  const measure::Metric* const metric = measure::find_metric(limit.expected.metric);
+  Effect effect = metric != nullptr ? of_metric(scenario, run, events, *metric) : Effect{};
+  if (metric != nullptr && !effect.entry) {
+    for (const Entry& entry : events) {
+      const bool is_worse = !effect.entry || entry.duration > effect.entry->duration;
+      if (entry.kind == metric->event && is_worse) effect.entry = entry;
+    }
+  }
+  if (!effect.entry) effect.entry = as_entry(run.violated_at, {}, {});
+  effect.entry->text = "an expectation failed";
+  effect.text = "an expectation failed: " + run.detail;
+  effect.quantity = metric != nullptr ? Quantity::kLimit : Quantity::kExpectation;
+  effect.limit = limit;
+  effect.scope = {};
+  effect.until = run.violated_at;
+  const Measurement size = measure_effect(effect, scenario, run);
+  effect.size = size.value;
+  effect.open = size.is_growing;
   return effect;
 }
 
-/// The default effect, which is among the events that the timeline shows.
-const Entry* worst(const std::vector<Entry>& events) {
-  const Entry* found = nullptr;
+/// The longest outage or blocked migration that the timeline shows. One that has not ended has priority.
+const Entry* worst_outage(const std::vector<Entry>& events) {
+  std::vector<Symptom> outages = measure::symptoms();
+  std::erase_if(outages, [](const Symptom& each) {
+    return each.severity != Severity::kBlockedMigration && each.severity != Severity::kOutage;
+  });
+  const auto rank = [&](const Entry& entry) { return std::ranges::find(outages, entry.kind, &Symptom::event); };
   const auto length = [](const Entry& entry) { return entry.duration.value_or(Duration{}); };
+  const Entry* found = nullptr;
   for (const Entry& entry : events) {
-    if (!entry.visibility.is_shown() || std::ranges::find(kOutages, entry.kind) == kOutages.end()) continue;
-    if (found != nullptr && entry.open != found->open) {  // an outage that has not ended has priority
+    if (!entry.visibility.is_shown() || rank(entry) == outages.end()) continue;
+    if (found != nullptr && entry.open != found->open) {
       if (entry.open) found = &entry;
       continue;
     }
     // What follows from something else lasts a little longer than that.
     const Duration margin = found != nullptr && found->kind != entry.kind ? length(*found) / 5 : Duration{};
-    const bool comes_first = found != nullptr && rank(entry.kind) < rank(found->kind);
+    const bool comes_first = found != nullptr && rank(entry) < rank(*found);
     if (found == nullptr || length(entry) + (comes_first ? margin : -margin) > length(*found)) found = &entry;
-  }
-  if (found != nullptr) return found;
-  for (const Entry& entry : events) {
-    if (!entry.visibility.is_shown()) continue;
-    if (rank(entry.kind) >= 0 && (found == nullptr || rank(entry.kind) < rank(found->kind))) found = &entry;
   }
   return found;
 }
 
-/// Who asks about a move means why it did not go on, if it did not.
-bool is_asked_for(const Entry& entry, measure::Kind kind) {
-  return entry.kind == kind || (kind == measure::Kind::kMove && rank(entry.kind) >= 0 && rank(entry.kind) < kOfMove);
+/// The first event of the most severe kind, among the losses and the events that the timeline shows.
+const Entry* most_severe(const std::vector<Entry>& events) {
+  for (const Symptom& symptom : measure::symptoms()) {
+    const auto found = std::ranges::find_if(events, [&](const Entry& entry) {
+      return entry.kind == symptom.event && (symptom.severity == Severity::kLoss || entry.visibility.is_shown());
+    });
+    if (found != events.end()) return &*found;
+  }
+  return nullptr;
 }
 
-/// What was going on at that time; failing that, what began next to it.
+/// What was going on at that time; failing that, what began next to it. A recovery yields to any other symptom.
 const Entry* closest(const std::vector<Entry>& events, const Question& question) {
+  const std::vector<Symptom> symptoms = measure::symptoms();
   const Entry* found = nullptr;
-  Duration found_away{};
+  std::tuple<Duration, bool, Duration> least;
   for (const Entry& entry : events) {
-    const bool is_default = rank(entry.kind) >= 0 && entry.visibility.is_shown();
-    if (question.kind ? !is_asked_for(entry, *question.kind) : !is_default) continue;
+    const auto symptom = std::ranges::find(symptoms, entry.kind, &Symptom::event);
+    const auto is = [&](Severity severity) { return symptom != symptoms.end() && symptom->severity == severity; };
+    // A question about a migration concerns what blocked it, if anything did.
+    const bool is_asked_for =
+        entry.kind == question.kind || (question.kind == measure::Kind::kMove && is(Severity::kBlockedMigration));
+    if (question.kind ? !is_asked_for : symptom == symptoms.end() || !entry.visibility.is_shown()) continue;
     const Time at = question.at.value_or(entry.at);
-    const Time over = end_of(entry);
-    const Duration away = at < entry.at ? entry.at - at : at > over ? at - over : Duration{};
-    const bool longer = found != nullptr && away == found_away &&
-                        entry.duration.value_or(Duration{}) > found->duration.value_or(Duration{});
-    if (found != nullptr && away >= found_away && !longer) continue;
+    const Duration away = std::max({entry.at - at, at - end_of(entry), Duration{}});
+    const std::tuple order(away, is(Severity::kRecovery), -entry.duration.value_or(Duration{}));
+    if (found != nullptr && order >= least) continue;
     found = &entry;
-    found_away = away;
+    least = order;
   }
   return found;
 }
@@ -304,10 +338,10 @@ std::optional<Effect> choose_effect(const Scenario& scenario, const RunResult& r
     }
     return of_entry(*entry);
   }
+  if (const std::optional<Limit> limit = failed_limit(scenario, run)) return of_limit(scenario, run, events, *limit);
   if (run.invariant) return of_violation(run, *run.invariant);
-  for (const measure::Kind loss : {measure::Kind::kMetadataLost, measure::Kind::kRecordsLost}) {
-    if (const auto lost = std::ranges::find(events, loss, &Entry::kind); lost != events.end()) return of_entry(*lost);
-  }
+  const Entry* const severest = most_severe(events);
+  if (severest != nullptr && measure::has_severity(severest->kind, Severity::kLoss)) return of_entry(*severest);
   const auto gave_up = [](const Entry& entry) { return entry.kind == measure::Kind::kRollIncomplete && !entry.open; };
   if (const auto roll = std::ranges::find_if(events, gave_up); roll != events.end()) return of_entry(*roll);
   if (run.verdict == Verdict::kInconclusive && run.expect.empty()) {
@@ -316,7 +350,8 @@ std::optional<Effect> choose_effect(const Scenario& scenario, const RunResult& r
                   .until = run.measures.end,
                   .size = 1};
   }
-  if (const Entry* entry = worst(events)) return of_entry(*entry);
+  if (const Entry* outage = worst_outage(events)) return of_entry(*outage);
+  if (severest != nullptr) return of_entry(*severest);
   return {};
 }
 

@@ -31,6 +31,32 @@ struct Scope {
                             const std::vector<std::size_t>& causes) const;
 };
 
+/// The first expectation that failed in the run.
+struct Limit {
+  /// The result of a run, the best first.
+  enum class Outcome : std::uint8_t {
+    kPasses,      // as do the expectations in `passed`
+    kUndecided,   // it, or one of those, or the run as a whole
+    kFailsOther,  // one of those fails, or an invariant is violated
+    kFails,
+  };
+
+  Expectation expected;
+  std::string text;                   // "records_lost at most 0"
+  std::size_t index = 0;              // into RunResult::expect
+  std::vector<std::size_t> passed{};  // the other expectations that passed in the run
+  bool is_too_low = false;            // the run missed a lower limit, so a larger value is better
+
+  /// The limit that the run missed, in the metric's unit; 0 without a metric.
+  [[nodiscard]] std::int64_t bound() const {
+    return expected.most.value_or((is_too_low ? expected.above : expected.below).value_or(Duration{}).count());
+  }
+  /// By how much a value of the quantity misses that limit; negative within it.
+  [[nodiscard]] double excess(std::int64_t value) const {
+    return static_cast<double>(is_too_low ? bound() - value : value - bound());
+  }
+};
+
 /// What is to be explained.
 struct Effect {
   enum class Quantity : std::uint8_t {
@@ -38,17 +64,20 @@ struct Effect {
     kTotal,         // the sum of their counts
     kNodes,         // the number of nodes that have such an event, or 1 if it has no node
     kMetric,        // the largest sample of a metric
+    kLimit,         // the quantile or the sum of a metric that a failed expectation bounds
     kViolation,     // this and the following ones are 0 or 1
-    kExpectation,   //
+    kExpectation,   // whether an expectation without a metric fails
     kInconclusive,  //
     kRollGivesUp,   //
   } quantity{};
   std::string text;                         // "no controller can act for 8.2 s"
   std::optional<measure::Entry> entry{};    // of the story, or as one would stand there; none: it has no time
   std::string invariant{};                  // of kViolation
-  std::size_t expectation = 0;              // of kExpectation: its index
+  std::optional<Limit> limit{};             // of kLimit and kExpectation
   const measure::Metric* metric = nullptr;  // that equals the quantity if the scope is the whole run; null if none does
+  std::optional<measure::Subject> subject{};  // of that metric or of the entry; it determines the relevant gaps
   Scope scope{};
+  Time onset{};           // a gap of the model that ended before this time does not affect it
   Time until{};           // when it was complete in the run
   std::int64_t size = 0;  // nanoseconds, or a count; how much there was of it in the run
   bool is_time = false;   // `size` is nanoseconds
@@ -61,6 +90,9 @@ struct Effect {
   [[nodiscard]] bool is_binary() const { return quantity >= Quantity::kViolation; }
   /// The verdict of a run determines it, and not its events.
   [[nodiscard]] bool is_verdict() const { return is_binary() && quantity != Quantity::kRollGivesUp; }
+  /// Its recorded causes are all that can matter, which is not so for anything that the whole run determines.
+  [[nodiscard]] bool is_event() const { return entry && !is_verdict() && !limit; }
+  [[nodiscard]] bool is_too_low() const { return limit && limit->is_too_low; }
   [[nodiscard]] bool recurs_with(std::int64_t value) const { return reaches(value, kRemainder); }
   [[nodiscard]] bool is_as_severe(std::int64_t value) const { return reaches(value, 1 - kEffectSize); }
 
@@ -70,7 +102,7 @@ struct Effect {
   }
 };
 
-/// Which of all that happened. Nothing stated: the broken promise, or what was not to be had for longest.
+/// Which of all that happened. Nothing stated: the most severe symptom.
 struct Question {
   std::optional<measure::Kind> kind{};
   std::optional<Time> at{};  // what was going on then, or began next to it
@@ -90,6 +122,9 @@ struct Measurement {
   bool may_follow = false;       // exact so far, but a fault or an outage is pending that could still add to it
   std::int64_t split_votes = 0;  // of the failovers in the effect's scope
   std::string model_gap{};       // behaviour that is not modelled and may add to the quantity; empty if there is none
+  Time until{};                  // the end of the last event or failover that counts
+  Limit::Outcome outcome{};      // of Effect::limit
+  std::string objection{};       // what else fails or is undecided in the run, unless the limit fails
 };
 [[nodiscard]] Measurement measure_effect(const Effect& effect, const Scenario& scenario, const RunResult& run);
 

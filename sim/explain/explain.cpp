@@ -2,14 +2,10 @@
 // and the conclusions.
 #include "sim/explain/explain.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <chrono>
-#include <map>
+#include <cmath>
 #include <ranges>
-#include <stdexcept>
 #include <utility>
 
 #include "sim/explain/explain_candidates.hpp"
@@ -17,7 +13,6 @@
 #include "sim/explain/places.hpp"
 #include "sim/explain/stepping.hpp"
 #include "sim/stats/paired.hpp"
-#include "sim/support/suggest.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -28,7 +23,7 @@ constexpr double kErrorOfJumps = 0.01;
 /// A verdict belongs to the scenario's duration, and a liveness check begins at its end.
 Duration horizon_of(const Scenario& scenario, const Effect& effect) {
   constexpr int kMostExtension = 4;
-  if (effect.is_verdict() || scenario.liveness) return scenario.duration;
+  if (effect.is_verdict() || effect.is_too_low() || scenario.liveness) return scenario.duration;
   return std::max<Duration>(kMostExtension * scenario.duration, std::chrono::minutes(2));
 }
 
@@ -55,9 +50,12 @@ void Explainer::explain() {
   const Measurement size = measure_effect(effect_, scenario_, result_.run);
   effect_.full_size = size.value;
   if (size.is_growing && effect_.horizon > scenario_.duration) {
-    const Rerun extended = reruns_.original(scenario_);
-    effect_.full_size = extended.value;
-    effect_.is_permanent = effect_.open && extended.reaches_horizon;
+    Series original{.scenario = &scenario_, .is_original = true};
+    reruns_.extend({{.series = &original, .size = 1}});
+    for (const Rerun& extended : original.reruns) {
+      effect_.full_size = extended.value;
+      effect_.is_permanent = effect_.open && extended.reaches_horizon;
+    }
   }
 
   const cluster::ClusterSpec& spec = scenario_.spec(result_.coordination);
@@ -69,6 +67,9 @@ void Explainer::explain() {
   add_supervision(document_, result_.run, tried);
   add_declared_options(document_, scenario_, result_, effect_, tried);
   result_.defaults = chain_settings_to_try(document_, spec, result_, effect_);
+  add_rack_spreads(document_, scenario_, effect_, result_.defaults);
+  if (effect_.limit && has_enough_seeds()) add_unrecorded_settings(*effect_.limit);
+  work_before_tests_ = reruns_.work();
   std::vector<Tried*> candidates;
   for (std::vector<Tried>* const list : {&tried, &result_.defaults}) {
     std::erase_if(*list, [&](const Tried& each) { return !variant(each); });
@@ -76,7 +77,9 @@ void Explainer::explain() {
   }
   const bool tries_release = is_changed(tried, kReleasePointer);
   const std::vector<Tried> tickets = tries_release ? tickets_to_try(document_, spec) : std::vector<Tried>();
-  const std::size_t most_tests = candidates.size() + tickets.size() + (faults > 1 ? 2 * faults + 1 : 0);
+  const std::size_t searches =
+      effect_.limit ? static_cast<std::size_t>(std::ranges::count(candidates, Tried::What::kSetting, &Tried::what)) : 0;
+  const std::size_t most_tests = candidates.size() + tickets.size() + searches + (faults > 1 ? 2 * faults + 1 : 0);
   error_per_test_ = (kReportError - kErrorOfJumps) / static_cast<double>(std::max<std::size_t>(1, most_tests));
 
   result_.pins = pinned_times(document_, result_.faults, effect_);
@@ -86,15 +89,16 @@ void Explainer::explain() {
     reruns_.extend({{.series = &unchanged({}), .size = options_.lucks.value_or(measure::kLeastPairs)}});
   }
   is_rare_ = is_rare();
-  test(candidates);
+  test(candidates, error_per_test_);
   for (Tried& each : tried) {
     if (each.is_cause() && each.changes.front().pointer == kReleasePointer) name_tickets(each, tickets);
   }
   std::erase_if(result_.defaults, [&](const Tried& each) { return adds_nothing(each, tried); });
   if (!is_rare_ && may_have_redundant_faults(tried)) find_what_is_enough();
+  if (effect_.limit && has_enough_seeds()) search_fixes(*effect_.limit);
   for (std::vector<Tried>* const list : {&tried, &result_.defaults}) {
     std::ranges::stable_sort(*list, {}, [](const Tried& each) {
-      return std::pair(each.verdict, each.is_cause() ? each.mean - each.unchanged_mean : 0);
+      return std::pair(each.verdict, each.is_cause() ? -std::abs(each.mean - each.unchanged_mean) : 0);
     });
   }
   judge_luck();
@@ -131,30 +135,9 @@ void Explainer::number_steps() {
   }
 }
 
-measure::Kind kind_named(const std::string& name) {
-  using enum measure::Kind;
-  // Standard terms for the kinds whose released names are not.
-  const std::map<measure::Kind, std::string> aliases{{kGaveUp, "leader_resigned"},
-                                                     {kWritingStood, "producers_stalled"},
-                                                     {kReadingStood, "consumers_stalled"},
-                                                     {kChangesStood, "metadata_writes_unavailable"},
-                                                     {kChangesHung, "metadata_operations_stalled"},
-                                                     {kMove, "migration_step"},
-                                                     {kMoveState, "migration_state"},
-                                                     {kMoveStood, "migration_stalled"},
-                                                     {kMoveStuck, "zookeeper_writes_failed"},
-                                                     {kMoveEnded, "migration_finalised_early"},
-                                                     {kNeverStruck, "fault_not_injected"}};
-  std::vector<std::string> names;
-  for (int i = 0; i < measure::kKinds; ++i) {
-    const auto kind = static_cast<measure::Kind>(i);
-    names.push_back(aliases.contains(kind) ? aliases.at(kind) : line(kind));
-    if (names.back() == name || line(kind) == name) return kind;
-  }
-  const std::string meant = nearest(name, names);
-  throw std::invalid_argument(fmt::format("unknown event type '{}'{}; expected one of: {}", name,
-                                          meant.empty() ? "" : " (did you mean " + meant + "?)",
-                                          fmt::join(names, ", ")));
+std::uint64_t ExplainOptions::other_seed(std::uint64_t number) const {
+  if (!seeds) return seed + 1 + number;
+  return number < seeds->count() ? seeds->at(number) : std::max(seed, seeds->last) + 1 + number - seeds->count();
 }
 
 std::string line(Tried::Verdict verdict) {
@@ -164,6 +147,7 @@ std::string line(Tried::Verdict verdict) {
     case Tried::Verdict::kTogether: return "enough together";
     case Tried::Verdict::kAdds: return "adds to it";
     case Tried::Verdict::kReduces: return "the change makes it worse";
+    case Tried::Verdict::kSlight: return "makes a small difference";
     case Tried::Verdict::kIrrelevant: return "makes no difference";
     case Tried::Verdict::kUnknown: return "unknown";
   }
@@ -176,6 +160,7 @@ Explanation explain(const Document& document, const std::string& path, const Que
   Explanation result;
   result.coordination = scenario.coordination.front();
   result.seed = options.seed;
+  result.seeds = options.seeds;
   const auto keep_going = [&](std::uint64_t, Time) {
     result.interrupted = result.interrupted || (options.keep_going && !options.keep_going());
     return !result.interrupted;

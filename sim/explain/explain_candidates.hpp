@@ -36,5 +36,8 @@ void add_supervision(const Document& document, const RunResult& run, std::vector
 /// The settings on the effect's recorded causal chain that `explanation.tried` does not cover.
 [[nodiscard]] std::vector<Tried> chain_settings_to_try(const Document& document, const cluster::ClusterSpec& spec,
                                                        const Explanation& explanation, const Effect& effect);
+/// If a fault targets a rack: for each role whose nodes could be spread more evenly over the racks, that placement.
+void add_rack_spreads(const Document& document, const Scenario& scenario, const Effect& effect,
+                      std::vector<Tried>& tried);
 
 }  // namespace kraftsim::scenario

@@ -10,9 +10,13 @@
 
 #include "sim/explain/explain.hpp"
 #include "sim/explain/reruns.hpp"
+#include "sim/measure/catalogue/queries.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::scenario {
+
+/// In the units of Rerun::work. Probing the keys, testing the candidates and searching for a fix each have this budget.
+inline constexpr std::uint64_t kRerunBudget = 40'000'000;
 
 class Explainer {
  public:
@@ -31,16 +35,30 @@ class Explainer {
  private:
   // explain.cpp
   [[nodiscard]] bool can_reseed() const;
+  [[nodiscard]] bool has_enough_seeds() const { return !options_.lucks || *options_.lucks >= kFewestRecurrences; }
   void number_steps();
 
   // counterfactuals.cpp
   [[nodiscard]] Series& unchanged(Time fork_at);
   [[nodiscard]] Series& baseline(Time fork_at);
-  [[nodiscard]] std::optional<Scenario> variant(const Tried& candidate) const;
+  [[nodiscard]] std::optional<Scenario> variant(const Tried& candidate, bool with_pins = true) const;
+  [[nodiscard]] std::uint64_t work_of_tests() const { return reruns_.work() - work_before_tests_; }
   [[nodiscard]] bool is_rare();
-  void test(const std::vector<Tried*>& candidates);
+  void test(const std::vector<Tried*>& candidates, double error);
   void name_tickets(Tried& release, std::vector<Tried> tickets);
   void find_what_is_enough();
+
+  // side_effects.cpp
+  /// The first that the unchanged scenario does not have; empty if there is none.
+  [[nodiscard]] std::string new_warning(const Scenario& changed) const;
+  [[nodiscard]] bool breaks_healthy_cluster(const Scenario& changed);
+
+  // unrecorded_settings.cpp
+  void add_unrecorded_settings(const Limit& limit);
+
+  // fix_search.cpp
+  class SettingSearch;
+  void search_fixes(const Limit& limit);
 
   // conclusions.cpp
   void judge_luck();
@@ -57,6 +75,8 @@ class Explainer {
   std::map<Time, Series> unchanged_;         // by the time of the fork; 0: other seeds
   std::optional<Scenario> pinned_scenario_;  // if there are pins
   Series pinned_seeds_;
+  std::optional<measure::Metrics> usual_harm_;  // of the unchanged scenario without its faults, once it is needed
+  std::uint64_t work_before_tests_ = 0;
   double error_per_test_ = 0;
   bool is_rare_ = false;  // too few other seeds have the effect for a comparison
 };

@@ -8,6 +8,7 @@
 
 #include "sim/explain/explain_candidates.hpp"
 #include "sim/explain/places.hpp"
+#include "sim/measure/catalogue/events.hpp"
 #include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
@@ -23,7 +24,7 @@ Time time_in(const Document& item, const char* key) {
 
 /// The timeline's entry, if it is the only one of that time; otherwise the item as the scenario has it.
 std::string operation_text(const measure::Measures& measures, const Stated& operation, std::optional<Time> at) {
-  const auto is_it = [&](const measure::Entry& entry) { return is_operation(entry) && entry.at == at; };
+  const auto is_it = [&](const measure::Entry& entry) { return is_operation(entry.kind) && entry.at == at; };
   if (std::ranges::count_if(measures.events, is_it) == 1) return std::ranges::find_if(measures.events, is_it)->text;
   return fmt::format("the {} {} {}", at ? "operation" : "workload", operation.name, operation.value->dump());
 }

@@ -11,9 +11,6 @@
 
 namespace kraftsim::scenario {
 
-/// Nothing is concluded unless this many unchanged reruns have the effect: fewer can all agree by chance.
-inline constexpr std::uint64_t kFewestRecurrences = 4;
-
 /// Pairs of reruns, at the last of the interim analyses so far. Both lists have the same size.
 struct Evidence {
   std::span<const Rerun> unchanged;
@@ -22,12 +19,15 @@ struct Evidence {
   double error = 0;  // of a false finding in all analyses of this candidate
 };
 
+/// The number of reruns that have the effect. For a limit, those in which it fails.
 [[nodiscard]] std::uint64_t recurrences(const Effect& effect, std::span<const Rerun> reruns);
+/// The same, but a rerun that just meets a limit counts too: it shows as well whether a change moves the metric.
+[[nodiscard]] std::uint64_t comparable_reruns(const Effect& effect, std::span<const Rerun> reruns);
 /// The median and the mean of the values, or 0 without any.
 [[nodiscard]] std::int64_t median_value(std::span<const Rerun> reruns);
 [[nodiscard]] double mean_value(std::span<const Rerun> reruns);
 
 /// Sets the verdict and the figures of `tried`. Returns whether more reruns could change the verdict.
-[[nodiscard]] bool find_verdict(const Effect& effect, const Evidence& evidence, Tried& tried);
+[[nodiscard]] bool find_verdict(const Effect& effect, Evidence evidence, Tried& tried);
 
 }  // namespace kraftsim::scenario

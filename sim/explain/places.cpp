@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/cluster/keys/client_libraries.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/scenario/names.hpp"
 
 namespace kraftsim::scenario {
@@ -54,6 +55,32 @@ Tried& add_setting(std::vector<Tried>& tried, const std::string& text, const std
     if (std::ranges::count(same->changes, pointer, &Change::pointer) == 0) same->changes.push_back({pointer, value});
   }
   return *same;
+}
+
+std::int64_t default_of(const cluster::ClusterSpec& spec, const cluster::ConfigKey& key) {
+  return key.declared->number(settings_of(spec.release, spec.coordination, key.role));
+}
+
+Tried key_change(const Document& document, const cluster::ClusterSpec& spec, const cluster::KnownKey& known,
+                 std::int64_t other) {
+  const cluster::ConfigKey& key = known.key;
+  const std::int64_t value = largest_setting(spec, key.role, *key.declared);
+  std::vector<std::string> pointers = places_of(document, key);
+  // A reason does not name the role that waited, so brokers change with the controllers if their value is the same.
+  const cluster::ConfigKey* const of_brokers = find_key(key.name, known.coordination, keys::Role::kBroker);
+  if (key.role == keys::Role::kController && of_brokers != nullptr && !spec.brokers.empty() &&
+      largest_setting(spec, keys::Role::kBroker, *key.declared) == value) {
+    pointers.push_back(places_of(document, *of_brokers).front());
+  }
+  Tried tried{.what = Tried::What::kSetting,
+              .text = fmt::format("{} = {}{}", key.name, key.text(value),
+                                  value == default_of(spec, key) ? ", the default" : ""),
+              .changed = fmt::format("{} = {}", key.name, key.text(other)),
+              .range = range_of(key, value > 0 ? value : other)};
+  Document written = key.choices.empty() ? Document(other) : Document(key.text(other));
+  if (key.is_boolean()) written = other != 0;
+  for (const std::string& pointer : pointers) tried.changes.push_back({pointer, written});
+  return tried;
 }
 
 bool is_changed(const std::vector<Tried>& tried, const std::string& pointer) {

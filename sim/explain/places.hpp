@@ -25,6 +25,11 @@ struct Stated {
 /// Adds the places to the candidate with this description, which is created if necessary. A null value removes them.
 Tried& add_setting(std::vector<Tried>& tried, const std::string& text, const std::string& changed,
                    const std::vector<std::string>& pointers, const Document& value = {});
+/// In the cluster's release.
+[[nodiscard]] std::int64_t default_of(const cluster::ClusterSpec& spec, const cluster::ConfigKey& key);
+/// The candidate that sets the key to `other` for its whole role. It has no changes if no client reads the key.
+[[nodiscard]] Tried key_change(const Document& document, const cluster::ClusterSpec& spec,
+                               const cluster::KnownKey& known, std::int64_t other);
 /// Whether a candidate changes this place.
 [[nodiscard]] bool is_changed(const std::vector<Tried>& tried, const std::string& pointer);
 /// The changes of candidates that each remove items of the same list, in an order that keeps their indexes valid.

@@ -36,12 +36,12 @@ std::vector<Time> fork_times(const std::vector<Step>& steps, std::uint64_t most)
   return selected;
 }
 
-ProbabilityPoint point_of(std::int64_t threshold, const Series& series) {
+ProbabilityPoint point_of(const Effect& effect, std::int64_t threshold, const Series& series) {
   ProbabilityPoint point{.at = series.fork_at, .severe = {.trials = series.reruns.size()}};
   for (const Rerun& rerun : series.reruns) {
-    if (rerun.value >= threshold) {
+    if (effect.limit ? rerun.outcome == Limit::Outcome::kFails : rerun.value >= threshold) {
       ++point.severe.hits;
-    } else if (rerun.open) {
+    } else if (rerun.open && (!effect.limit || rerun.outcome != Limit::Outcome::kPasses)) {
       ++point.undecided;
     }
   }
@@ -66,11 +66,13 @@ std::string events_between(const std::vector<Step>& steps, Time from, Time to) {
 }
 
 std::int64_t threshold_of(const Effect& effect, double tolerance) {
+  if (effect.quantity == Effect::Quantity::kLimit) return effect.limit->bound();
   return std::max<std::int64_t>(1, std::llround(std::ceil((1 - tolerance) * static_cast<double>(effect.full_size))));
 }
 
-void add_forks_within(std::uint64_t budget, std::int64_t threshold, std::vector<Series>& all, Reruns& reruns) {
-  const auto hits = [&](std::size_t i) { return at_most(point_of(threshold, all[i])).hits; };
+void add_forks_within(std::uint64_t budget, const Effect& effect, std::int64_t threshold, std::vector<Series>& all,
+                      Reruns& reruns) {
+  const auto hits = [&](std::size_t i) { return at_most(point_of(effect, threshold, all[i])).hits; };
   const std::uint64_t limit = reruns.work() + budget;
   std::vector<Reruns::Request> requests;
   requests.reserve(all.size());
@@ -100,14 +102,14 @@ Probability probability_over_time(const Effect& effect, const std::vector<Step>&
   using namespace probability;
   if (forks == 0U || seeds.reruns.empty()) return {};
   reruns.extend({{.series = &seeds, .size = forks.value_or(kFirstForks)}});
-  const bool is_rare = exact_estimate(point_of(threshold_of(effect, kEffectSize), seeds).severe).mean <= kRare;
+  const bool is_rare = exact_estimate(point_of(effect, threshold_of(effect, kEffectSize), seeds).severe).mean <= kRare;
   const std::int64_t threshold = threshold_of(effect, is_rare && !effect.is_permanent ? kToleranceIfRare : kEffectSize);
   const std::uint64_t budget = is_rare ? kBudgetIfRare : kBudget;
   const std::uint64_t affordable = std::max(kFewestPoints, budget / (kFirstForks * seeds.work_per_rerun()));
-  seeds.enough = threshold;
+  seeds.enough = effect.limit ? 0 : threshold;
   std::vector<Series> all{seeds};
   for (const Time at : fork_times(steps, forks ? steps.size() : affordable)) {
-    all.push_back({.scenario = seeds.scenario, .fork_at = at, .enough = threshold});
+    all.push_back({.scenario = seeds.scenario, .fork_at = at, .enough = seeds.enough});
   }
   if (forks) {
     std::vector<Reruns::Request> requests;
@@ -115,12 +117,12 @@ Probability probability_over_time(const Effect& effect, const std::vector<Step>&
     for (Series& series : all) requests.push_back({.series = &series, .size = *forks});
     reruns.extend(requests);
   } else {
-    add_forks_within(budget, threshold, all, reruns);
+    add_forks_within(budget, effect, threshold, all, reruns);
   }
   std::vector<ProbabilityPoint> points;
   for (const Series& series : all) {
     if (series.reruns.empty()) continue;
-    ProbabilityPoint& point = points.emplace_back(point_of(threshold, series));
+    ProbabilityPoint& point = points.emplace_back(point_of(effect, threshold, series));
     point.estimate = exact_estimate(point.severe);
     point.estimate.high = exact_estimate(at_most(point)).high;
   }

@@ -25,7 +25,7 @@ struct ProbabilityPoint {
 };
 
 struct Probability {
-  std::int64_t threshold = 0;  // a trial is severe if the effect's quantity reaches it
+  std::int64_t threshold = 0;  // a trial is severe if the effect's quantity reaches it, or if a limit fails
   /// In order of time. Empty if no fork was run; otherwise the first point is at time 0.
   std::vector<ProbabilityPoint> points{};
 };

@@ -6,13 +6,12 @@
 #include <chrono>
 #include <ranges>
 #include <set>
-#include <span>
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/supervision_spec.hpp"
-#include "sim/cluster/versions.hpp"
 #include "sim/explain/explain_candidates.hpp"
 #include "sim/explain/places.hpp"
+#include "sim/measure/catalogue/events.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -51,17 +50,13 @@ std::optional<std::int64_t> relieving_value(const cluster::ConfigKey& key, std::
   return std::nullopt;
 }
 
-Document value_of(const cluster::ConfigKey& key, std::int64_t value) {
-  if (key.is_boolean()) return value != 0;
-  return key.choices.empty() ? Document(value) : Document(key.text(value));
-}
-
 void add_dns_cache(const cluster::Reason& reason, std::vector<Tried>& tried) {
   for (const auto& [key, name] :
        {std::pair("networkaddress.cache.ttl", "ttl"), {"networkaddress.cache.negative.ttl", "negative_ttl"}}) {
     if (reason.key != key || !reason.timeout || *reason.timeout <= std::chrono::seconds(1)) continue;
     add_setting(tried, fmt::format("network.dns.{} = {}", name, duration_value(*reason.timeout)),
-                fmt::format("network.dns.{} = 1s", name), {fmt::format("/network/dns/{}", name)}, "1s");
+                fmt::format("network.dns.{} = 1s", name), {fmt::format("/network/dns/{}", name)}, "1s")
+        .range = range_of(fmt::format("network.dns.{}", name), Kind::kDuration, duration_value(*reason.timeout));
   }
 }
 
@@ -80,7 +75,9 @@ void add_replication(const Document& document, const cluster::ClusterSpec& spec,
       const auto raised = std::min<std::int64_t>(std::max(kUsualFactor, factor + 1), std::ssize(spec.brokers));
       if (raised <= factor || factor - lost >= topics.value->value("min_insync_replicas", min_isr)) continue;
       add_setting(tried, fmt::format("replication factor = {}", factor), fmt::format("replication factor = {}", raised),
-                  {topics.pointer + "/replication"}, raised);
+                  {topics.pointer + "/replication"}, raised)
+          .range =
+          ValueRange{.name = "replication factor", .present = factor, .min = factor, .max = std::ssize(spec.brokers)};
     }
   }
 }
@@ -158,29 +155,25 @@ std::vector<Tried> chain_settings_to_try(const Document& document, const cluster
       const std::int64_t value = largest_setting(spec, key.role, *key.declared);
       const std::optional<std::int64_t> other = relieving_value(key, value, entry);
       if (!other) continue;
-      const std::int64_t usual = key.declared->number(settings_of(spec.release, spec.coordination, key.role));
-      std::vector<std::string> pointers = places_of(document, key);
+      const std::int64_t usual = default_of(spec, key);
+      const std::vector<std::string> pointers = places_of(document, key);
       const auto is_tested = [&](const std::string& pointer) {
         if (key.declared == &keys::kMinInsyncReplicas && *other != usual) return false;  // the smaller change
         return is_covered(explanation.tried, pointer, value, *other, usual);
       };
       if (!seen.insert(key.name).second || pointers.empty() || std::ranges::any_of(pointers, is_tested)) continue;
-      // A reason does not name the role that waited, so brokers change with the controllers if their value is the same.
-      const cluster::ConfigKey* const of_brokers = find_key(key.name, mode, keys::Role::kBroker);
-      if (key.role == keys::Role::kController && of_brokers != nullptr && !spec.brokers.empty() &&
-          largest_setting(spec, keys::Role::kBroker, *key.declared) == value) {
-        pointers.push_back(places_of(document, *of_brokers).front());
-      }
-      add_setting(tried, fmt::format("{} = {}{}", key.name, key.text(value), value == usual ? ", the default" : ""),
-                  fmt::format("{} = {}", key.name, key.text(*other)), pointers, value_of(key, *other));
+      tried.push_back(key_change(document, spec, {mode, key}, *other));
     }
     for (const cluster::Reason& reason : entry.reasons) add_dns_cache(reason, tried);
   }
-  if (std::ranges::any_of(effect.is_verdict() ? std::span(entries) : std::span(entries).first(effect.entry ? 1 : 0),
-                          is_about_partitions)) {
+  const auto is_about_partitions = [](const measure::Entry& entry) {
+    return measure::depends_on_partitions(measure::subject_of(entry.kind));
+  };
+  if (effect.is_verdict() ? std::ranges::any_of(entries, is_about_partitions)
+                          : measure::depends_on_partitions(effect.subject)) {
     add_replication(document, spec, entries, tried);
   }
-  if (effect.entry && effect.entry->kind == measure::Kind::kRecordsLost) add_min_isr(document, spec, tried);
+  if (effect.subject == measure::Subject::kRecords) add_min_isr(document, spec, tried);
   add_quorum_size(document, spec, measures, effect, tried);
   add_supervisor(measures, effect, tried);
   return tried;

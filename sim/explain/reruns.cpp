@@ -36,15 +36,28 @@ Run start(const Scenario& scenario, std::uint64_t seed, const Effect& effect, co
           {.shuffle_ties = options.shuffle_ties, .keep_going = {}, .verdict_only = effect.is_verdict()}};
 }
 
+/// A gap of the model counts only if it can affect the events that make up the quantity.
+Measurement measure_so_far(const Run& run, RunResult& result, const Scenario& scenario, const Effect& effect) {
+  Measurement size = measure_effect(effect, scenario, result);
+  if (effect.is_verdict() || result.measures.not_modelled.empty()) return size;
+  const Time to = std::max(std::min(effect.scope.to, effect.scope.later_faults), size.until);
+  run.recorder().keep_gaps_during(effect.onset, to, result.measures);
+  return measure_effect(effect, scenario, result);
+}
+
 /// Continues the run until the effect is decided or the horizon is reached. None if it is interrupted.
 std::optional<Rerun> complete(Run& run, const Series& series, const Effect& effect, const KeepGoing& keep_going) {
   const std::uint64_t events_before = series.fork_at > Time{} ? run.plane().world().events() : 0;
-  const bool is_extensible = effect.horizon > series.scenario->duration;
+  const bool is_extensible = effect.horizon > series.scenario->duration && series.enough != 0;
+  std::optional<Measurement> verdict;  // at the scenario's duration
   for (Duration duration = series.scenario->duration;;) {
     // Only a run that has not reached its last instant can be extended.
     if (!run_before(run, is_extensible ? Time(duration) : kraft::kNever, keep_going)) return std::nullopt;
-    const RunResult result = run.result();
-    const Measurement size = measure_effect(effect, *series.scenario, result);
+    RunResult result = run.result();
+    const Measurement size = measure_so_far(run, result, *series.scenario, effect);
+    if (!verdict || (verdict->outcome == Limit::Outcome::kUndecided && size.outcome == Limit::Outcome::kFails)) {
+      verdict = size;
+    }
     const bool is_enough = series.enough && size.value >= *series.enough;
     if ((size.is_growing || size.may_follow) && !is_enough && !run.is_over() && duration < effect.horizon) {
       duration = std::min(2 * duration, effect.horizon);
@@ -57,6 +70,8 @@ std::optional<Rerun> complete(Run& run, const Series& series, const Effect& effe
                      effect.is_time && is_extensible && size.is_growing && !run.is_over() && duration == effect.horizon,
                  .split_votes = size.split_votes,
                  .model_gap = size.model_gap,
+                 .outcome = verdict->outcome,
+                 .objection = verdict->objection,
                  .duration = duration,
                  .work = kWorkOfStart + result.events - events_before + kWorkOfEngineStep * result.engine_steps};
   }
@@ -66,7 +81,8 @@ std::optional<Rerun> complete(Run& run, const Series& series, const Effect& effe
 void perform(const Job& job, const Series& series, const Effect& effect, const ExplainOptions& options,
              const KeepGoing& keep_going, const std::function<void(std::uint64_t, const Rerun&)>& record) {
   const bool forks = series.fork_at > Time{};
-  Run prefix = start(*series.scenario, forks ? options.seed : options.seed + job.first + 1, effect, options);
+  const std::uint64_t seed = series.is_original ? options.seed - job.first : options.other_seed(job.first);
+  Run prefix = start(*series.scenario, forks ? options.seed : seed, effect, options);
   if (forks && !run_before(prefix, series.fork_at, keep_going)) return;
   for (std::uint64_t number = job.first; number < job.end; ++number) {
     std::optional<Run> copy;
@@ -125,16 +141,6 @@ void Reruns::extend(const std::vector<Request>& requests) {
       work_ += rerun->work;
     }
   }
-}
-
-Rerun Reruns::original(const Scenario& scenario) {
-  std::optional<Rerun> rerun;
-  unless_interrupted(options_->keep_going, [&] {
-    Run run = reruns::start(scenario, options_->seed, *effect_, *options_);
-    rerun = reruns::complete(run, {.scenario = &scenario}, *effect_, options_->keep_going);
-  });
-  is_interrupted_ = is_interrupted_ || !rerun;
-  return rerun.value_or(Rerun{.value = effect_->size});
 }
 
 }  // namespace kraftsim::scenario

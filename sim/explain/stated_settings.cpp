@@ -47,7 +47,8 @@ void add_key(const Document& document, const cluster::ConfigKey& key, std::vecto
     for (const Stated& stated : find_stated(document, pointer)) {
       const Document value = stated.value->is_boolean() ? Document(stated.value->get<bool>() ? 1 : 0) : *stated.value;
       if (value == usual || value.dump() == usual || is_changed(tried, pointer)) continue;
-      add_setting(tried, fmt::format("{} = {}", key.name, stated.value->dump()), reset, {pointer});
+      add_setting(tried, fmt::format("{} = {}", key.name, stated.value->dump()), reset, {pointer}).range =
+          range_of(key, value);
     }
   }
   std::map<std::string, std::vector<std::string>> nodes;  // by value
@@ -61,7 +62,8 @@ void add_key(const Document& document, const cluster::ConfigKey& key, std::vecto
       of_role->changes.push_back({.pointer = stated.pointer});
     } else {
       add_setting(tried, fmt::format("{} on {}", text, fmt::join(nodes[value], ", ")),
-                  of_migration ? reset : fmt::format("{} as on the other nodes", key.name), {stated.pointer});
+                  of_migration ? reset : fmt::format("{} as on the other nodes", key.name), {stated.pointer})
+          .range = range_of(key, *stated.value);
     }
   }
 }
@@ -109,8 +111,11 @@ void add_environment(const Document& document, const cluster::ClusterSpec& spec,
 std::vector<Tried> settings_to_try(const Document& document, const cluster::ClusterSpec& spec) {
   std::vector<Tried> tried;
   for (const Mend& mend : mends(spec)) {
+    const auto key =
+        std::ranges::find(cluster::known_keys(), mend.key, [](const cluster::KnownKey& each) { return each.key.name; });
     add_setting(tried, fmt::format("{} = {}", mend.key, mend.stated), fmt::format("{} = {}", mend.key, mend.right),
-                {fmt::format("/cluster/{}/config/{}", mend.role, mend.key)}, mend.right);
+                {fmt::format("/cluster/{}/config/{}", mend.role, mend.key)}, mend.right)
+        .range = range_of(key->key, mend.stated);
   }
   for (const auto& [mode, key] : known_keys()) {
     if (mode == spec.coordination || spec.coordination == Coordination::kMigration) add_key(document, key, tried);
@@ -124,7 +129,8 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
     const auto value = stated.value->get<std::int64_t>();
     if (value <= 1) continue;
     add_setting(tried, fmt::format("min_insync_replicas = {}", value),
-                fmt::format("min_insync_replicas = {}", value - 1), {stated.pointer}, value - 1);
+                fmt::format("min_insync_replicas = {}", value - 1), {stated.pointer}, value - 1)
+        .range = ValueRange{.name = "min_insync_replicas", .present = value, .max = value};
   }
   undo("/cluster/nodes/*/voters", "some nodes override voters", "the same voters on all nodes");
   undo("/cluster/nodes/*/cluster_id", "some nodes override cluster_id", "the same cluster_id on all nodes");

@@ -39,8 +39,9 @@ std::string steps_text(const Explanation& explanation) {
   for (const scenario::Step& step : explanation.steps) width = std::max(width, moment(step.at).size());
   for (const scenario::Step& step : explanation.steps) {
     std::string said = step.text;
-    if (&step == &explanation.steps.back() && explanation.effect->entry && explanation.effect->entry->at < step.at) {
-      said += fmt::format("; started at {}", moment(explanation.effect->entry->at));
+    const Effect& effect = *explanation.effect;
+    if (&step == &explanation.steps.back() && effect.is_event() && effect.entry->at < step.at) {
+      said += fmt::format("; started at {}", moment(effect.entry->at));
     }
     if (step.event > 0) said += fmt::format(" [#{}]", step.event);
     std::string lines = paragraph(said, width + 4);
@@ -50,12 +51,23 @@ std::string steps_text(const Explanation& explanation) {
   return text;
 }
 
-std::string fixes_text(const scenario::Scenario& scenario, const Explanation& explanation, const Effect& effect) {
+std::string list_text(const std::vector<std::string>& items) {
+  std::string text;
+  for (const std::string& item : items) text += paragraph(item, 4).replace(0, 4, "  - ");
+  return text;
+}
+
+/// The fix of an expectation is a whole command, because that run then passes.
+std::string fixes_text(const scenario::Scenario& scenario, const Explanation& explanation, const Effect& effect,
+                       const std::string& command) {
   std::string text;
   for (const auto& row : explaining::fix_rows(scenario, explanation, effect)) {
-    text += fmt::format("  {}\n      {}\n", row.front(), row.back());
+    text += fmt::format("  {}{}\n", effect.limit ? command + " " : "", row.front()) + paragraph(row.back(), 6);
   }
-  return text.empty() ? text : "Confirmed changes, each on its own:\n" + text;
+  if (!text.empty()) text = "Confirmed changes, each on its own:\n" + text;
+  if (const std::string none = explaining::no_fix_text(explanation, effect); !none.empty()) text += paragraph(none);
+  const std::vector<std::string> notes = explaining::search_notes(scenario, explanation, effect);
+  return notes.empty() ? text : text + "Not a fix:\n" + list_text(notes);
 }
 
 std::string probability_text(const Explanation& explanation, const Effect& effect) {
@@ -102,6 +114,19 @@ Json quantity_json(const Effect& effect) {
           {"permanent", effect.is_permanent}};
 }
 
+Json search_json(const scenario::FixSearch& search) {
+  constexpr std::array kOutcomes{"passes", "undecided", "fails_other", "fails"};
+  return {{"outcome", kOutcomes.at(static_cast<std::size_t>(search.outcome))},
+          {"complete", search.is_complete},
+          {"values", search.values},
+          {"size", search.size},
+          {"unchanged_failures", search.unchanged_failures},
+          {"closest", search.closest.empty() ? Json() : Json(search.closest)},
+          {"failing_seed", search.failing_seed ? Json(std::to_string(*search.failing_seed)) : Json()},
+          {"objection", search.objection.empty() ? Json() : Json(search.objection)},
+          {"warning", search.warning.empty() ? Json() : Json(search.warning)}};
+}
+
 Json probability_json(const std::vector<scenario::ProbabilityPoint>& points) {
   Json json = Json::array();
   for (const scenario::ProbabilityPoint& point : points) {
@@ -141,12 +166,12 @@ std::string explanation_text(const scenario::Scenario& scenario, const Explanati
   std::string text = paragraph("Symptom: " + explanation.effect->text) + engine;
   if (!explanation.causes.empty()) {
     text += explanation.causes.size() == 1 ? "Cause:\n" : "Causes:\n";
-    for (const std::string& cause : explanation.causes) text += paragraph(cause, 4).replace(0, 4, "  - ");
+    text += list_text(explanation.causes);
   } else {
     text += paragraph(explaining::no_cause_text(explanation));
   }
   const Effect& effect = *explanation.effect;
-  text += fixes_text(scenario, explanation, effect) + not_modelled_text(explanation.run.measures.not_modelled);
+  text += fixes_text(scenario, explanation, effect, command) + not_modelled_text(explanation.run.measures.not_modelled);
   if (!explanation.steps.empty()) text += "\n" + heading("Causal chain", paint) + steps_text(explanation);
   if (!explanation.probability.points.empty()) {
     text += "\n" + heading("Probability over time", paint) + probability_text(explanation, effect);
@@ -233,6 +258,11 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
     }
     json["effect"]["open"] = effect->open;
     json["effect"]["quantity"] = quantity_json(*effect);
+    if (const auto& limit = effect->limit) {
+      json["effect"]["limit"] = {{"text", limit->text},
+                                 {"bound", effect->metric != nullptr ? Json(limit->bound()) : Json()},
+                                 {"too_low", limit->is_too_low}};
+    }
   }
   json["steps"] = Json::array();
   for (const scenario::Step& step : explanation.steps) {
@@ -260,6 +290,7 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
               {"set", explaining::set_values(scenario, tried)},
               {"fix", explanation.effect && explaining::is_fix(tried, *explanation.effect)}};
     if (tried.verdict == Tried::Verdict::kUnknown) item["doubt"] = kDoubts.at(static_cast<std::size_t>(tried.doubt));
+    if (tried.search) item["search"] = search_json(*tried.search);
     if (tried.enough_runs > 0) item["enough"] = {{"runs", tried.enough_runs}, {"still", tried.enough_still}};
     if (tried.what == Tried::What::kFault) {
       item["faults"] = Json::array();
@@ -279,7 +310,7 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
   for (const Tried& tried : explanation.defaults) json["defaults"].push_back(item_of(tried));
   const Luck& luck = explanation.luck;
   json["luck"] = {
-      {"first_seed", std::to_string(explanation.seed + 1)},
+      {"first_seed", std::to_string(explanation.seeds ? explanation.seeds->first : explanation.seed + 1)},
       {"runs", luck.runs},
       {"still", luck.still},
       {"as_much", luck.as_much},

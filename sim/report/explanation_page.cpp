@@ -120,7 +120,11 @@ std::string body(const scenario::Scenario& scenario, const scenario::Explanation
   for (const measure::NotModelled& gap : explanation.run.measures.not_modelled) gaps.push_back(gap.text);
   const std::string causes = explanation.causes.empty() ? paragraph_html(explaining::no_cause_text(explanation))
                                                         : static_page::list_html(explanation.causes);
-  return static_page::card("Causes", causes) + static_page::card("Confirmed changes", table_html(fixes)) +
+  return static_page::card("Causes", causes) +
+         static_page::card("Confirmed changes",
+                           table_html(fixes) + paragraph_html(explaining::no_fix_text(explanation, effect))) +
+         static_page::card("Not a fix",
+                           static_page::list_html(explaining::search_notes(scenario, explanation, effect))) +
          static_page::card("Not modelled", static_page::list_html(gaps)) +
          static_page::card("Probability over time", probability_html(explanation, effect)) +
          static_page::card("Causal chain", table_html(steps)) +

@@ -34,7 +34,7 @@ std::string signed_amount(const Effect& effect, double size) {
 }
 
 /// `line(verdict)` is the JSON value.
-std::string verdict_text(const Tried& tried) {
+std::string verdict_text(const Effect& effect, const Tried& tried) {
   const std::string enough = fmt::format(" (then {} of {})", tried.enough_still, tried.enough_runs);
   switch (tried.verdict) {
     case Tried::Verdict::kNeeded: return "necessary";
@@ -42,7 +42,9 @@ std::string verdict_text(const Tried& tried) {
     case Tried::Verdict::kTogether: return "jointly sufficient" + enough;
     case Tried::Verdict::kAdds: return "contributes";
     case Tried::Verdict::kReduces: return "worse";
-    case Tried::Verdict::kIrrelevant: return "no effect";
+    case Tried::Verdict::kSlight: return "small effect";
+    case Tried::Verdict::kIrrelevant:
+      return effect.limit && tried.range && tried.is_remedy ? "no effect at this value" : "no effect";
     case Tried::Verdict::kUnknown: return "unknown";
   }
   return {};
@@ -88,6 +90,47 @@ std::string scope_text(const scenario::Scope& scope) {
   return text;
 }
 
+std::string limited_text(const scenario::Expectation& expected) {
+  constexpr std::uint32_t kPerPercent = 10'000;
+  const double percent = static_cast<double>(expected.quantile_millionths) / kPerPercent;
+  const measure::Metric& metric = *measure::find_metric(expected.metric);
+  if (metric.per == "run") return expected.metric;
+  if (expected.most) return "the sum of " + expected.metric;
+  return fmt::format("p{:g} of {}", percent, expected.metric);
+}
+
+std::string set_arguments(const scenario::Scenario& scenario, const Tried& tried) {
+  std::vector<std::string> arguments;
+  for (const std::string& value : set_values(scenario, tried))
+    arguments.push_back("--set " + scenario::shell_word(value));
+  return fmt::format("{}", fmt::join(arguments, " "));
+}
+
+/// "in this run and with all 100 other seeds (at most 11.0 s)".
+std::string verification_text(const Effect& effect, const Tried& tried, const scenario::FixSearch& search) {
+  std::string text = fmt::format("in this run and with all {} other seeds", count_text(tried.runs));
+  if (effect.is_binary()) return text;
+  return fmt::format("{} ({} {})", text, effect.is_too_low() ? "at least" : "at most",
+                     amount(effect, static_cast<double>(search.size)));
+}
+
+/// For a setting that has no confirmed value. Empty if its row in the table says everything.
+std::string failed_search_text(const Effect& effect, const Tried& tried, const scenario::FixSearch& search) {
+  std::string closest = search.closest;
+  if (!closest.empty()) {
+    closest += effect.is_binary() ? " passes" : " gives " + amount(effect, static_cast<double>(search.size));
+    closest += " in this run";
+    if (search.failing_seed) closest += fmt::format(", but fails with seed {}", *search.failing_seed);
+  }
+  if (!tried.range || search.values.size() <= 1) return closest.empty() ? "" : closest + ".";
+  const auto plain = [](const scenario::Document& value) {
+    return value.is_string() ? value.get<std::string>() : value.dump();
+  };
+  return fmt::format("{}: none of {} values from {} to {} {}{}.", tried.range->name, search.values.size(),
+                     plain(search.values.front()), plain(search.values.back()),
+                     search.is_complete ? "always passes" : "is confirmed", closest.empty() ? "" : "; " + closest);
+}
+
 }  // namespace
 
 std::vector<const Tried*> candidates(const Explanation& explanation) {
@@ -117,6 +160,7 @@ std::vector<std::string> set_values(const scenario::Scenario& scenario, const Tr
 }
 
 bool is_fix(const Tried& tried, const Effect& effect) {
+  if (effect.limit) return tried.search && tried.search->outcome == scenario::Limit::Outcome::kPasses;
   return tried.what == Tried::What::kSetting && tried.is_remedy && tried.is_cause() && !tried.has_model_gaps &&
          !tried.reaches_horizon && (effect.metric == nullptr || !effect.metric->more_is_better);
 }
@@ -146,6 +190,7 @@ std::string quantity_text(const Effect& effect) {
     case Quantity::kTotal: return "the total count of " + events + scope_text(effect.scope);
     case Quantity::kNodes: return "the number of nodes with " + events + scope_text(effect.scope);
     case Quantity::kMetric: return fmt::format("the maximum of {}{}", effect.metric->name, scope_text(effect.scope));
+    case Quantity::kLimit: return limited_text(effect.limit->expected);
     case Quantity::kViolation: return "whether " + effect.invariant + " is violated";
     case Quantity::kExpectation: return "whether this expectation fails";
     case Quantity::kInconclusive: return "whether the run is inconclusive";
@@ -165,18 +210,21 @@ std::string no_cause_text(const Explanation& explanation) {
 
 std::string rarity_text(const Explanation& explanation, const Effect& effect) {
   const scenario::ProbabilityPoint& seeds = explanation.probability.points.front();
+  const std::string frequency = fmt::format("with {} of {} other seeds: {}.", count_text(seeds.severe.hits),
+                                            count_text(seeds.severe.trials), probability_text(seeds.estimate));
+  if (effect.limit) return "The expectation fails " + frequency;
   const auto threshold = static_cast<double>(explanation.probability.threshold);
   const bool has_size = effect.is_time || threshold > 1;
   const std::string severity =
       fmt::format("is at least {} of this run's size ({})",
                   percent_text(threshold / static_cast<double>(effect.full_size)), amount(effect, threshold));
-  return fmt::format("The symptom {} with {} of {} other seeds: {}.", has_size ? severity : "occurs",
-                     count_text(seeds.severe.hits), count_text(seeds.severe.trials), probability_text(seeds.estimate));
+  return fmt::format("The symptom {} {}", has_size ? severity : "occurs", frequency);
 }
 
 std::string method_text(const Explanation& explanation, const Effect& effect) {
-  std::string text =
-      fmt::format("The reruns use the seeds from {} on, and measure {}.", explanation.seed + 1, quantity_text(effect));
+  const std::string seeds =
+      explanation.seeds ? line(*explanation.seeds) : fmt::format("from {} on", explanation.seed + 1);
+  std::string text = fmt::format("The reruns use the seeds {}, and measure {}.", seeds, quantity_text(effect));
   if (!explanation.pins.empty()) text += " The faults that coincide in this run keep their times in the reruns.";
   if (effect.is_permanent) {
     text += fmt::format(" The symptom does not end if the run is extended to {}, so it is measured up to that time.",
@@ -199,21 +247,56 @@ Rows fix_rows(const scenario::Scenario& scenario, const Explanation& explanation
   Rows rows;
   for (const Tried* tried : candidates(explanation)) {
     if (!is_fix(*tried, effect)) continue;
-    std::vector<std::string> arguments;
-    for (const std::string& value : set_values(scenario, *tried)) {
-      arguments.push_back("--set " + scenario::shell_word(value));
+    std::string result =
+        fmt::format("{} instead of {} {}", amount(effect, tried->mean), amount(effect, tried->unchanged_mean),
+                    effect.is_binary() ? "of runs" : "on average");
+    if (const auto& search = tried->search) {
+      result = "the expectation passes " + verification_text(effect, *tried, *search);
+      if (search->unchanged_failures < tried->runs) {
+        result += fmt::format("; without the change, {} of those fail", count_text(search->unchanged_failures));
+      }
+      if (!search->objection.empty()) result += "; another one does not: " + search->objection;
+      if (!search->warning.empty()) result += "; warning: " + search->warning;
     }
-    rows.push_back({fmt::format("{}", fmt::join(arguments, " ")),
-                    fmt::format("{} instead of {} {}", amount(effect, tried->mean),
-                                amount(effect, tried->unchanged_mean), effect.is_binary() ? "of runs" : "on average")});
+    rows.push_back({set_arguments(scenario, *tried), std::move(result)});
   }
   return rows;
+}
+
+std::string no_fix_text(const Explanation& explanation, const Effect& effect) {
+  const std::vector<const Tried*> all = candidates(explanation);
+  if (!effect.limit || std::ranges::any_of(all, [&](const Tried* tried) { return is_fix(*tried, effect); })) return {};
+  if (std::ranges::none_of(all, [](const Tried* tried) { return tried->search.has_value(); })) {
+    return "No setting was searched for a value that passes.";
+  }
+  const auto is_undecided = [](const Tried* tried) {
+    return tried->search &&
+           (!tried->search->is_complete || tried->search->outcome == scenario::Limit::Outcome::kUndecided);
+  };
+  return std::ranges::any_of(all, is_undecided) || explanation.interrupted
+             ? "No change of a single setting is confirmed to pass."
+             : "No tried change of a single setting passes with every seed.";
+}
+
+std::vector<std::string> search_notes(const scenario::Scenario& scenario, const Explanation& explanation,
+                                      const Effect& effect) {
+  std::vector<std::string> notes;
+  for (const Tried* tried : candidates(explanation)) {
+    if (!tried->search || is_fix(*tried, effect)) continue;
+    const scenario::FixSearch& search = *tried->search;
+    std::string note = search.outcome == scenario::Limit::Outcome::kFails
+                           ? failed_search_text(effect, *tried, search)
+                           : fmt::format("{} is within the limit {}, but {}", set_arguments(scenario, *tried),
+                                         verification_text(effect, *tried, search), search.objection);
+    if (!note.empty()) notes.push_back(std::move(note));
+  }
+  return notes;
 }
 
 Rows rerun_rows(const Explanation& explanation, const Effect& effect) {
   const auto recurs = [](std::uint64_t still, std::uint64_t runs) { return fmt::format("{} of {}", still, runs); };
   const scenario::Luck& luck = explanation.luck;
-  Rows rows{{"rerun", "recurs", "mean", "difference", "finding"},
+  Rows rows{{"rerun", effect.limit ? "fails" : "recurs", "mean", "difference", "finding"},
             {"unchanged", recurs(luck.still, luck.runs), amount(effect, luck.mean), "", ""}};
   const std::vector<const Tried*> items = numbered(explanation);
   for (const Tried* tried : candidates(explanation)) {
@@ -226,7 +309,7 @@ Rows rerun_rows(const Explanation& explanation, const Effect& effect) {
     const bool has_runs = tried->runs > 0;
     rows.push_back({row_name(items, *tried), has_runs ? recurs(tried->still, tried->runs) : "",
                     has_runs ? amount(effect, tried->mean) : "", difference,
-                    verdict_text(*tried) + (tried->uses_forks && has_runs ? ", in forks" : "")});
+                    verdict_text(effect, *tried) + (tried->uses_forks && has_runs ? ", in forks" : "")});
   }
   return rows;
 }

@@ -17,6 +17,7 @@ using Rows = std::vector<std::vector<std::string>>;
 /// The values of `--set` that reproduce the candidate's reruns, such as "/duration=80s".
 [[nodiscard]] std::vector<std::string> set_values(const scenario::Scenario& scenario, const scenario::Tried& tried);
 /// A setting whose change was confirmed to improve the effect with other seeds, without a lower bound in its reruns.
+/// For a failed expectation, the change must also pass in every run.
 [[nodiscard]] bool is_fix(const scenario::Tried& tried, const scenario::Effect& effect);
 
 /// "0.02 %".
@@ -36,6 +37,12 @@ using Rows = std::vector<std::vector<std::string>>;
 /// For each fix, its `--set` arguments and its result.
 [[nodiscard]] Rows fix_rows(const scenario::Scenario& scenario, const scenario::Explanation& explanation,
                             const scenario::Effect& effect);
+/// Empty unless the effect is a failed expectation that has no fix.
+[[nodiscard]] std::string no_fix_text(const scenario::Explanation& explanation, const scenario::Effect& effect);
+/// What the search found for the settings that are not a fix.
+[[nodiscard]] std::vector<std::string> search_notes(const scenario::Scenario& scenario,
+                                                    const scenario::Explanation& explanation,
+                                                    const scenario::Effect& effect);
 /// A heading, the unchanged scenario, and one row for each candidate.
 [[nodiscard]] Rows rerun_rows(const scenario::Explanation& explanation, const scenario::Effect& effect);
 /// The faults and operations that the rows refer to by number, and the reasons for each "unknown".

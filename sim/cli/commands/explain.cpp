@@ -14,6 +14,7 @@
 #include "sim/experiment/missing_metrics.hpp"
 #include "sim/explain/places.hpp"
 #include "sim/external/machine/environment.hpp"
+#include "sim/measure/catalogue/events.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -42,8 +43,8 @@ void explain_options(Options& options) {
       ("forks", po::value<std::uint64_t>()->value_name("N"),
        "number of forks at each time of the probability curve; 0 omits it (default: within a budget, and 0 on the "
        "Kafka engine)")
-      ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000")->value_name("A-B"),
-       "seed range for 'explain sweep', inclusive")
+      ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000 with 'sweep'")->value_name("A-B"),
+       "seeds of 'explain sweep'; without 'sweep', the seeds of each counterfactual, instead of --reruns")
       ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"), "number of parallel runs");
   add_html_option(options);
   add_run_options(options, 2);
@@ -53,7 +54,7 @@ scenario::Question question(const Arguments& arguments) {
   scenario::Question question;
   if (arguments.count("event") > 0) {
     try {
-      question.kind = scenario::kind_named(arguments["event"].as<std::string>());
+      question.kind = measure::kind_named(arguments["event"].as<std::string>());
     } catch (const std::invalid_argument& error) {
       throw UsageError(fmt::format("--event: {}", error.what()));
     }
@@ -83,6 +84,23 @@ std::optional<std::uint64_t> count_of(const Arguments& arguments, const char* op
   return count;
 }
 
+/// The seeds of --seeds without that of the run, which was chosen for its symptom and would bias the comparison.
+scenario::SeedList rerun_seeds(const Arguments& arguments, std::uint64_t explained) {
+  if (arguments.count("reruns") > 0) throw UsageError("expected either --seeds or --reruns, got both");
+  const scenario::SeedList given = seed_list(arguments, scenario::kMostReruns);
+  if (given.count() - (given.contains(explained) ? 1 : 0) < scenario::kFewestRecurrences) {
+    throw UsageError(fmt::format("--seeds: expected at least {} seeds for the reruns besides seed {}, got {}; to "
+                                 "select the run to explain, use --seed",
+                                 scenario::kFewestRecurrences, explained, line(given)));
+  }
+  std::vector<scenario::SeedRange> others;
+  for (const auto& [first, last] : given.ranges()) {
+    if (first < explained) others.push_back({first, std::min(last, explained - 1)});
+    if (last > explained) others.push_back({std::max(first, explained + 1), last});
+  }
+  return scenario::SeedList::of(std::move(others));
+}
+
 /// The options that select the symptom and the size of the experiment, as they were given.
 std::string question_arguments(const Arguments& arguments) {
   std::string text;
@@ -93,6 +111,7 @@ std::string question_arguments(const Arguments& arguments) {
   for (const char* option : {"reruns", "forks"}) {
     if (const auto count = count_of(arguments, option)) text += fmt::format(" --{} {}", option, *count);
   }
+  if (!arguments["seeds"].defaulted()) text += " --seeds " + line(seed_list(arguments));
   return text;
 }
 
@@ -159,6 +178,10 @@ int explain_main(const Arguments& arguments) {
     for (const char* option : {"html", "forks"}) {
       if (arguments.count(option) > 0) throw UsageError(fmt::format("--{} does not apply to 'explain sweep'", option));
     }
+    for (const char* option : {"seed", "event", "at", "reruns"}) {  // earlier releases accepted these
+      if (arguments.count(option) == 0 || arguments[option].defaulted()) continue;
+      std::fprintf(stderr, "kraftsim: warning: --%s does not apply to 'explain sweep', and is ignored\n", option);
+    }
     return explain_sweep(arguments, given.back());
   }
   const std::string path = given.front();
@@ -169,6 +192,10 @@ int explain_main(const Arguments& arguments) {
   const bool as_saved = arguments["seed"].defaulted();  // the run that the file is about, if it is about one
   options.seed = as_saved ? scenario.replay.seed : arguments["seed"].as<Seed>().value;
   options.lucks = count_of(arguments, "reruns");
+  if (!arguments["seeds"].defaulted()) {
+    options.seeds = rerun_seeds(arguments, options.seed);
+    options.lucks = options.seeds->count();
+  }
   options.forks = count_of(arguments, "forks");
   options.jobs = jobs(arguments);
   options.has_custom_engine = external::environment_variable(external::kCommandVariable).has_value();
@@ -223,6 +250,8 @@ Command explain_command() {
           "Traces the most severe symptom of a run, or the one that you select, from the fault to its effect.\n"
           "It then tests each possible cause with a paired comparison over other seeds: without each fault and\n"
           "operation, and with each relevant setting changed. Each confirmed change is printed as a --set.\n\n"
+          "If an expectation on a metric failed, the reruns measure that metric. Each setting is then searched for a\n"
+          "value with which the expectation passes, in this run and with up to 100 other seeds.\n\n"
           "Forks of the run with other random numbers show how rare the symptom is, and when it became likely.\n\n"
           "On the Kafka engine every rerun starts from the beginning; fewer --reruns save time.\n\n"
           "'explain sweep' runs many seeds and reports what the slowest 1% of runs have in common.\n\n"

@@ -21,3 +21,14 @@ def test_what_the_slowest_have_in_common():
     found = json.loads(kraftsim("explain", "sweep", SMALL, "--seeds", "1-60", "--format", "json").stdout)
     assert found["metric"] == "unavailable_controller_longest" and found["runs"] == 60 and len(found["worst_seeds"]) == 3
     assert found["traits"][0]["worst"] == 3 > found["traits"][0]["others"] / 57 * 3
+
+
+def test_seeds_that_cannot_be_those_of_the_reruns_are_an_error():
+    for options, message in ((["--seeds", "7"], "use --seed"), (["--seeds", "1-9", "--reruns", "5"], "got both")):
+        done = kraftsim("explain", SMALL, *options)
+        assert done.returncode == 2 and message in done.stderr
+
+
+def test_a_sweep_warns_of_the_options_that_it_ignores():
+    done = kraftsim("explain", "sweep", SMALL, "--seeds", "1-6", "--event", "controller_lost")
+    assert done.returncode == 0 and "--event does not apply" in done.stderr

@@ -4,10 +4,10 @@ import json
 import re
 
 import pytest
+from explanations import SECOND, candidate, explain, set_options
 from scenario_cli import entries, kraftsim, on_scenario, run
 from seed_search import first_seed
 
-SECOND = 1_000_000_000
 ISOLATED_LEADER = {
     "duration": "50s",
     "cluster": {"topics": [{"names": ["t"], "replication": 3}]},
@@ -27,17 +27,8 @@ DISTANT_VOTERS = {
 }
 
 
-def explain(scenario, *options):
-    return json.loads(on_scenario("explain", scenario, "--format", "json", "--quiet", *options))
-
-
-def candidate(explanation, text):
-    (found,) = [each for each in explanation["tried"] + explanation["defaults"] if re.search(text, each["text"])]
-    return found
-
-
 def metric(scenario, name, settings=()):
-    options = [word for value in settings for word in ("--set", value)]
+    options = set_options(settings)
     (side,) = json.loads(on_scenario("sweep", scenario, "--seeds", "1", "--format", "json", *options))["sides"]
     return side["metrics"][name]["max"]
 
@@ -167,6 +158,23 @@ def test_a_repeated_fault_is_described_by_the_occurrence_that_matters():
         found = explain(scenario, *symptom, "--at", "13s", "--reruns", "4", "--forks", "0")
         assert (found["effect"]["at_ns"], found["tried"][0]["faults"][0]["at"]) == (12 * SECOND, "12s")
         assert "one of 3 occurrences" in found["answer"]
+
+
+def test_an_acks_all_outage_is_the_symptom_and_not_the_fencing_that_ends_it():
+    scenario = on_brokers({"at": "5s", "partition": {"isolate": "broker:1", "for": "30s"}})
+    found = explain(scenario, "--reruns", "4", "--forks", "0")
+    assert found["effect"]["kind"] == "acks_all_unavailable"
+    assert found["effect"]["size"] == metric(scenario, "unavailable_acks_all_longest")
+    assert any("is fenced" in step for step in chain(found))
+    assert candidate(found, "^broker.session.timeout.ms")["fix"]
+
+
+def test_the_reruns_use_the_given_seeds_without_that_of_the_run():
+    found = explain(DISTANT_VOTERS, "--seed", "52", "--seeds", "50-54,70", "--forks", "0")
+    sweep = json.loads(on_scenario("sweep", DISTANT_VOTERS, "--seeds", "50,51,53,54,70", "--format", "json"))
+    assert (found["luck"]["first_seed"], found["luck"]["runs"]) == ("50", 5)
+    expected = sweep["sides"][0]["metrics"]["unavailable_controller_longest"]["mean"]
+    assert found["tried"][0]["unchanged_mean"] == pytest.approx(expected, abs=1)
 
 
 def test_a_metric_of_zero_is_no_symptom():
