@@ -9,7 +9,7 @@ from typing import Any
 from . import _core
 from .arguments import SECOND_NS, Duration, nanoseconds
 from .engine_choice import engine_for, load_to_run, one_mode
-from .interface import Result
+from .interface import Result, Verdict
 from .kafka_home import Directory
 from .plan import checked
 from .plots import pyplot
@@ -17,6 +17,19 @@ from .results import Interrupted
 from .scenarios import Source
 from .searching import checked_jobs
 from .spec import Mode
+from .tables import Field, Timeline, table_from
+
+_CANDIDATE = [Field("what", "text", "fault, operation or setting"), Field("text", "text", "the change that was tried"),
+              Field("verdict", "text", "its effect on the symptom"), Field("runs", "count", "the number of reruns"),
+              Field("still", "count", "the reruns with at least a quarter of the symptom"),
+              Field("unit", "text", "the unit of the means"), Field("mean", "", "the symptom's mean with the change"),
+              Field("unchanged_mean", "", "its mean without the change"),
+              Field("set", "text", "the change as --set values"), Field("fix", "count", "1 if the change is confirmed"),
+              Field("outcome", "text", "for a failed limit, the result of the search for a value that passes")]
+_STEP = [Field("at_ns", "ns", "the time of the event"), Field("nodes", "text", "the nodes involved"),
+         Field("text", "text", "a description")]
+_FORK = [Field("at_ns", "ns", "the time of the fork"), Field("runs", "count", "the number of forks"),
+         Field("hits", "count", "the forks with the symptom")]
 
 
 class Explanation(Result):
@@ -35,6 +48,26 @@ class Explanation(Result):
         """The changes that were confirmed to improve the symptom. Each is a list of `--set` values."""
         found = self.to_dict()
         return [candidate["set"] for candidate in found["tried"] + found["defaults"] if candidate["fix"]]
+
+    @property
+    def verdict(self) -> Verdict:
+        """The verdict of the run that is explained. "inconclusive" if an earlier release pickled the explanation."""
+        return self.to_dict().get("run_verdict", "inconclusive")
+
+    @property
+    def passed(self) -> bool:
+        """Whether that run passed."""
+        return self.verdict == "held"
+
+    @property
+    def tables(self) -> Timeline:
+        """The tables "candidates", "steps" and "probability"."""
+        found = self.to_dict()
+        unit = {"unit": (found["effect"] or {}).get("unit")}
+        candidates = (unit | one.get("search", {}) | one for one in found["tried"] + found["defaults"])
+        return Timeline([table_from("candidates", "the changes that were tried", _CANDIDATE, candidates),
+                         table_from("steps", "the causal chain of the symptom", _STEP, found["steps"]),
+                         table_from("probability", "the symptom by the time of a fork", _FORK, found["probability"])])
 
     def plot(self, ax: Any = None) -> Any:
         """Plots the probability of the symptom, with its 95 % interval, by the time at which the run is forked.

@@ -245,6 +245,7 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
   Json json = head_json(build, scenario);
   json.update(Json{{"coordination", line(explanation.coordination)},
                    {"seed", std::to_string(explanation.seed)},
+                   {"run_verdict", line(explanation.run.verdict)},
                    {"effect", Json()},
                    {"answer", explanation.answer},
                    {"doubt", explanation.doubt}});

@@ -166,7 +166,7 @@ ExpectationResult judge_bounds(const Expectation& expected, std::span<const meas
     result.lower_bound = range.sample().open;
     if (result.lower_bound) result.observed = "> " + measure::about(Duration(range.low));
   }
-  if (result.lower_bound) result.observed += ", still open when the run ended";
+  if (result.lower_bound) result.observed += ", a lower bound";
   result.why_undecided = ReasonCode::kLowerBound;
   return result;
 }

@@ -44,8 +44,8 @@ void explain_options(Options& options) {
        "number of forks at each time of the probability curve; 0 omits it (default: within a budget, and 0 on the "
        "Kafka engine)")
       ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000 with 'sweep'")->value_name("A-B"),
-       "seeds of 'explain sweep'; without 'sweep', the seeds of each counterfactual, instead of --reruns")
-      ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"), "number of parallel runs");
+       "seeds of 'explain sweep'; without 'sweep', the seeds of each counterfactual, instead of --reruns");
+  add_jobs_option(options);
   add_html_option(options);
   add_run_options(options, 2);
 }
