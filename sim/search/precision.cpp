@@ -81,8 +81,8 @@ bool Precision::advance(const Lookup& samples, std::uint64_t least_seeds) {
 std::string Precision::outcome() const {
   ENSURE(has_ended_);
   const std::string after = "reached after " + report::count_text(seeds_, "seed", "seeds");
-  return missed_.empty() ? "target precision " + after
-                         : fmt::format("target precision not {}: {}", after, fmt::join(missed_, ", "));
+  return missed_.empty() ? "The target precision was " + after + "."
+                         : fmt::format("The target precision was not {}: {}.", after, fmt::join(missed_, ", "));
 }
 
 }  // namespace kraftsim::search

@@ -42,7 +42,7 @@ class Precision {
   /// The last analysis has been made.
   [[nodiscard]] bool has_ended() const { return has_ended_; }
   [[nodiscard]] bool is_reached() const { return has_ended_ && missed_.empty(); }
-  /// "target precision not reached after 200 seeds: commit_latency p99". Only if it has ended.
+  /// "The target precision was not reached after 200 seeds: commit_latency p99.". Only if it has ended.
   [[nodiscard]] std::string outcome() const;
 
  private:
