@@ -132,12 +132,15 @@ void add_values(const Value& value, kraft::Digest& digest) {
   }
 }
 
-std::uint64_t value_hash(Value root, const std::vector<Source>& sources) {
+std::uint64_t value_hash(Value root, const std::vector<Source>& sources, const std::vector<Override>& overrides) {
   std::erase_if(root.members, [](const Member& member) { return member.name == "coordination"; });
   kraft::Digest digest;
   add_values(root, digest);
   for (std::size_t i = 1; i < sources.size(); ++i) {  // the first is the scenario itself
     if (sources[i].is_file) digest.add(sources[i].text);
+  }
+  for (const Override& set : overrides) {
+    if (set.kafka_home) digest.add(set.value);  // the scenario has only the nearest known release
   }
   return digest.value();
 }
@@ -203,7 +206,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
     digest.add(source.text);
   }
   scenario.hash = digest.value();
-  scenario.value_hash = value_hash(*std::move(root), problems.sources());
+  scenario.value_hash = value_hash(*std::move(root), problems.sources(), options.overrides);
   return scenario;
 }
 

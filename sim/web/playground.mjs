@@ -156,7 +156,7 @@ async function tellRun(anew = false) {
   }
   const focus = focusIn(at("runs")), restoreScroll = keepScroll(at("runs"));
   document.documentElement.classList.remove("unready");
-  tell({about: {duration_ns: duration}, result: {...result, runs: [...runs, ...other ?? []]}}, !anew);
+  tell({about: {duration_ns: duration, metrics}, result: {...result, runs: [...runs, ...other ?? []]}}, !anew);
   if (anew) show(whole); else restoreScroll();
   document.title = `${result.scenario.name} – kraftsim playground`;
   focus();
@@ -173,7 +173,7 @@ async function tellEvents() {
     result = await ask({do: "events", run});
     runs.push({...result.runs[0], traced: new Events(result.events)});
   }
-  tell({about: {duration_ns: duration}, result: {...result, runs}}, true);
+  tell({about: {duration_ns: duration, metrics}, result: {...result, runs}}, true);
   showNow();
   say("Zoom in until messages appear as arrows. Click one to see its causes and effects.");
 }

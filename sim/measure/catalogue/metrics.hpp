@@ -85,6 +85,15 @@ struct Metric {
         kafka(kafka_name),
         value(its_value) {}
 
+ private:
+  // Clang needs this definition before those of the constexpr functions that call it.
+  template <class Member, class Value> [[nodiscard]] constexpr Metric with(Member Metric::* member, Value set) const {
+    Metric changed = *this;
+    changed.*member = set;
+    return changed;
+  }
+
+ public:
   [[nodiscard]] constexpr Metric only_in(cluster::Coordination mode) const { return with(&Metric::only, mode); }
   [[nodiscard]] constexpr Metric maximised() const { return with(&Metric::more_is_better, true); }
   [[nodiscard]] constexpr Metric open_if(Getter lower_bound) const { return with(&Metric::so_far, lower_bound); }
@@ -119,13 +128,6 @@ struct Metric {
   /// Those that designs are compared by. Of failovers where something was struck, only what a fault led to: a design
   /// that replaces healthy controllers all the time would look quick by them.
   [[nodiscard]] std::vector<std::int64_t> compared(const Measures& measures) const;
-
- private:
-  template <class Member, class Value> [[nodiscard]] constexpr Metric with(Member Metric::* member, Value set) const {
-    Metric changed = *this;
-    changed.*member = set;
-    return changed;
-  }
 };
 
 [[nodiscard]] std::span<const Metric> metrics();

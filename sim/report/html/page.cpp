@@ -120,14 +120,32 @@ Document compared_means(const std::vector<Summary>& sides, const Comparison& com
 /// A run that people want to see: its place on its side, and why.
 using Notable = std::pair<std::size_t, std::string>;
 
-std::vector<Notable> notable(const std::vector<RunValues>& runs) {
+/// The metrics that the distribution opens with, in order of preference.
+measure::Metrics preferred_metrics(const PageSource& source, const Comparison* comparison) {
+  measure::Metrics preferred = source.requested;
+  if (comparison == nullptr) return preferred;
+  for (const Versus& versus : comparison->versus) {
+    const measure::Finding finding = versus.judged.finding;
+    if (finding == measure::Finding::kBetter || finding == measure::Finding::kWorse) preferred.push_back(versus.metric);
+  }
+  return preferred;
+}
+
+/// `shown` is the metric that the distribution opens with.
+std::vector<Notable> notable(const std::vector<RunValues>& runs, const measure::Metric& shown) {
   std::vector<std::size_t> order(runs.size());
   std::iota(order.begin(), order.end(), 0U);
   const measure::Metric& outage = longest_outage(runs);
-  const auto longest = [&](std::size_t i) { return runs[i].of(outage).observed.value_or(measure::RunValue{}).mean; };
-  std::ranges::stable_sort(order, {}, longest);
+  const auto value_of = [&](const measure::Metric& metric) {
+    return [&](std::size_t i) { return runs[i].of(metric).observed.value_or(measure::RunValue{}).mean; };
+  };
+  std::ranges::stable_sort(order, {}, value_of(outage));
   if (order.empty()) return {};
   std::vector<Notable> found{{order[(order.size() - 1) / 2], "median run"}, {order.back(), std::string(outage.title)}};
+  const std::size_t largest = std::ranges::max(order, {}, value_of(shown));
+  if (value_of(shown)(largest) > value_of(shown)(order.back())) {
+    found.emplace_back(largest, fmt::format("maximum of {}", shown.title));
+  }
   const auto failed = std::ranges::find_if(runs, [](const RunValues& run) { return run.failure.has_value(); });
   if (failed != runs.end()) {
     found.emplace_back(static_cast<std::size_t>(failed - runs.begin()), "first run that did not pass");
@@ -135,7 +153,8 @@ std::vector<Notable> notable(const std::vector<RunValues>& runs) {
   return found;
 }
 
-Document side_for_page(const Summary& summary, const RunLookup& run_at, bool with_series, Document& examples) {
+Document side_for_page(const Summary& summary, const RunLookup& run_at, const measure::Metric& shown, bool with_series,
+                       Document& examples) {
   const Side& side = *summary.side;
   Document seeds = Document::array(), broken = Document::object(), values = Document::object();
   Document open = Document::object();
@@ -155,7 +174,7 @@ Document side_for_page(const Summary& summary, const RunLookup& run_at, bool wit
     if (std::ranges::count(bounds, Document(true)) > 0) open[metric.name] = std::move(bounds);
   }
   const std::string label = shown_title(side) + label_of(side).substr(title_of(side).size());
-  for (const auto& [place, why] : notable(summary.values)) {
+  for (const auto& [place, why] : notable(summary.values, shown)) {
     const std::vector<RunResult> runs{run_at(summary, place)};
     Document result = scenario::parse_document(run_json(this_build(), *side.scenario, runs));
     examples.push_back({{"side", label},
@@ -218,10 +237,13 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   Document examples = Document::array(), list = Document::array();
   constexpr std::size_t kMostSidesWithSeries = 12;  // each embedded run is repeated for its series
   const bool with_series = sides.size() <= kMostSidesWithSeries;
+  const measure::Metrics preferred = preferred_metrics(source, comparison);
+  const measure::Metric& varying = varying_metric(sides);
+  const measure::Metric& shown = preferred.empty() ? varying : *preferred.front();
   for (const Summary& side : sides) {
     const bool can_repeat =
         !source.stopped || !uses_external_engine(side.side->scenario->spec(side.side->coordination));
-    list.push_back(side_for_page(side, source.run_at, with_series && can_repeat, examples));
+    list.push_back(side_for_page(side, source.run_at, shown, with_series && can_repeat, examples));
   }
   for (std::size_t i = 0; i < source.code.size(); ++i) list.at(i)["see"] = source.code[i];
   for (std::size_t i = 0; i < sides.size(); ++i) {
@@ -240,8 +262,8 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   many["notes"] = notes_for_page(sides, source);
   many["passes_with_loss"] = passes_with_loss(sides);
   many["preferred"] = Document::array();
-  for (const measure::Metric* metric : source.requested) many["preferred"].push_back(metric->name);
-  many["varying"] = varying_metric(sides).name;
+  for (const measure::Metric* metric : preferred) many["preferred"].push_back(metric->name);
+  many["varying"] = varying.name;
   if (comparison != nullptr) {
     many["comparison"] = comparison_for_page(sides, *comparison);
     many["means"] = compared_means(sides, *comparison);

@@ -40,7 +40,7 @@ struct PageSource {
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,
                                const Comparison* comparison, const PageSource& source);
 
-/// [{"name", "label", "what", "unit", "per", "more_is_better"}], in the order of `list metrics`.
+/// The catalogue, in the order of `list metrics`. "label" is the title.
 [[nodiscard]] scenario::Document metrics_for_page();
 /// {metric: value}; of a metric with several samples their mean, null without any.
 [[nodiscard]] scenario::Document values_for_page(const scenario::RunResult& run);

@@ -102,7 +102,8 @@ function sectionOf(run, details) {
 /// `next.about` has description, command, and duration_ns, which the time axis has at least; in a report also
 /// details (one for each run) and metrics.
 function tell(next, stay = false) {
-  ({about, result} = next);
+  about = {metrics: about?.metrics, ...next.about};  // a live simulation states the catalogue only once
+  result = next.result;
   const text = (id, value) => {
     const place = document.getElementById(id);
     if (place) place.textContent = value ?? "";

@@ -50,8 +50,7 @@ function tellMany(about, many) {
   const parameters = sides[0].point.length;
   spread.fallback = many.varying;
   if (parameters === 2) spread.overviewOf = (rows) => heatMapsOf(rows, spread.text.bind(spread), spread.pick);
-  const differing = (comparison?.findings ?? []).filter(({finding}) => ["better", "worse"].includes(finding));
-  spread.preferred = [...many.preferred, ...differing.map(({metric}) => metric)];
+  spread.preferred = many.preferred;
 
   const notes = [...failuresOf(sides), ...many.notes.map((note) => noteOf("warn", "", note))];
   const list = element("div", {className: "finder examples"}, ...buttons);

@@ -11,6 +11,7 @@
 
 #include "sim/measure/catalogue/metrics.hpp"
 #include "sim/measure/catalogue/tables.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
 #include "sim/narrative/impact.hpp"
 #include "sim/swarm/draw.hpp"
 #include "tests/sim/properties/generator.hpp"
@@ -118,7 +119,9 @@ TEST_CASE("outage figures equal a naive recomputation") {
     CHECK(measures.is_open(Missed::What::kReading) == naive.reading.open);
     CHECK(metric(measures, "records_lost").value == naive.lost_records);
     CHECK(metric(measures, "unavailable_partitions").value == naive.partitions.total.count());
-    CHECK(metric(measures, "unavailable_partitions").open == naive.partitions.open);
+    CHECK(measures.is_open(Missed::What::kPartitions) == naive.partitions.open);
+    const bool is_hidden = hidden_by(measures, measure::Subject::kPartitions).has_value();
+    CHECK(metric(measures, "unavailable_partitions").open == (naive.partitions.open || is_hidden));
     CHECK(metric(measures, "unavailable_partitions_most").value == naive.most_partitions);
     if (mode == Coordination::kKraft) {
       CHECK(metric(measures, "unavailable_partitions_longest").value == naive.partitions.longest.count());

@@ -17,7 +17,8 @@ try {
   expect(await count("#overview [data-verdict=held]") === 2, "each run has a verdict");
   expect(await page.locator("[data-fact=controllers] dd").textContent() === "3", "the cluster is summarised");
   expect(await count("[data-area=controller][data-status=affected]") === 2, "the impact is listed");
-  expect(await count(".stat[data-metric=unavailable_writing_longest][data-state=absent]") === 2 &&
+  expect(await count(".stat[data-metric=unavailable_controller_longest]") === 2 &&
+      await count(".stat[data-metric=unavailable_writing_longest]") === 0 &&
       await count("[data-series=unwritable][data-state=not_simulated]") === 2, "unmeasured values are not zero");
   expect(await count("[data-series][data-state=drawn]") === 6, "the other series are drawn");
   expect(await count("img") === 0 && (await page.locator("#description").textContent()).includes("<img"),
