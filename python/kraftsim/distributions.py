@@ -89,7 +89,7 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
     in_ms = unit == "ns" and finite.max() < 1
     if len(lines) > len(STYLES):
         raise ValueError(f"expected at most {len(STYLES)} lines, got {len(lines)}; select fewer, as in {fewer}")
-    runs = f" in {lines[0].runs} runs" if len({line.runs for line in lines}) == 1 else ""
+    runs = f" in {lines[0].runs} runs" if per != "run" and len({line.runs for line in lines}) == 1 else ""
     with plt.rc_context({"font.size": TEXT, "axes.linewidth": 0.6, "xtick.major.width": 0.6, "ytick.major.width": 0.6}):
         if axes is None:
             width = 3.4 if len(lines) <= MOST_LINES_WITH_LABELS else 5.2

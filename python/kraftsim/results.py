@@ -149,6 +149,11 @@ class Run(Concluded):
         return self._facts["simulated_ns"]
 
     @property
+    def ended_ns(self) -> int:
+        """The end of the run, on the clock of the timeline, which starts when the cluster is ready."""
+        return self._facts["ended_ns"]
+
+    @property
     def wall_ns(self) -> int:
         """The wall-clock time that the simulation took."""
         return self._facts["wall_ns"]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import copy
 import json
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
 from . import _core
@@ -49,28 +49,32 @@ def _is_duration(name: str) -> bool:
     return name.endswith("_ns") and any(word in name for word in ("longest", "length", "duration"))
 
 
+def _growing(names: Collection[str]) -> set[str]:
+    """The fields of a record that grow while it is open: its durations, and the end of the interval that they measure."""
+    durations = set(filter(_is_duration, names))
+    return durations | {"to_ns"} if durations else set()
+
+
 def _raised(value: Any, bounds: Mapping[str, int], key: str = "") -> Any:
     """A JSON value with the durations of open intervals raised, and the maxima that repeat a lower bound."""
     if isinstance(value, list):
         return [_raised(item, bounds) for item in value]
     if isinstance(value, dict) and key != "lower_bounds":
-        is_open = _is_open(value)
-        return {
-            name: _VERY_LARGE if is_open and _is_duration(name) else _raised(item, bounds, name)
-            for name, item in value.items()
-        }
+        growing = _growing(value) if _is_open(value) else set()
+        return {name: _VERY_LARGE if name in growing else _raised(item, bounds, name) for name, item in value.items()}
     return _VERY_LARGE if "longest" in key and value and value in bounds.values() else value
 
 
 def _raised_table(table: Table) -> Table:
     """The same object if it has no lower bound."""
-    marks = {name: table[name] for name in ("open", "to_ns") if name in table and any(map(_is_duration, table))}
+    growing = _growing(list(table))
+    marks = {name: table[name] for name in ("open", "to_ns") if name in table and growing}
     open_rows = [_is_open(dict(zip(marks, row, strict=True))) for row in zip(*marks.values(), strict=True)]
     columns = dict(table)
     for name, column in table.items():
         if (bounds := table.get(at_least_name(name))) is not None and len(bounds.drop_missing()):
             is_raised = [bound is not None for bound in bounds]
-        elif _is_duration(name) and any(open_rows):
+        elif name in growing and any(open_rows):
             is_raised = open_rows
         else:
             continue

@@ -239,7 +239,7 @@ std::vector<Row> build_rows(const std::vector<Outcome>& outcomes, const Threshol
   return rows;
 }
 
-void decide_verdict(ModeAssessment& assessment) {
+void decide_verdict(ModeAssessment& assessment, const Thresholds& thresholds) {
   std::vector<std::string> breaches = assessment.defects;
   std::vector<std::string> doubts;
   for (const Row& row : assessment.rows) {
@@ -247,6 +247,11 @@ void decide_verdict(ModeAssessment& assessment) {
     if (!row.doubt.empty()) doubts.push_back(row.title + ": " + row.doubt);
   }
   for (const std::string& weakness : assessment.weaknesses) doubts.push_back("not simulated: " + weakness);
+  const bool has_limit = thresholds.partition_outage || thresholds.controller_outage || thresholds.client_outage;
+  if (has_limit && std::ranges::none_of(assessment.rows, &Row::gates)) {
+    doubts.emplace_back(
+        "the outage limits apply to none of the selected failures; add --fail-on-stalls or --fail-on-pairs");
+  }
   assessment.verdict = !breaches.empty() ? Verdict::kFail : !doubts.empty() ? Verdict::kInconclusive : Verdict::kPass;
   assessment.reasons = breaches.empty() ? std::move(doubts) : std::move(breaches);
 }

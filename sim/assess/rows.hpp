@@ -15,7 +15,7 @@ namespace kraftsim::assess {
 [[nodiscard]] bool counts_towards_verdict(const Outcome& outcome, const Thresholds& thresholds);
 
 /// Sets the verdict and its reasons from the rows and the weaknesses.
-void decide_verdict(ModeAssessment& assessment);
+void decide_verdict(ModeAssessment& assessment, const Thresholds& thresholds);
 
 /// The worst value of each figure.
 [[nodiscard]] Figures worst_figures(const std::vector<Figures>& all);

@@ -206,7 +206,7 @@ Survey survey(const Subject& subject, const Scope& scope, Batches& batches) {
   std::vector<Outcome> outcomes = run_jobs(subject, timing, baselines, jobs, warm_ups, batches);
   if (scope.only.empty()) repeat_narrow_roll(subject, timing, *baselines.front().layout, jobs, outcomes, batches);
   assessment.rows = build_rows(outcomes, batches.options().thresholds);
-  decide_verdict(assessment);
+  decide_verdict(assessment, batches.options().thresholds);
   result.kills_during_roll = std::ranges::any_of(outcomes, &Outcome::killed_during_roll);
   result.layout = std::move(baselines.front().layout);
   return result;

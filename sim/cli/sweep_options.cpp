@@ -37,6 +37,7 @@ Axis axis_of(const std::string& text) {
 void expect_grid_replaces_nothing(const Plan& plan) {
   std::vector<std::string> settings;
   std::vector<std::string> axes;
+  settings.reserve(plan.source.settings.size());
   for (const scenario::Override& set : plan.source.settings) settings.push_back(set.pointer);
   if (plan.coordination) settings.emplace_back("/coordination");
   for (const Axis& axis : plan.grid) {
@@ -92,7 +93,7 @@ Plan plan_of(const Arguments& arguments) {
   plan.source.path = operands(arguments).front();
   plan.source.text = scenario::scenario_text(plan.source.path);
   plan.source.settings = overrides(arguments);
-  if (arguments.count("grid") > 0) {
+  if (arguments.contains("grid")) {
     for (const std::string& text : arguments["grid"].as<std::vector<std::string>>()) plan.grid.push_back(axis_of(text));
   }
   plan.coordination = only(arguments);
@@ -152,7 +153,7 @@ std::string SweepReport::text() const {
   const bool is_prose = format(arguments_) == Format::kText && !arguments_.contains("table");
   if (!outcome.empty() && !is_prose) announce(arguments_, "note: " + outcome);
   announce_caveats(arguments_, report::caveat_sentences(summaries_));
-  if (arguments_.count("table") > 0) {
+  if (arguments_.contains("table")) {
     if (!facts_.metrics.empty()) announce(arguments_, "note: --table prints the whole table and ignores --metric");
     std::string all;
     for (const Point& point : sweep_.points()) {

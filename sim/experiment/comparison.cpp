@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <iterator>
+#include <limits>
 
 #include "core/base/check.hpp"
 
@@ -175,7 +176,8 @@ std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Compar
   for (std::size_t i = 0; i < sides.size(); ++i) {
     const auto badness = [&](const RunValues& run) {
       const auto& value = run.of(metric).compared;
-      return !value ? -INFINITY : metric.more_is_better ? -value->mean : value->mean;
+      if (!value) return -std::numeric_limits<double>::infinity();
+      return metric.more_is_better ? -value->mean : value->mean;
     };
     const std::vector<RunValues>& runs = sides[i].values;
     if (runs.empty()) continue;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/run/epoch_lockout.hpp"
+#include "sim/run/expect.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/replay_section.hpp"
@@ -83,8 +84,8 @@ Variant::Variant(Document document, const std::string& path, const Settings& set
       catalog_(scenario_, document_, path, with_default_step(settings, own_expectations_)) {
   std::size_t index = 0;
   for (const scenario::Expectation& expected : scenario_.expect) {
-    if (expected.over_sweep || expected.coordination.value_or(spec().coordination) != spec().coordination) continue;
-    if (expected.no_alert || !expected.metric.empty()) limits_.push_back({&expected, index});
+    if (!is_judged_per_run(expected, spec().coordination)) continue;
+    if (is_limit(expected)) limits_.push_back({&expected, index});
     ++index;
   }
 }

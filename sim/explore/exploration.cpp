@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "core/base/digest.hpp"
@@ -134,27 +135,38 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
   return notes;
 }
 
+/// A property does not say what it concerns. It needs a fault on a broker if it cannot pass on a run that lacks the
+/// effects of one.
+bool concerns_brokers(const scenario::UserProperty& property, const Variant& variant, const Branch& whole) {
+  scenario::RunResult hidden = whole.run;
+  hidden.measures.not_modelled.push_back({.mechanism = measure::GapId::kDataDisk, .text = "faults of brokers"});
+  return property.evaluate(variant.document_of(whole), hidden).verdict == scenario::Verdict::kInconclusive;
+}
+
 /// What the run of one seed without a placed fault shows about the limits.
 struct Scouted {
-  Reach reach;
-  std::vector<scenario::ExpectationResult> expect;
+  scenario::Reach reach;
+  bool property_lacks_brokers = false;  // it concerns brokers, and a requested fault type reaches none
 };
 
 /// `scouted` has an entry for each run of the plan.
 std::vector<std::string> untested_limits(const std::vector<std::unique_ptr<const Variant>>& variants, const Plan& plan,
-                                         const std::vector<Scouted>& scouted, const Settings& settings) {
+                                         const std::vector<Scouted>& scouted, const Settings& settings,
+                                         const scenario::UserProperty* property) {
   std::vector<std::string> untested;
   for (std::size_t mode = 0; mode < variants.size(); ++mode) {
-    Reach reach;
+    Scouted all;
     for (std::size_t i = 0; i < plan.runs.size(); ++i) {
-      if (plan.runs[i].mode == mode) reach.add(scouted[i].reach);
+      if (plan.runs[i].mode != mode) continue;
+      all.reach.add(scouted[i].reach);
+      all.property_lacks_brokers = all.property_lacks_brokers || scouted[i].property_lacks_brokers;
     }
-    for (const Limit& limit : variants[mode]->limits()) {
-      for (const std::string& type : settings.types) {
-        if (reach.tests(type, *limit.expected, variants[mode]->spec().coordination)) continue;
-        untested.push_back(
-            fmt::format("{}: {} for {}", plan.modes[mode], type, scouted[mode].expect.at(limit.index).text));
-      }
+    const cluster::Coordination coordination = variants[mode]->spec().coordination;
+    std::ranges::move(all.reach.untested(settings.types, variants[mode]->scenario(), coordination),
+                      std::back_inserter(untested));
+    for (const std::string& type : settings.types) {
+      if (!all.property_lacks_brokers || all.reach.has_broker(type)) continue;
+      untested.push_back(scenario::untested_text(type, property->name, coordination));
     }
   }
   return untested;
@@ -236,7 +248,11 @@ std::optional<Plan> Exploration::plan(const scenario::SeedList& seeds, const Sea
       run.ended_early = instants.ended_early;
       const Branch whole = trunk.finish();
       run.settles = whole.settled.pending.empty();
-      scouted[number] = {instants.reach, whole.run.expect};
+      const auto has_broker = [&](const std::string& type) { return instants.reach.has_broker(type); };
+      scouted[number] = {.reach = instants.reach,
+                         .property_lacks_brokers = options.property != nullptr &&
+                                                   !std::ranges::all_of(settings_.types, has_broker) &&
+                                                   concerns_brokers(*options.property, *variants_[run.mode], whole)};
       if (cluster::uses_external_engine(variants_[run.mode]->spec()) && run.seed == seeds.first) {
         plan.engine_builds = whole.run.engine_builds;
         plan.engine_release = whole.run.engine_release;
@@ -246,7 +262,7 @@ std::optional<Plan> Exploration::plan(const scenario::SeedList& seeds, const Sea
   } catch (const Stopped&) {
     return std::nullopt;
   }
-  plan.untested_limits = untested_limits(variants_, plan, scouted, settings_);
+  plan.untested_limits = untested_limits(variants_, plan, scouted, settings_, options.property);
   return plan;
 }
 

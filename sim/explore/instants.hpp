@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "sim/explore/catalog.hpp"
-#include "sim/explore/reach.hpp"
 #include "sim/explore/stepping.hpp"
 #include "sim/swarm/parts.hpp"
+#include "sim/swarm/reach.hpp"
 
 namespace kraftsim::explore {
 
@@ -29,7 +29,7 @@ struct Instants {
   std::uint64_t count = 0;       // of all placements
   std::uint64_t equivalent = 0;  // the placements that a fault after every event of the cluster would add
   bool ended_early = false;      // the run ended within the window
-  Reach reach{};
+  scenario::Reach reach{};
 };
 
 /// Advances `run`, which has begun and has not passed the start of the window. Placements are numbered from 0. The

@@ -95,8 +95,7 @@ class Search {
     if (branch.run.verdict == scenario::Verdict::kViolated) {
       branch.placements.back().until = end_of_failure(tally, trunk, branch);
     }
-    tally.count(branch, result);
-    for (const Branch& passed : shorter) tally.count_findings(passed, result);
+    tally.count(branch, shorter, result);
   }
 
   /// Returns false if the work was stopped.
@@ -142,7 +141,7 @@ class Search {
       const Tally tally = tally_of(run);
       const auto count_baseline = [&] {
         const Trunk trunk = trunk_of(run, {}, stepper);
-        tally.count(decided(tally, trunk, trunk.finish()).branch, part.result);
+        tally.count(decided(tally, trunk, trunk.finish()).branch, {}, part.result);
       };
       if (completes(count_baseline)) deliver(part);
       return part.positions.end;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/base/digest.hpp"
@@ -17,11 +18,19 @@ namespace {
 
 using scenario::Verdict;
 
+/// The counters of a result that a placement has incremented.
+using Counted = std::set<const std::uint64_t*>;
+
 /// Adds one branch to a result.
 class Counter {
  public:
-  Counter(const Tally& tally, const Branch& branch, Result& result)
-      : tally_(tally), catalog_(tally.variant->catalog()), branch_(branch), run_(branch.run), result_(result) {}
+  Counter(const Tally& tally, const Branch& branch, Result& result, Counted& counted)
+      : tally_(tally),
+        catalog_(tally.variant->catalog()),
+        branch_(branch),
+        run_(branch.run),
+        result_(result),
+        counted_(counted) {}
 
   void count() {
     count_run();
@@ -70,9 +79,12 @@ class Counter {
     return example_.emplace(Example{run_.seed, faults(), text});
   }
 
+  /// Returns whether this is the first placement that the counter counts.
+  bool increment(std::uint64_t& counter) { return counted_.insert(&counter).second && counter++ == 0; }
+
   void note(std::map<std::string, Occurrences>& all, const std::string& key, const std::string& text) {
     Occurrences& these = all[key];
-    if (these.runs++ == 0) these = {1, text, example()};
+    if (increment(these.runs)) these = {1, text, example()};
   }
 
   void count_run() {
@@ -157,13 +169,13 @@ class Counter {
     const bool is_open = std::ranges::any_of(samples, &measure::Sample::open) || is_lower_bound(metric, run_.measures);
     const bool lasts = value > 0 && !is_open && branch_.lasts_until_failure_ends(metric);
     Worst& worst = result_.worst[line(run_.coordination)][std::string(metric.name)];
-    if (worst.runs++ == 0 || value > worst.value) {
+    if (increment(worst.runs) || value > worst.value) {
       worst.value = value;
       worst.example_lasts = lasts;
       if (value > 0 || tally_.plan->reports_zero(metric)) worst.example = example();
     }
-    if (is_open) ++worst.lower_bounds;
-    if (lasts && worst.lasting++ == 0) worst.first_lasting = faults();
+    if (is_open) increment(worst.lower_bounds);
+    if (lasts && increment(worst.lasting)) worst.first_lasting = faults();
     if (branch_.placements.size() != 1) return;
     const Placement& placement = branch_.placements.front();
     const auto interval_of = [&](Duration at) {
@@ -184,6 +196,7 @@ class Counter {
   const Branch& branch_;
   const scenario::RunResult& run_;
   Result& result_;
+  Counted& counted_;
   // ---- computed when they are first needed ----
   std::optional<Example> example_;
   std::string label_;  // of the only placement
@@ -211,10 +224,10 @@ void Tally::evaluate(Branch& branch) const {
                                    describe(pending, variant->spec().naming())));
 }
 
-void Tally::count_findings(const Branch& branch, Result& result) const {
-  Counter(*this, branch, result).count_findings(/*is_superseded=*/true);
+void Tally::count(const Branch& branch, std::span<const Branch> shorter, Result& result) const {
+  Counted counted;
+  Counter(*this, branch, result, counted).count();
+  for (const Branch& passed : shorter) Counter(*this, passed, result, counted).count_findings(/*is_superseded=*/true);
 }
-
-void Tally::count(const Branch& branch, Result& result) const { Counter(*this, branch, result).count(); }
 
 }  // namespace kraftsim::explore

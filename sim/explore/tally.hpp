@@ -2,6 +2,7 @@
 // It does not change, so threads share it.
 #pragma once
 
+#include <span>
 #include <vector>
 
 #include "sim/explore/branches.hpp"
@@ -21,10 +22,9 @@ struct Tally {
 
   /// Applies the property and the settling rule to the verdict of the branch.
   void evaluate(Branch& branch) const;
-  /// The branch has been evaluated.
-  void count(const Branch& branch, Result& result) const;
-  /// Of a branch that has passed, and whose placement is counted with a longer fault. Only its final values count.
-  void count_findings(const Branch& branch, Result& result) const;
+  /// The branch has been evaluated. `shorter` are the branches of its placement that passed with shorter faults. Their
+  /// findings and final values count too, but each only once for the placement.
+  void count(const Branch& branch, std::span<const Branch> shorter, Result& result) const;
 };
 
 }  // namespace kraftsim::explore

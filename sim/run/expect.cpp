@@ -13,9 +13,8 @@
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::scenario {
-namespace {
 
-std::string words(const Expectation& expected) {
+std::string expectation_text(const Expectation& expected) {
   if (expected.no_alert) return "no alert " + line(*expected.no_alert);
   if (expected.metric.empty())
     return expected.verdict + " within " + kraft::line(expected.within) + " after the last fault";
@@ -27,9 +26,11 @@ std::string words(const Expectation& expected) {
   return text;
 }
 
+namespace {
+
 /// "it fires at 21.0 s and stands for 4.0 s; the value is 0".
-std::string words(const measure::Alerts& alerts, const measure::AlertRule& rule, Duration every,
-                  cluster::Naming naming) {
+std::string expectation_text(const measure::Alerts& alerts, const measure::AlertRule& rule, Duration every,
+                             cluster::Naming naming) {
   const std::vector<measure::Alert>& fired = alerts.fired;
   if (fired.empty() && alerts.undecided) {
     return "not fired yet, but the condition had been true for " + measure::about(*alerts.undecided) +
@@ -57,7 +58,7 @@ void judge_alert(const measure::AlertRule& rule, Duration every, const RunResult
   const measure::Alerts alerts = measure::alerts(rule, run.measures.jmx, every, end);
   if (!alerts.fired.empty() || !alerts.undecided) result.held = alerts.fired.empty();
   result.why_undecided = ReasonCode::kLowerBound;
-  result.observed = words(alerts, rule, every, run.measures.naming());
+  result.observed = expectation_text(alerts, rule, every, run.measures.naming());
 }
 
 void leave_undecided(ExpectationResult& result, ReasonCode why, std::string observed) {
@@ -69,7 +70,7 @@ void leave_undecided(ExpectationResult& result, ReasonCode why, std::string obse
 ExpectationResult judge(const Expectation& expected, std::optional<kraft::Duration> recovery, kraft::Duration watched,
                         kraft::Duration every, const RunResult& run) {
   ExpectationResult result;
-  result.text = words(expected);
+  result.text = expectation_text(expected);
   if (expected.no_alert) {
     judge_alert(*expected.no_alert, every, run, result);
     return result;
@@ -151,7 +152,7 @@ std::vector<measure::Sample> samples_for(const Expectation& expected, const meas
 
 ExpectationResult judge_bounds(const Expectation& expected, std::span<const measure::Sample> samples) {
   ExpectationResult result;
-  result.text = words(expected);
+  result.text = expectation_text(expected);
   const measure::Censored all(samples);
   if (all.count() == 0) return result;
   if (expected.most) {
@@ -174,7 +175,7 @@ ExpectationResult judge_bounds(const Expectation& expected, std::span<const meas
 void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration> recovery, kraft::Duration watched,
                         RunResult& result) {
   for (const Expectation& expected : scenario.expect) {
-    if (expected.over_sweep || expected.coordination.value_or(result.coordination) != result.coordination) continue;
+    if (!is_judged_per_run(expected, result.coordination)) continue;
     ExpectationResult& judged = result.expect.emplace_back(judge(expected, recovery, watched, scenario.jmx, result));
     name_model_gap(expected, result.measures, judged);
     discount_if_hidden(expected, result.measures, judged);

@@ -13,6 +13,15 @@
 
 namespace kraftsim::scenario {
 
+/// "records_lost at most 0".
+[[nodiscard]] std::string expectation_text(const Expectation& expected);
+/// Whether each run in this mode evaluates the expectation.
+[[nodiscard]] inline bool is_judged_per_run(const Expectation& expected, Coordination mode) {
+  return !expected.over_sweep && expected.coordination.value_or(mode) == mode;
+}
+/// Whether the expectation limits a metric or an alert. The others require recovery.
+[[nodiscard]] inline bool is_limit(const Expectation& expected) { return expected.no_alert || !expected.metric.empty(); }
+
 /// The samples of one run for an expectation on a metric.
 [[nodiscard]] std::vector<measure::Sample> samples_for(const Expectation& expected, const measure::Measures& measures);
 /// Evaluates an expectation on a metric, with the samples of one run or of a whole sweep. A lower bound violates an

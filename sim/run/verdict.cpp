@@ -62,8 +62,10 @@ std::string line(ReasonCode code) {
 }
 
 ReasonCode reason_code_named(std::string_view name) {
-  const auto* const row = std::ranges::find(kReasonRows, name, &ReasonRow::name);
-  return row == kReasonRows.end() ? ReasonCode::kUnrecorded : row->code;
+  for (const ReasonRow& row : kReasonRows) {
+    if (row.name == name) return row.code;
+  }
+  return ReasonCode::kUnrecorded;
 }
 
 std::string InconclusiveReason::text() const {

@@ -25,11 +25,12 @@ std::string with_article(Kind kind) { return (kind == Kind::kExploration ? "an "
 
 Header header_of(const std::string& source, const Document& json) {
   const std::string kind = json.value("kind", "sweep");
-  const auto* const known = std::ranges::find(kKindNames, kind);
-  if (known == kKindNames.end()) throw std::runtime_error(fmt::format("found results of the unknown kind '{}'", kind));
+  const auto known = std::ranges::find(kKindNames, kind) - kKindNames.begin();
+  if (known == std::ssize(kKindNames))
+    throw std::runtime_error(fmt::format("found results of the unknown kind '{}'", kind));
   Header header{.source = source,
                 .json = json,
-                .kind = static_cast<Kind>(known - kKindNames.begin()),
+                .kind = static_cast<Kind>(known),
                 .format = json.value("format", 1),
                 .build = json.at("kraftsim"),
                 .simulator = {}};

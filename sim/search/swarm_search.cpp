@@ -42,7 +42,10 @@ Header swarm_header(const scenario::SeedList& seeds, const scenario::SwarmOption
                 {"kafka_home_argument", invocation.kafka_home_argument},
                 {"file_arguments", faults == nullptr ? "" : invocation.scenario_arguments + faults->options_text()},
                 {"notes", faults == nullptr ? std::vector<std::string>() : faults->notes()}};
-  if (faults != nullptr) json["path"] = faults->path();
+  if (faults != nullptr) {
+    json["path"] = faults->path();
+    json["untested_limits"] = faults->untested_limits();
+  }
   return Header::of_this_build(Kind::kSwarm, json);
 }
 
@@ -56,6 +59,7 @@ scenario::SwarmParts empty_parts(const Header& header) {
     plan.at("release").get_to(empty.release);
     plan.at("allow_known_bugs").get_to(empty.allow_known_bugs);
     plan.at("of_file").get_to(empty.of_file);
+    empty.untested_limits = json.value("untested_limits", std::vector<std::string>());
     parts.emplace(parse_saved_seeds(plan.at("seeds")), empty, plan.at("stop_at_first").get<bool>());
   });
   return parts.value();

@@ -5,14 +5,17 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "sim/cluster/faults/fault_words.hpp"
 #include "sim/cluster/recovery_spec.hpp"
+#include "sim/run/expect.hpp"
 #include "sim/scenario/fault_aliases.hpp"
 #include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/mode_document.hpp"
+#include "sim/swarm/reach.hpp"
 
 namespace kraftsim::scenario {
 namespace fault_search {
@@ -139,6 +142,10 @@ std::vector<std::string> FaultSearch::notes() const {
     notes.back() += settings_.keep_faults ? " The scenario's own faults are injected as well."
                                           : " They replace the scenario's own faults.";
   }
+  if (std::ranges::any_of(scenario_.expect, is_limit)) {
+    notes.back() +=
+        " Every fault ends, and can end an outage before it exceeds a limit; explore and assess rule that out.";
+  }
   const auto over_sweep = std::ranges::count(scenario_.expect, true, &Expectation::over_sweep);
   if (over_sweep == std::ssize(scenario_.expect)) {
     notes.emplace_back(
@@ -151,6 +158,22 @@ std::vector<std::string> FaultSearch::notes() const {
     notes.push_back(std::move(assumed));
   }
   return notes;
+}
+
+std::vector<std::string> FaultSearch::untested_limits() const {
+  std::vector<std::string> untested;
+  for (const Mode& mode : modes_) {
+    Reach reach;
+    for (const bool is_broker : {false, true}) reach.add(kRollingRestartType, is_broker);
+    for (const DomainFaultType* type : mode.choices.types) {
+      for (const FailureDomain* domain : type->suitable(mode.choices.domains, scenario_.spec(mode.coordination))) {
+        if (domain->has_brokers) reach.add(type->name, /*is_broker=*/true);
+        if (domain->kind != FailureDomain::Kind::kBroker) reach.add(type->name, /*is_broker=*/false);
+      }
+    }
+    std::ranges::move(reach.untested(settings_.types, scenario_, mode.coordination), std::back_inserter(untested));
+  }
+  return untested;
 }
 
 }  // namespace kraftsim::scenario

@@ -36,6 +36,8 @@ class FaultSearch {
   [[nodiscard]] std::string options_text() const;
   /// Sentences for a report: the faults that are generated, the checks that apply, and the sizes that are assumed.
   [[nodiscard]] std::vector<std::string> notes() const;
+  /// The limits that a requested fault type cannot test (reach.hpp).
+  [[nodiscard]] std::vector<std::string> untested_limits() const;
 
  private:
   struct Mode {

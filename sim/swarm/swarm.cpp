@@ -131,6 +131,7 @@ Conclusion SwarmResult::conclusion(const PassRule& rule) const {
   Evidence evidence{.passed = held, .failed = fatal(), .has_generated_scenarios = !of_file};
   for (const auto& [reason, alike] : inconclusive) evidence.doubts[reason] = alike.runs;
   for (const check::Marker marker : unmet()) evidence.doubts[{ReasonCode::kMarkerNotHit, line(marker)}];
+  for (const std::string& limit : untested_limits) evidence.doubts[{ReasonCode::kFaultNotPlaced, limit}];
   // Otherwise a swarm in which every run ends with an allowed bug, or with an exemption, would pass.
   const bool needs_a_pass = of_file || (allow_known_bugs && engine != SwarmEngine::kNative);
   if (needs_a_pass && held == 0 && fatal() == 0) evidence.doubts[{ReasonCode::kNoRunPassed}];

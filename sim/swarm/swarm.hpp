@@ -75,6 +75,7 @@ struct SwarmResult {
   std::vector<SwarmFailure> failures;                 // by seed
   std::map<std::string, SwarmKnownBug> known_bugs{};  // by name
   bool of_file = false;                               // the cluster was given, and only its faults were generated
+  std::vector<std::string> untested_limits{};         // those of FaultSearch
   struct Gap {
     std::uint64_t runs = 0;
     std::string text{};  // in the first of them

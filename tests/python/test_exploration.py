@@ -81,6 +81,18 @@ def test_depth_2_is_the_same_on_an_executor():
     assert elsewhere.complete and comparable(elsewhere) == comparable(kraftsim.explore(QUORUM, **options))
 
 
+@pytest.mark.filterwarnings("ignore:.*only lower bounds")
+@pytest.mark.parametrize(
+    "metric, reasons", [("unavailable_partitions_longest", ["fault_not_placed"]), ("unavailable_controller", [])]
+)
+def test_a_fault_type_that_reaches_no_broker_cannot_pass_a_property_of_partitions(metric, reasons):
+    scenario = QUORUM | {"cluster": {"topics": [{"partitions": 3, "replication": 1}]}}
+    found = kraftsim.explore(
+        scenario, faults="stall_disk", end="1ns", holds=lambda run: max(run.samples(metric)) < 1e11
+    )
+    assert [reason.code for reason in found.reasons] == reasons and found.passed == (not reasons)
+
+
 def test_a_property_is_evaluated_on_each_placement():
     kraftsim.check(kraftsim.explore(QUORUM, faults=["lost_message"], end="600ms", holds=keeps_its_controller))
     found = kraftsim.explore(QUORUM, faults=["pause"], end="1ns", holds=keeps_its_controller)

@@ -149,6 +149,10 @@ def test_check_accepts_a_shard_but_not_an_incomplete_merge(search):
         lambda run: all((entry["duration_ns"] or 0) < 5e9 for entry in run.story),
         lambda run: run.to_dict()["runs"][0]["metrics"]["records_failed"] == 0,
         lambda run: run.data_loss is None,
+        lambda run: bool(
+            (run.timeline.unavailable.to_pandas().pipe(lambda d: d.to_ns - d.from_ns).dropna() < 5e9).all()
+        ),
+        lambda run: all((to or run.ended_ns) < run.ended_ns + 5e9 for to in run.timeline.unavailable["to_ns"]),
     ],
 )
 def test_a_property_does_not_pass_on_a_lower_bound(holds):

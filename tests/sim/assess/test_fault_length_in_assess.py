@@ -53,3 +53,10 @@ def test_failures_have_the_names_of_a_scenario_too(write):
     assert kraftsim("assess", *options, "partition,stall_disk", "--verbose") == kraftsim(
         "assess", *options, "isolation,disk_stall", "--all"
     )
+
+
+def test_a_limit_that_applies_to_no_selected_failure_does_not_pass(write):
+    options = ("assess", write(zoned()), "--seeds", "1", "--no-suggestions", "--only", "pause")
+    assert "PASS" in kraftsim(*options)
+    limited = kraftsim(*options, "--max-partition-outage", "1s")
+    assert "INCONCLUSIVE" in limited and "--fail-on-stalls" in limited

@@ -181,6 +181,27 @@ def test_a_fault_type_that_reaches_no_broker_cannot_pass_a_limit_on_clients():
     assert explore(scenario(below("unavailable_controller_longest", "5s")), "stall_disk")["verdict"] == "held"
 
 
+@pytest.mark.parametrize(
+    "metric, faults, code",
+    [
+        ("unavailable_writing_longest", "slow_disk", 4),
+        ("unavailable_writing_longest", "pause", 0),
+        ("unavailable_controller_longest", "slow_disk", 0),
+    ],
+)
+def test_a_swarm_needs_its_fault_types_to_reach_the_limited_nodes_too(metric, faults, code):
+    Path("given.json").write_text(json.dumps(scenario(below(metric, "200s"), workload=PRODUCERS)))
+    done = command("swarm", "given.json", "--seeds", "1-2", "--faults", faults, "--save", "a.runs")
+    assert (done.returncode, "reached no node" in " ".join(done.stdout.split())) == (code, code == 4), done.stdout
+    assert command("merge", "a.runs").returncode == code
+
+
+def test_a_placement_that_is_repeated_with_longer_faults_counts_once():
+    report = explore(scenario(below("unavailable_partitions_longest", "30s")), "crash")
+    runs = report["placements"] + 1
+    assert report["not_modelled"] and all(gap["runs"] <= runs for gap in report["not_modelled"])
+
+
 def test_a_run_continues_until_an_alert_is_decided():
     report = explore(scenario(UNDER_REPLICATED, coordination="zookeeper"), "crash")
     failure = failure_of(report)
