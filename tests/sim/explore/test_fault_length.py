@@ -197,7 +197,7 @@ def test_a_swarm_needs_its_fault_types_to_reach_the_limited_nodes_too(metric, fa
 
 
 def test_a_placement_that_is_repeated_with_longer_faults_counts_once():
-    report = explore(scenario(below("unavailable_partitions_longest", "30s")), "crash")
+    report = explore(scenario(below("unavailable_partitions_longest", "100s"), replication=1), "crash")
     runs = report["placements"] + 1
     assert report["not_modelled"] and all(gap["runs"] <= runs for gap in report["not_modelled"])
 
