@@ -50,7 +50,7 @@ def _is_duration(name: str) -> bool:
 
 
 def _growing(names: Collection[str]) -> set[str]:
-    """The fields of a record that grow while it is open: its durations, and the end of the interval that they measure."""
+    """The fields of a record that grow while it is open: its durations, and the end of their interval."""
     durations = set(filter(_is_duration, names))
     return durations | {"to_ns"} if durations else set()
 

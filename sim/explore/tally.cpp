@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <utility>
+#include <vector>
 
 #include "core/base/digest.hpp"
 #include "sim/check/card.hpp"
@@ -19,7 +19,7 @@ namespace {
 using scenario::Verdict;
 
 /// The counters of a result that a placement has incremented.
-using Counted = std::set<const std::uint64_t*>;
+using Counted = std::vector<const std::uint64_t*>;
 
 /// Adds one branch to a result.
 class Counter {
@@ -80,7 +80,11 @@ class Counter {
   }
 
   /// Returns whether this is the first placement that the counter counts.
-  bool increment(std::uint64_t& counter) { return counted_.insert(&counter).second && counter++ == 0; }
+  bool increment(std::uint64_t& counter) {
+    if (std::ranges::count(counted_, &counter) > 0) return false;
+    counted_.push_back(&counter);
+    return counter++ == 0;
+  }
 
   void note(std::map<std::string, Occurrences>& all, const std::string& key, const std::string& text) {
     Occurrences& these = all[key];

@@ -20,7 +20,9 @@ namespace kraftsim::scenario {
   return !expected.over_sweep && expected.coordination.value_or(mode) == mode;
 }
 /// Whether the expectation limits a metric or an alert. The others require recovery.
-[[nodiscard]] inline bool is_limit(const Expectation& expected) { return expected.no_alert || !expected.metric.empty(); }
+[[nodiscard]] inline bool is_limit(const Expectation& expected) {
+  return expected.no_alert || !expected.metric.empty();
+}
 
 /// The samples of one run for an expectation on a metric.
 [[nodiscard]] std::vector<measure::Sample> samples_for(const Expectation& expected, const measure::Measures& measures);

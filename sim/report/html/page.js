@@ -3,7 +3,7 @@
 // The playground and the notebook panel call `tell` and `show`.
 
 const data = (id) => JSON.parse(document.getElementById(id).textContent);
-let about = {}, result = {runs: []};  // what is shown: see `tell`
+let about = {metrics: []}, result = {runs: []};  // what is shown: see `tell`
 
 /// From the first fault until clients had back what they missed.
 function troubleOf(runs) {
@@ -102,7 +102,7 @@ function sectionOf(run, details) {
 /// `next.about` has description, command, and duration_ns, which the time axis has at least; in a report also
 /// details (one for each run) and metrics.
 function tell(next, stay = false) {
-  about = {metrics: about?.metrics, ...next.about};  // a live simulation states the catalogue only once
+  about = {metrics: about.metrics, ...next.about};  // a live simulation states the catalogue only once
   result = next.result;
   const text = (id, value) => {
     const place = document.getElementById(id);
