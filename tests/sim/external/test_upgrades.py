@@ -151,6 +151,7 @@ def test_python_generates_the_same_upgrade_as_the_command(kafka_engine, tmp_path
 def test_a_broker_that_is_rolled_back_after_a_feature_upgrade_need_not_register(kafka_engine):
     """The workload changes share.version and streams.version, but not metadata.version."""
     kafka_engine("4.4.0")
+    kafka_engine("3.9.2")
     scenario = SMALL | {
         "kafka": "4.4.0",
         "cluster": {"controllers": {"count": 1}, "brokers": {"count": 2}, "metadata_version": "3.9"},
