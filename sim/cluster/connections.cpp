@@ -40,6 +40,10 @@ world::ChannelPolicy policy_of(world::Channel of) {
   }
 }
 
+/// ZooKeeper's servers close a peer's previous connection. Kafka's do not, but a simulated ZooKeeper-mode broker
+/// responds on the latest connection, so only AlterPartition, whose responses are numbered, may arrive late there.
+bool serves_replaced(world::Channel of) { return !channel::is_zookeeper(of) || of == channel::kBrokerToController; }
+
 }  // namespace
 
 world::ConnectionLimits connection_limits(const ClusterSpec& spec, const ConfigValues& config) {
@@ -57,7 +61,10 @@ world::ConnectionLimits connection_limits(const ClusterSpec& spec, const ConfigV
 world::WorldOptions with_network(world::WorldOptions options, const ClusterSpec& spec) {
   options.link = spec.link;
   options.connection = spec.connection;
-  for (world::Channel each = 0; each < world::kChannels; ++each) options.connection.channels[each] = policy_of(each);
+  for (world::Channel each = 0; each < world::kChannels; ++each) {
+    options.connection.channels[each] = policy_of(each);
+    options.connection.channels[each].serves_replaced = serves_replaced(each);
+  }
   return options;
 }
 

@@ -30,9 +30,12 @@ class InboundRequests {
     if (index >= by_client_.size()) by_client_.resize(index + 1);
     std::vector<OpenRequest>& open = by_client_[index];
     if (!open.empty()) {
+      const auto is_earlier = [&](const OpenRequest& old) {
+        return old.channel == request.channel && old.generation < request.generation;
+      };
       const auto same_channel = [&](const OpenRequest& old) { return old.channel == request.channel; };
       const auto last = std::find_if(open.rbegin(), open.rend(), same_channel);
-      if (last != open.rend() && last->generation != request.generation) std::erase_if(open, same_channel);
+      if (last != open.rend() && is_earlier(*last)) std::erase_if(open, is_earlier);
     }
     open.push_back(request);
   }

@@ -1,12 +1,10 @@
 // The World's connections: TCP as far as a control plane can tell.
 //
 // What is modelled: a handshake that costs a round trip and is tried again (RFC 6298), a negotiation that costs another
-// one, a refusal by a machine without the process, silence from a machine that is gone, order, bandwidth,
-// retransmission with back-off for loss and cuts, FIN and RST after one latency, an end that stays open because it was
-// never told, and the closing of idle connections.
-// Acknowledgements, windows and the kernel's own giving up (minutes) are not: a request times out long before.
+// one, a refusal by a machine without the process, silence from a machine that is gone, order, bandwidth, FIN and RST
+// after one latency, an end that stays open because it was never told, and the closing of idle connections.
 //
-// A cut swallows what would arrive while it lasts.
+// A cut swallows what would arrive while it lasts. Wherever a packet can be lost, a Transfer takes over (transfers.cpp).
 #include <algorithm>
 #include <utility>
 
@@ -49,20 +47,52 @@ void World::open(std::uint32_t index, PayloadRef&& payload) {
   Connection& connection = network_[index];
   const ConnectionRef ref{index, ++connection.generation};
   connection.state = Connection::Client::kConnecting;
-  connection.flow(Direction::kToServer) = Flow{};
+  network_.begin_flow(ref, Direction::kToServer);
   connection.waiting.push_back(std::move(payload));
   if (!network_.profile().handshake) {
-    const Process& server = at(connection.server);
-    connection.flow(Direction::kToClient) = Flow{};
-    connection.server_generation = server.state != ProcessState::kDown ? connection.generation : 0;
-    connection.dialled = {.address = server.address};
-    connected(ref);
+    open_at_once(ref);
   } else if (const Time sent = can_say_at(connection, Direction::kToServer);
              sent < connection.retry_at && network_.policy(connection).fails_in_backoff) {
     push(connection.retry_at, BackoffEnd{ref});
   } else {
     connect(ref, std::max(sent, connection.retry_at));
   }
+}
+
+void World::open_at_once(ConnectionRef ref) {
+  Connection& connection = network_[ref.index];
+  const Process& server = at(connection.server);
+  accept(ref);
+  if (server.state == ProcessState::kDown) connection.close_server();
+  connection.dialled = {.address = server.address};
+  connected(ref);
+}
+
+void World::assume_connected(NodeId client, NodeId server, Channel channel) {
+  const std::uint32_t index = network_.connection(client, server, channel);
+  Connection& connection = network_[index];
+  if (is_idle(connection)) close_idle(connection);
+  if (connection.state != Connection::Client::kClosed) return;
+  const ConnectionRef ref{index, ++connection.generation};
+  network_.begin_flow(ref, Direction::kToServer);
+  open_at_once(ref);
+}
+
+/// The server's end of the previous generation is open if its FIN has not arrived.
+void World::accept(ConnectionRef ref) {
+  constexpr std::size_t kMostReplaced = 8;
+  Connection& connection = network_[ref.index];
+  if (connection.server_generation != 0 && network_.policy(connection).serves_replaced) {
+    if (connection.replaced.size() == kMostReplaced) connection.replaced.erase(connection.replaced.begin());
+    connection.replaced.push_back(connection.server_generation);
+  }
+  connection.server_generation = ref.generation;
+  network_.begin_flow(ref, Direction::kToClient);
+}
+
+bool World::is_served(NodeId server, NodeId client, Channel channel, std::uint32_t generation) const {
+  const auto index = network_.find_connection(client, server, channel);
+  return index && network_[*index].server_generation == generation;
 }
 
 void World::respond(NodeId from, NodeId to, PayloadRef payload, Channel channel, std::uint32_t generation) {
@@ -92,12 +122,15 @@ ConnectionStatus World::connection_status(NodeId node, NodeId peer, Channel chan
   if (!index || is_idle(network_[*index])) return {};
   const Connection& connection = network_[*index];
   const bool is_ready = connection.state == Connection::Client::kEstablished;
-  const auto is_stalled = [](const Flow& flow) { return !flow.stalled.empty(); };
+  const auto is_stalled = [&](Direction direction) {
+    const Transfer* const transfer = network_.find_transfer({*index, connection.generation}, direction);
+    return transfer != nullptr && transfer->has_gap() && !transfer->is_abandoned();
+  };
   const bool connects = connection.state == Connection::Client::kConnecting;
   return {.is_ready = is_ready,
           .is_connecting = connects,
           .is_negotiating = connects && connection.server_generation == connection.generation,
-          .is_stalled = is_ready && std::ranges::any_of(connection.flows, is_stalled),
+          .is_stalled = is_ready && (is_stalled(Direction::kToServer) || is_stalled(Direction::kToClient)),
           .retry_at = connection.retry_at};
 }
 
@@ -125,7 +158,7 @@ void World::disconnect(std::uint32_t index) {
   Connection& connection = network_[index];
   const Time departs = can_say_at(connection, Direction::kToServer);
   if (connection.client_open() && connection.server_generation == connection.generation) {
-    send_reset({index, connection.generation}, Direction::kToServer, departs);
+    send_fin({index, connection.generation}, Direction::kToServer, departs);
   }
   connection.abandoned = connection.generation;
   connection.close_client(Connection::Client::kClosed);
@@ -211,9 +244,7 @@ bool World::handle(Handshake& attempt) {
   }
   // The kernel of a paused process accepts; what comes after that is the process's own work.
   connection.failed_handshakes = 0;
-  connection.close_server();
-  connection.server_generation = attempt.connection.generation;
-  connection.flow(Direction::kToClient) = Flow{};
+  accept(attempt.connection);
   const ChannelPolicy& policy = network_.policy(connection);
   return policy.is_kafka && policy.negotiates ? negotiate(attempt.connection) : connected(attempt.connection);
 }
@@ -296,35 +327,26 @@ void World::send(Process& sender, ConnectionRef ref, Direction direction, Payloa
                   .boot = sender.boot(),
                   .departs = sender.ready_at(serving(sender, connection.channel), now_),
                   .payload = std::move(payload)};
-  if (Flow& flow = connection.flow(direction); !flow.stalled.empty()) {
-    flow.stalled.push_back(std::move(message));
-  } else {
-    transmit(connection, std::move(message));
+  Flow& flow = connection.flow(direction);
+  if (flow.has_transfer || network_.can_drop(connection)) return write_to_transfer(std::move(message));
+  Time leaves = message.departs;
+  if (message.payload->is_stream()) {
+    const std::optional<Time> paced = network_.pace(connection, direction, leaves, message.payload->stream());
+    if (!paced) return write_to_transfer(std::move(message));
+    leaves = *paced;
   }
-}
-
-void World::transmit(Connection& connection, Deliver&& message) {
-  const Network::Arrival arrival = network_.transmit(connection, message.direction, message.departs, *message.payload);
-  if (!network_.is_whole(connection, message.direction)) apply_damage(connection, message, arrival);
+  const Stream size = network_.needs_size(connection, direction) ? message.payload->stream() : Stream{};
+  const Network::Arrival arrival = network_.transmit(connection, flow, direction, leaves, size);
+  if (network_.is_damaged(connection, direction)) apply_damage(connection, message, arrival);
   push(arrival.at, std::move(message));
 }
 
 void World::apply_damage(const Connection& connection, const Deliver& message, Network::Arrival arrival) {
-  if (!network_.is_cut(connection, message.direction)) {
-    note_damage(connection, arrival.at - network_.last_damage().delay, arrival.at, /*is_delay=*/true);
-  }
+  note_delay(connection, message.direction, arrival.at);
   if (!arrival.copy_at) return;
   Deliver copy = message;
   copy.duplicate = true;
   push(*arrival.copy_at, std::move(copy));
-}
-
-bool World::is_silent(ConnectionRef ref, Direction direction) const {
-  const Connection& connection = network_[ref.index];
-  if (network_.is_cut(connection, direction) || !at(connection.receiver(direction)).machine_up) return true;
-  if (connection.receiver_open(direction, ref.generation)) return false;
-  const bool has_moved = connection.dialled.address != at(connection.server).address;
-  return (has_moved && direction == Direction::kToServer) || network_.is_cut(connection, reverse(direction));
 }
 
 bool World::gets_through(Deliver& message) {
@@ -338,27 +360,15 @@ bool World::gets_through(Deliver& message) {
     remark("never sent");
     return false;
   }
-  const bool sender_open = connection.sender_open(message.direction, message.connection.generation);
-  Flow& flow = connection.flow(message.direction);
-  // It is lost here and now, not when it is sent: what is sent again after a fault has ended gets through.
-  const bool lost = is_silent(message.connection, message.direction) ||
-                    (!message.arrived && network_.loses(connection, message.direction));
-  const bool gap = sender_open ? !flow.stalled.empty() : flow.gap_in == message.connection.generation;
-  if (lost || gap) {
-    remark(sender_open ? "stalls" : "lost");
-    message.arrived = !lost;
-    if (sender_open) {
-      stall(std::move(message));
-    } else {
-      flow.gap_in = message.connection.generation;
-    }
+  if (!message.arrived && needs_transfer(message.connection, message.direction)) {
+    adopt(std::move(message));
     return false;
   }
-  if (!connection.receiver_open(message.direction, message.connection.generation)) {
-    remark("no such connection");
-    if (sender_open) send_reset(message.connection, reverse(message.direction), now_);
+  if (!connection.accepts(message.direction, message.connection.generation)) {
+    refuse(message.connection, message.direction);
     return false;
   }
+  if (!connection.receiver_open(message.direction, message.connection.generation)) remark("on a replaced connection");
   return true;
 }
 
@@ -366,15 +376,11 @@ bool World::handle(Deliver& message) {
   Connection& connection = network_[message.connection.index];
   const NodeId from = connection.sender(message.direction);
   Process& receiver = at(connection.receiver(message.direction));
-  Flow& flow = connection.flow(message.direction);
   // Nearly every message finds both ends open and no fault, and then needs none of the case analysis.
   const bool is_routine = !message.duplicate && connection.both_open(message.connection.generation) &&
                           at(from).departed(message.boot, message.departs) && receiver.machine_up &&
-                          network_.is_whole(connection, message.direction) && flow.stalled.empty();
+                          !network_.can_drop(connection) && !connection.flow(message.direction).has_transfer;
   if (!is_routine && !gets_through(message)) return false;
-  if (is_routine || connection.sender_open(message.direction, message.connection.generation)) {
-    flow.rto = Duration::zero();
-  }
   connection.last_used = now_;
   if (message.direction == Direction::kToClient && connection.unanswered > 0) --connection.unanswered;
   Thread& thread = serving(receiver, connection.channel);
@@ -386,60 +392,47 @@ bool World::handle(Deliver& message) {
   return offer(receiver, thread, {.event = current_, .what = std::move(arrived), .connection = of_client});
 }
 
-void World::stall(Deliver&& message) {
-  Flow& flow = network_[message.connection.index].flow(message.direction);
-  if (flow.stalled.empty()) {
-    // What is in flight behind it must have joined the queue before any of it is sent again.
-    const Time due = std::max(network_.next_retransmission(flow, message.departs), flow.last_arrival + Duration(1));
-    note_dropped(network_[message.connection.index], message.direction, now_, std::max(due, now_));
-    push(std::max(due, now_), Retransmit{message.connection, message.direction});
-  }
-  // It was sent before anything that was written while the head was missing.
-  flow.stalled.insert(flow.stalled.begin() + static_cast<std::ptrdiff_t>(flow.stalled_on_wire++), std::move(message));
-}
-
-bool World::handle(Retransmit& due) {
-  Connection& connection = network_[due.connection.index];
-  Flow& flow = connection.flow(due.direction);
-  if (!connection.sender_open(due.direction, due.connection.generation) || flow.stalled.empty()) return false;
-  if (is_silent(due.connection, due.direction)) {
-    remark("no answer");
-    const Time next = network_.next_retransmission(flow, now_);
-    note_dropped(connection, due.direction, now_, next);
-    push(next, due);
-    return false;
-  }
-  flow.stalled_on_wire = 0;
-  for (Deliver& message : std::exchange(flow.stalled, {})) {
-    message.departs = std::max(message.departs, now_);
-    transmit(connection, std::move(message));
-  }
-  return false;
-}
-
 // ---- losing a connection --------------------------------------------------------------------------------------------
 
-void World::send_reset(ConnectionRef ref, Direction direction, Time departs) {
+void World::send_fin(ConnectionRef ref, Direction direction, Time departs) {
+  Connection& connection = network_[ref.index];
+  if (connection.flow(direction).has_transfer || network_.can_drop(connection)) {
+    write_to_transfer({.connection = ref, .direction = direction, .departs = departs, .payload = {}});
+  } else {
+    send_reset(ref, direction, departs, Reset::Kind::kFin);
+  }
+}
+
+void World::send_reset(ConnectionRef ref, Direction direction, Time departs, Reset::Kind kind) {
   Connection& connection = network_[ref.index];
   const Time behind_data = connection.flow(direction).last_arrival + Duration(1);
   const Duration latency = network_.packet_latency(connection, direction);
-  push(std::max(departs + latency, behind_data), Reset{ref, direction, network_.profile().retransmission_timeout});
+  push(std::max(departs + latency, behind_data), Reset{ref, direction, kind, departs});
 }
 
 bool World::handle(Reset& reset) {
-  Connection& connection = network_[reset.connection.index];
-  if (network_.is_cut(connection, reset.direction) || !at(connection.receiver(reset.direction)).machine_up ||
-      !connection.receiver_open(reset.direction, reset.connection.generation)) {
+  const ConnectionRef ref = reset.connection;
+  Connection& connection = network_[ref.index];
+  if (reset.kind == Reset::Kind::kFin && connection.accepts(reset.direction, ref.generation) &&
+      needs_transfer(ref, reset.direction)) {
+    adopt({.connection = ref, .direction = reset.direction, .departs = reset.departs, .payload = {}});
+    return false;
+  }
+  if (reset.kind == Reset::Kind::kReset &&
+      (is_silent(ref, reset.direction) || network_.loses(connection, reset.direction))) {
     remark("lost");
     return false;
   }
-  if (network_.loses(connection, reset.direction)) {
-    remark("lost, and sent again");
-    const Duration doubled = std::min(reset.retry_after * 2, network_.profile().retransmission_timeout_max);
-    push(now_ + reset.retry_after, Reset{reset.connection, reset.direction, doubled});
-    return false;
-  }
-  if (reset.direction == Direction::kToClient) return lose_client(reset.connection);
+  if (Transfer* const own = network_.find_transfer(ref, reverse(reset.direction))) own->abandon();
+  if (connection.receiver_open(reset.direction, ref.generation)) return close_receiver(ref, reset.direction);
+  if (reset.direction == Direction::kToServer) std::erase(connection.replaced, ref.generation);
+  remark("lost");
+  return false;
+}
+
+bool World::close_receiver(ConnectionRef ref, Direction direction) {
+  if (direction == Direction::kToClient) return lose_client(ref);
+  Connection& connection = network_[ref.index];
   connection.close_server();
   Process& server = at(connection.server);
   return offer(server, serving(server, connection.channel),
@@ -464,23 +457,35 @@ bool World::tell_lost(ConnectionRef ref, std::optional<Duration> timed_out) {
                 .connection = ref});
 }
 
-void World::close_connections(NodeId node, bool silently, Time departs) {
+void World::stop_serving(ThreadOf thread) {
+  close_connections(thread.node, /*silently=*/false, done_at(thread), thread.thread);
+}
+
+void World::close_connections(NodeId node, bool silently, Time departs, std::optional<ThreadNumber> only) {
+  const Process& process = at(node);
+  const Time sent_until = process.state == ProcessState::kDown ? process.ends[process.boot() - 1] : kraft::kNever;
+  const auto close = [&](ConnectionRef ref, Direction direction) {
+    if (Transfer* const transfer = network_.find_transfer(ref, direction)) transfer->discard_after(sent_until);
+    if (!silently) send_fin(ref, direction, departs);
+  };
   for (std::uint32_t index = 0; index < network_.connection_count(); ++index) {
     Connection& connection = network_[index];
     if (connection.client != node && connection.server != node) continue;
+    if (only && served_by_[connection.channel] != *only) continue;
     if (is_idle(connection)) close_idle(connection);
     const ConnectionRef client_end{index, connection.generation};
     const ConnectionRef server_end{index, connection.server_generation};
     if (connection.client == node) {
       const bool server_knows = connection.client_open() && connection.server_generation == connection.generation;
-      if (server_knows && !silently) send_reset(client_end, Direction::kToServer, departs);
+      if (server_knows) close(client_end, Direction::kToServer);
       connection.abandoned = connection.generation;
       connection.close_client(Connection::Client::kClosed);
       connection.failures = connection.failed_handshakes = 0;
       connection.retry_at = Time{};
     }
-    if (connection.server == node && server_end.generation != 0) {
-      if (!silently) send_reset(server_end, Direction::kToClient, departs);
+    if (connection.server == node) {
+      if (server_end.generation != 0) close(server_end, Direction::kToClient);
+      connection.replaced.clear();
       connection.close_server();
     }
   }

@@ -39,6 +39,17 @@ engine::TraceEntry World::describe(const Event& event) const {
           [&](const BackoffEnd& e) { return at_client(e.connection, "not made while it backs off"); },
           [&](const Reset& e) { return in_direction(e.connection, e.direction, "reset"); },
           [&](const Retransmit& e) { return in_direction(e.connection, e.direction, "retransmit"); },
+          [&](const Segments& e) {
+            const Transfer* const transfer = network_.find_transfer(e.connection, e.direction);
+            const bool is_current = transfer != nullptr && transfer->id() == e.transfer;
+            const Deliver* const message = is_current ? transfer->message_of(e.first) : nullptr;
+            const std::string content = message == nullptr ? "earlier data"
+                                        : message->payload ? message->payload->text()
+                                                           : "FIN";
+            const std::string text = fmt::format("{} segment{} of {}", e.count, e.count == 1 ? "" : "s", content);
+            return in_direction(e.connection, e.direction, text.c_str());
+          },
+          [&](const Acknowledgement& e) { return in_direction(e.connection, e.direction, "TCP acknowledgement"); },
           [&](const CpuFree& e) { return entry(e.node, Kind::kProcess, "takes its next turn"); },
           [&](const TimerDue& e) { return entry(e.node, Kind::kTimer, "due"); },
           [&](const WriteCompleted& e) { return entry(e.node, Kind::kDisk, "write done"); },

@@ -59,6 +59,13 @@ class Disk {
     last_added_ = extra_.write(bytes, sync);
     return own + last_added_;
   }
+  /// The longest time that handing a write to the kernel can take.
+  [[nodiscard]] Duration longest_append() const { return longest(own_.profile.write) + longest(extra_.profile.write); }
+  /// That time for one write to the page cache, drawn from the caller's stream.
+  [[nodiscard]] Duration append(kraft::Rng& rng) const {
+    const Duration own = own_.profile.write.sample(rng);
+    return own + extra_.profile.write.sample(rng);
+  }
   /// The time that a fault added to the latest write.
   [[nodiscard]] Duration last_added() const { return last_added_; }
 
@@ -88,6 +95,9 @@ class Disk {
       return time;
     }
   };
+  static Duration longest(const Quantiles& time) {
+    return time.points().empty() ? Duration{} : time.points().back().value;
+  }
   static DiskProfile none() { return {.write = {}, .fsync = {}, .bandwidth_bytes_per_s = 0}; }
 
   Layer own_;

@@ -38,7 +38,7 @@ struct Deliver {
   ConnectionRef connection;
   Direction direction{};
   bool duplicate = false;  // the network made a copy
-  bool arrived = false;    // and waits at the receiver's for what was lost before it
+  bool arrived = false;    // through a Transfer, so the network can no longer lose it
   std::uint32_t boot = 0;  // the sender's
   Time departs{};
   PayloadRef payload;
@@ -66,9 +66,14 @@ struct BackoffEnd {
 struct Reset {
   ConnectionRef connection;
   Direction direction{};
-  Duration retry_after{};  // if it is lost
+  enum class Kind : std::uint8_t {
+    kReset,        // it is not retransmitted
+    kFin,          // it is retransmitted as data are
+    kReceivedFin,  // it has arrived through a Transfer
+  } kind{};
+  Time departs{};
 };
-/// The retransmission timer of a stalled direction.
+/// The timer of a Transfer.
 struct Retransmit {
   ConnectionRef connection;
   Direction direction{};
@@ -108,8 +113,28 @@ struct HostDue {
   std::uint32_t kind = 0;
   std::uint64_t value = 0;
 };
+/// A flight of a Transfer is at the receiver's network card.
+struct Segments {
+  ConnectionRef connection;
+  Direction direction{};
+  std::uint32_t transfer = 0;
+  std::uint32_t first = 0;
+  std::uint32_t count = 0;
+  std::uint32_t transmission = 0;
+  Time sent{};
+};
+/// The acknowledgements of a flight, which travel in `direction`, against their Transfer.
+struct Acknowledgement {
+  ConnectionRef connection;
+  Direction direction{};
+  bool is_delayed = false;
+  std::uint32_t transfer = 0;
+  std::uint32_t packets = 0;  // one of them suffices
+  Time as_of{};
+};
 
 using Event = kraft::Variant<Nothing, Deliver, Handshake, ConnectDone, ConnectTimedOut, BackoffEnd, Reset, Retransmit,
-                             CpuFree, TimerDue, WriteCompleted, HandOverDue, PauseEnd, CrashDue, StartDue, HostDue>;
+                             CpuFree, TimerDue, WriteCompleted, HandOverDue, PauseEnd, CrashDue, StartDue, HostDue,
+                             Segments, Acknowledgement>;
 
 }  // namespace kraftsim::world

@@ -9,13 +9,19 @@ namespace kraftsim::world {
 std::vector<MessageInFlight> World::messages_in_flight() const {
   std::vector<MessageInFlight> messages;
   queue_.for_each_pending([&](EventId id, Time arrives, const Event& event) {
-    const auto* const message = get_if<Deliver>(&event);
-    if (message == nullptr || message->duplicate) return;
+    const auto* message = get_if<Deliver>(&event);
+    Time departs = message != nullptr ? message->departs : Time{};
+    if (const auto* const segments = get_if<Segments>(&event)) {
+      const Transfer* const transfer = network_.find_transfer(segments->connection, segments->direction);
+      if (transfer != nullptr && transfer->id() == segments->transfer) message = transfer->message_of(segments->first);
+      departs = segments->sent;
+    }
+    if (message == nullptr || message->duplicate || !message->payload) return;
     const Connection& connection = network_[message->connection.index];
     messages.push_back({.id = id,
                         .from = connection.sender(message->direction),
                         .to = connection.receiver(message->direction),
-                        .departs = message->departs,
+                        .departs = departs,
                         .arrives = arrives,
                         .fingerprint = message->payload->fingerprint()});
   });
@@ -30,7 +36,7 @@ std::vector<ConnectionVersion> World::connection_versions() const {
     kraft::Digest digest;
     digest.add(index, static_cast<std::uint64_t>(connection.state), connection.waiting.size());
     digest.add(connection.generation, connection.server_generation, connection.failed_handshakes);
-    for (const Flow& flow : connection.flows) digest.add(std::uint64_t{flow.stalled.size()});
+    digest.add(std::uint64_t{network_.undelivered(index)});
     versions.push_back({connection.client, connection.server, digest.value()});
   }
   return versions;

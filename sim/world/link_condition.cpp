@@ -7,19 +7,18 @@ namespace kraftsim::world {
 
 LinkCondition Network::condition(NodeId from, NodeId to) const {
   constexpr std::uint32_t kMedian = 500'000;
+  constexpr std::uint32_t kTail = 999'000;
   const std::uint32_t index = links_.find(from, to);
   const bool is_known = index != PairTable<Link>::kNone;
   const LinkProfile& profile = profiles_[is_known ? links_[index].profile : 0];
   LinkCondition link{.latency = profile.latency.quantile(kMedian),
-                     .bandwidth_bytes_per_s = profile.bandwidth_bytes_per_s,
-                     .loss_millionths = profile.loss_millionths};
+                     .bandwidth_bytes_per_s = is_known ? bandwidth(index) : profile.bandwidth_bytes_per_s,
+                     .loss_millionths = profile.loss_millionths,
+                     .tail_latency = profile.latency.quantile(kTail)};
   if (!is_known || links_[index].damages == 0) return link;
   for (const DamagedLink::Damage& damage : damaged_.at(index).damages) {
-    const std::int64_t bandwidth = damage.what.bandwidth_bytes_per_s;
-    if (bandwidth > 0 && (link.bandwidth_bytes_per_s == 0 || bandwidth < link.bandwidth_bytes_per_s)) {
-      link.bandwidth_bytes_per_s = bandwidth;
-    }
     link.latency += damage.what.latency.quantile(kMedian);
+    link.tail_latency += damage.what.latency.quantile(kTail);
     link.loss_millionths = std::min<std::uint32_t>(link.loss_millionths + damage.what.loss_millionths, 1'000'000);
     link.unreachable = link.unreachable || damage.what.unreachable;
   }

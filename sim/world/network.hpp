@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -20,9 +21,12 @@
 #include "core/base/rng.hpp"
 #include "sim/engine/reseed.hpp"
 #include "sim/world/event.hpp"
+#include "sim/world/flow.hpp"
 #include "sim/world/happening.hpp"
 #include "sim/world/pair_table.hpp"
+#include "sim/world/pipe.hpp"
 #include "sim/world/profile.hpp"
+#include "sim/world/transfer.hpp"
 
 namespace kraftsim::world {
 
@@ -30,7 +34,8 @@ struct Link {
   std::uint32_t profile = 0;  // index into the network's profiles
   std::uint32_t cuts = 0;
   std::uint32_t damages = 0;
-  Time free_at{};  // when the last byte handed to it is on the wire
+  bool can_drop = false;  // it is cut, or it or one of its damages loses packets
+  Pipe wire{};
   kraft::Rng latency;
   kraft::Rng loss;
 };
@@ -42,29 +47,8 @@ struct DamagedLink {
     LinkDamage what;
   };
   kraft::Rng rng{0};
-  Time free_at{};  // with the damage's bandwidth
+  Pipe wire{};  // with the damage's bandwidth
   std::vector<Damage> damages{};
-};
-
-/// One direction of one incarnation of a connection.
-struct Flow {
-  Time last_arrival{};          // TCP delivers in order
-  Duration latency{};
-  Time latency_changes_at{};
-  Duration rto{};               // until the next retransmission; zero: the first, nothing was lost lately
-  std::vector<Deliver> stalled{};  // the head was lost; it and everything behind it waits for the retransmission
-  std::size_t stalled_on_wire = 0;  // of these, how many had been sent when they stalled; the rest was written since
-  std::uint32_t gap_in = 0;  // the last generation whose sender went without sending again what was lost
-
-  /// The arrival time of a message that would arrive at `earliest` if it were alone. Messages are a nanosecond apart,
-  /// so that order within a connection survives a shuffling of ties.
-  Time arrive_in_order(Time earliest) { return last_arrival = std::max(earliest, last_arrival + Duration(1)); }
-  /// The sender's end is closed.
-  void end(std::uint32_t generation) {
-    if (!stalled.empty()) gap_in = generation;
-    stalled.clear();
-    stalled_on_wire = 0;
-  }
 };
 
 struct Connection {
@@ -93,6 +77,7 @@ struct Connection {
   std::uint32_t abandoned = 0;          // up to this generation, the client wants to hear nothing more
   NameService::Lookup dialled{};        // the server's address, as the client resolved it for this generation
   std::array<Flow, 2> flows{};          // by direction
+  std::vector<std::uint32_t> replaced{};  // earlier generations that the server still reads
   std::vector<PayloadRef> waiting{};    // requests, while connecting
   kraft::Rng rng;                       // handshakes, negotiations, resets
 
@@ -106,6 +91,11 @@ struct Connection {
     if (direction == Direction::kToServer) return server_generation == of_generation;
     return client_open() && generation == of_generation;
   }
+  /// The receiver's process would read a message of that generation.
+  [[nodiscard]] bool accepts(Direction direction, std::uint32_t of_generation) const {
+    return receiver_open(direction, of_generation) ||
+           (direction == Direction::kToServer && std::ranges::count(replaced, of_generation) > 0);
+  }
   [[nodiscard]] bool sender_open(Direction direction, std::uint32_t of_generation) const {
     return receiver_open(reverse(direction), of_generation);
   }
@@ -115,11 +105,8 @@ struct Connection {
   void close_client(Client into) {
     state = into;
     waiting.clear();
-    flow(Direction::kToServer).end(generation);
   }
-  void close_server() {
-    flow(Direction::kToClient).end(std::exchange(server_generation, 0));
-  }
+  void close_server() { server_generation = 0; }
 };
 
 class Network {
@@ -165,35 +152,62 @@ class Network {
   [[nodiscard]] bool is_cut(const Connection& connection, Direction direction) const {
     return links_[link_index(connection, direction)].cuts > 0;
   }
-  [[nodiscard]] bool is_whole(const Connection& connection, Direction direction) const {
-    const Link& wire = links_[link_index(connection, direction)];
-    return wire.cuts == 0 && wire.damages == 0;
+  [[nodiscard]] bool is_damaged(const Connection& connection, Direction direction) const {
+    return links_[link_index(connection, direction)].damages != 0;
   }
+  /// Packets can be lost in either direction, so data or their acknowledgements can.
+  [[nodiscard]] bool can_drop(const Connection& connection) const {
+    return links_[connection.links[0]].can_drop || links_[connection.links[1]].can_drop;
+  }
+
+  // ---- transfers ----
+  /// Starts the direction afresh for a new generation. Transfers of earlier ones go on.
+  void begin_flow(ConnectionRef ref, Direction direction);
+  /// Made at first use.
+  [[nodiscard]] Transfer& transfer(ConnectionRef ref, Direction direction);
+  [[nodiscard]] const Transfer* find_transfer(ConnectionRef ref, Direction direction) const;
+  [[nodiscard]] Transfer* find_transfer(ConnectionRef ref, Direction direction) {
+    const auto found = transfers_.find({ref.index, direction, ref.generation});
+    return found == transfers_.end() ? nullptr : &found->second;
+  }
+  void end_transfer(ConnectionRef ref, Direction direction);
+  void abandon_transfers_from(NodeId sender);
+  /// The messages in the connection's transfers that have not been received.
+  [[nodiscard]] std::size_t undelivered(std::uint32_t connection) const;
 
   // ---- times ----
   struct Arrival {
+    Time departs{};  // its last byte
     Time at{};
     std::optional<Time> copy_at{};  // the network delivers it twice
   };
-  /// When a message that is handed to the wire at `departs` arrives, in order behind those before it. Only a limited
-  /// bandwidth asks for its size.
-  [[nodiscard]] Arrival transmit(Connection& connection, Direction direction, Time departs, const Payload& payload);
+  /// Whether `transmit` needs to know the size of what is sent.
+  [[nodiscard]] bool needs_size(const Connection& connection, Direction direction) const {
+    const Link& wire = links_[link_index(connection, direction)];
+    return wire.damages != 0 || profiles_[wire.profile].bandwidth_bytes_per_s != 0;
+  }
+  /// When what is handed to the wire at `departs` arrives, in order behind the rest of its flow.
+  [[nodiscard]] Arrival transmit(Connection& connection, Flow& flow, Direction direction, Time departs,
+                                 const Stream& size);
+  /// When the socket buffers let the last byte of the stream go. None if the stream would occupy the connection for so
+  /// long that the link may change meanwhile, or that other connections must get their share of it.
+  [[nodiscard]] std::optional<Time> pace(Connection& connection, Direction direction, Time departs,
+                                         const Stream& stream);
+  /// The bytes of the stream that the connection can send per round trip of its links; 0: no limit.
+  [[nodiscard]] std::int64_t window(const Connection& connection, const Stream& stream) const;
+  /// The most segments that a Transfer may hand to the link at once.
+  [[nodiscard]] std::int64_t longest_flight(const Connection& connection, Direction direction) const;
   /// The latency of a packet without content: SYN, SYN-ACK, FIN, RST.
   [[nodiscard]] Duration packet_latency(Connection& connection, Direction direction);
   /// The latency of one leg of a negotiation. It is the link's median, plus its damages, because
   /// ConnectionProfile::negotiation has the variation of the whole exchange.
   [[nodiscard]] Duration negotiation_latency(const Connection& connection, Direction direction);
-  /// A damage of the link loses the packet that arrives now.
-  [[nodiscard]] bool loses(Connection& connection, Direction direction) {
-    const std::uint32_t index = link_index(connection, direction);
-    return links_[index].damages != 0 && damage_loses(index);
-  }
+  /// The link or one of its damages loses the packet that arrives now.
+  [[nodiscard]] bool loses(const Connection& connection, Direction direction);
   /// What an attempt to connect takes beyond a round trip.
   [[nodiscard]] Duration connect_delay(Connection& connection);
   /// This attempt to connect is not answered: its SYN or the SYN-ACK is lost, or the endpoint cannot be reached.
   [[nodiscard]] bool loses_handshake(Connection& connection);
-  /// When the retransmission of what was sent at `sent` is due; each one doubles the time-out.
-  [[nodiscard]] Time next_retransmission(Flow& flow, Time sent) const;
 
   /// The damage that last dropped a packet or delayed it most, and the delay.
   struct DamageEffect {
@@ -217,12 +231,13 @@ class Network {
   }
   std::uint32_t link(NodeId from, NodeId to);
   std::uint32_t add_connection(NodeId client, NodeId server, Channel channel);
-  /// When a message has left a link that has limited bandwidth or loses segments.
-  [[gnu::noinline]] Time departure(Link& wire, Time departs, const Payload& payload);
+  void update_can_drop(std::uint32_t link);
+  /// The lowest limit of the link and its damages; 0: none.
+  [[nodiscard]] std::int64_t bandwidth(std::uint32_t link) const;
+  [[nodiscard]] Duration round_trip(const Connection& connection) const;
   /// Puts on top of a message's times what the link's damages do to it.
-  [[gnu::noinline]] Arrival suffer(std::uint32_t link, Flow& flow, Time departs, const Payload& payload);
+  [[gnu::noinline]] Arrival suffer(std::uint32_t link, Flow& flow, Time departs, const Stream& size);
   Duration damage_latency(std::uint32_t link);
-  bool damage_loses(std::uint32_t link);
   /// Returns `delay`.
   Duration delayed_by(DamageId id, Duration delay);
 
@@ -234,6 +249,9 @@ class Network {
   DamageId damages_ = 0;
   DamageEffect last_damage_;
   PairTable<Connection> connections_;
+  using TransferKey = std::tuple<std::uint32_t, Direction, std::uint32_t>;  // connection, direction and generation
+  std::map<TransferKey, Transfer> transfers_;
+  std::uint32_t last_transfer_ = 0;
 };
 
 }  // namespace kraftsim::world

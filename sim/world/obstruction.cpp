@@ -29,7 +29,13 @@ void World::note_dropped(const Connection& connection, Direction direction, Time
   }
   if (network_.is_cut(connection, direction)) return note(Mechanism::kCut, sender);
   if (network_.is_cut(connection, reverse(direction))) return note(Mechanism::kCut, receiver);
-  note_damage(connection, from, to, /*is_delay=*/false);
+  if (network_.last_damage().id != 0)
+    note_damage(connection, from, to, /*is_delay=*/false);  // else the link's own loss
+}
+
+void World::note_delay(const Connection& connection, Direction direction, Time arrives) {
+  if (!network_.is_damaged(connection, direction) || network_.is_cut(connection, direction)) return;
+  note_damage(connection, arrives - network_.last_damage().delay, arrives, /*is_delay=*/true);
 }
 
 void World::note_damage(const Connection& connection, Time from, Time to, bool is_delay) {

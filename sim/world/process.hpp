@@ -105,6 +105,7 @@ struct Process {
   std::int32_t own_drift_ppm = 0;  // of the clock when no fault disturbs it
   bool listening = true;           // see World::set_listening
   Address address = 0;
+  Time kernel_lost{Duration(-1)};  // when its sockets last vanished, with the machine or with the pod
   bool start_wanted = false;
   bool supervised = false;
   bool held = true;                 // see World::hold

@@ -52,6 +52,7 @@ struct LinkCondition {
   std::int64_t bandwidth_bytes_per_s = 0;  // 0: no limit
   std::uint32_t loss_millionths = 0;
   bool unreachable = false;
+  Duration tail_latency{};  // the 99.9th percentile
 };
 
 /// What each Kafka process can configure for its connections.
@@ -70,6 +71,7 @@ struct ChannelPolicy {
   bool setup_timeout_grows = false;  // with each failed attempt
   Duration connect_timeout{};        // unless `is_kafka`
   Duration max_idle = Duration::max();  // of the client, in addition to the limits of both processes
+  bool serves_replaced = false;  // the server still reads a connection after the client has opened the next
   friend bool operator==(const ChannelPolicy&, const ChannelPolicy&) = default;
 };
 
@@ -79,8 +81,8 @@ struct ConnectionProfile {
   Quantiles negotiation;  // ApiVersions and SASL after the handshake, in addition to the link's round trip
   ConnectionLimits limits{};     // of the processes that have none of their own
   std::array<ChannelPolicy, kChannels> channels{};
-  // First RTO, which doubles: Linux's lowest, 200 ms, on top of a round trip, which a delayed ACK makes 40 ms.
-  Duration retransmission_timeout = std::chrono::milliseconds(240);
+  // The round trip is added to it. Linux's minimum is 200 ms, and its timer fires two ticks of 4 ms later.
+  Duration retransmission_timeout = std::chrono::milliseconds(208);
   Duration retransmission_timeout_max = std::chrono::seconds(120);
   Duration syn_retransmission_timeout = std::chrono::seconds(1);  // while connecting (RFC 6298 §2.1)
   std::uint32_t syn_linear_timeouts = 4;  // further SYNs at that interval before it doubles (Linux 6.5)

@@ -400,7 +400,10 @@ void World::launch(NodeId node, bool in_place) {
     process.start_wanted = true;
     process.held = false;
     process.restarted_in_place = in_place;
-    if (!in_place && process.boot() > 0) process.address = names_.replace(each, now_);
+    if (!in_place && process.boot() > 0) {
+      const Address previous = std::exchange(process.address, names_.replace(each, now_));
+      if (process.address != previous) lose_kernel(process);
+    }
     process.starts_at = now_ + at_its_pace(process, start_delay_);
     process.start_paused_until = Time{};
     note_launch(process, ProcessChange::Kind::kLaunched);
@@ -449,7 +452,10 @@ void World::crash(NodeId node, bool machine) {
 }
 
 void World::crash_one(Process& process, bool machine) {
-  if (machine) process.machine_up = false;
+  if (machine) {
+    process.machine_up = false;
+    lose_kernel(process);
+  }
   const bool runs = process.state != ProcessState::kDown;
   const bool launched = process.start_wanted;
   // Between two incarnations the host still applies the crash to the disk.

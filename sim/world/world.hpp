@@ -119,6 +119,12 @@ class World {
   /// On the connection that `to` made to the node: the one of that generation (`Arrived` tells it), or, if 0, the one
   /// that stands. Dropped if that is gone.
   void respond(NodeId from, NodeId to, PayloadRef payload, Channel channel = 0, std::uint32_t generation = 0);
+  /// Establishes the connection at once, as if it had been in use all along, unless it is open or being opened.
+  void assume_connected(NodeId client, NodeId server, Channel channel);
+  /// Whether `respond` would send on the connection of that generation.
+  [[nodiscard]] bool is_served(NodeId server, NodeId client, Channel channel, std::uint32_t generation) const;
+  /// Closes the connections of the channels that this thread serves, in both roles. The process goes on.
+  void stop_serving(ThreadOf thread);
   /// Closes the node's own connection to `peer` on that channel; nothing more comes out of it.
   void disconnect(NodeId node, NodeId peer, Channel channel = 0);
   /// Disconnects, and returns true, if that connection was established to an earlier process of the peer.
@@ -299,6 +305,8 @@ class World {
   bool handle(BackoffEnd& end);
   bool handle(Reset& reset);
   bool handle(Retransmit& due);
+  bool handle(Segments& segments);
+  bool handle(Acknowledgement& acknowledgement);
   bool handle(CpuFree& due);
   bool handle(TimerDue& due);
   bool handle(WriteCompleted& completed);
@@ -362,12 +370,12 @@ class World {
   // ---- connections (connections.cpp) ----
   /// Begins a new generation of a closed connection, with `payload` as its first request.
   [[gnu::noinline]] void open(std::uint32_t index, PayloadRef&& payload);
+  void open_at_once(ConnectionRef ref);
   [[gnu::flatten]] void send(Process& sender, ConnectionRef ref, Direction direction, PayloadRef&& payload);
-  void transmit(Connection& connection, Deliver&& message);
-  /// Notes the delay on a link that is cut or damaged, and schedules the duplicate if the link has made one.
+  void accept(ConnectionRef ref);
+  /// Notes the delay on a link that is damaged, and schedules the duplicate if the link has made one.
   [[gnu::noinline]] void apply_damage(const Connection& connection, const Deliver& message, Network::Arrival arrival);
-  void stall(Deliver&& message);
-  /// Whether the receiver's process gets the message. If not, the message has been dropped, stalled or refused.
+  /// Whether the receiver's process gets the message. If not, the message has been dropped, adopted or refused.
   [[gnu::noinline]] bool gets_through(Deliver& message);
   void connect(ConnectionRef ref, Time departs);
   [[nodiscard]] NameService::Resolver resolver(NodeId node) const {
@@ -384,15 +392,35 @@ class World {
   [[nodiscard]] bool is_idle(const Connection& connection) const;
   [[gnu::noinline]] static void close_idle(Connection& connection);
   void disconnect(std::uint32_t connection);
-  void send_reset(ConnectionRef ref, Direction direction, Time departs);
-  void close_connections(NodeId node, bool silently, Time departs);
+  void send_fin(ConnectionRef ref, Direction direction, Time departs);
+  void send_reset(ConnectionRef ref, Direction direction, Time departs, Reset::Kind kind);
+  /// The end that receives in this direction, which must be open, learns that the connection is gone.
+  bool close_receiver(ConnectionRef ref, Direction direction);
+  void close_connections(NodeId node, bool silently, Time departs, std::optional<ThreadNumber> only = {});
   [[nodiscard]] bool is_connecting(ConnectionRef ref) const;
-  /// Nothing sent in this direction is answered: there is a cut, or no machine, or a refusal cannot come back.
-  [[nodiscard]] bool is_silent(ConnectionRef ref, Direction direction) const;
   /// When the thread that speaks on the connection can say more.
   [[nodiscard]] Time can_say_at(const Connection& connection, Direction direction);
 
+  // ---- loss recovery (transfers.cpp) ----
+  /// Nothing sent in this direction reaches a kernel: there is a cut, or no machine at that address.
+  [[nodiscard]] bool is_silent(ConnectionRef ref, Direction direction) const;
+  /// Whether a message that was sent as a single event must be adopted when it arrives.
+  [[nodiscard]] bool needs_transfer(ConnectionRef ref, Direction direction) const;
+  [[gnu::noinline]] void write_to_transfer(Deliver&& message);
+  void adopt(Deliver&& message);
+  /// Sends what the transfer allows, and sets its timer.
+  void send_segments(ConnectionRef ref, Direction direction, Transfer& transfer);
+  /// After an acknowledgement. It may end the transfer.
+  void continue_transfer(ConnectionRef ref, Direction direction, Transfer& transfer);
+  void deliver_received(Transfer& transfer);
+  /// Data have reached a kernel that has no open socket for them.
+  void refuse(ConnectionRef ref, Direction direction);
+  /// The sockets of the process vanish, including those that it has closed and that still retransmit.
+  void lose_kernel(Process& process);
+
   // ---- obstructions (obstruction.cpp) ----
+  /// Notes what a damage added to the latest transmission on this link.
+  void note_delay(const Connection& connection, Direction direction, Time arrives);
   [[gnu::noinline]] void note_obstruction(const Obstruction& obstruction);
   [[gnu::noinline]] void note_dropped(const Connection& connection, Direction direction, Time from, Time to);
   [[gnu::noinline]] void note_damage(const Connection& connection, Time from, Time to, bool is_delay);

@@ -122,7 +122,8 @@ TEST_CASE("half-working link: half of the segments lost below TCP") {
   const Log& log = lab.run(300s);
   REQUIRE(log.size() == 40);  // all of them, once, in order …
   for (std::size_t i = 0; i < 40; ++i) CHECK(log[i].ends_with(" " + std::to_string(i)));
-  CHECK(log.back().find("ms") == std::string::npos);  // … and after a second or more of retransmissions
+  const bool took_seconds = log.back().find("ms") == std::string::npos;
+  CHECK((took_seconds || std::stod(log.back()) > 200));  // … and after a retransmission timeout
   lab.world.mend_link(n(0), n(1), damage);
   lab.log.clear();
   lab.world.request(n(0), n(1), text("mended"));

@@ -322,53 +322,6 @@ TEST_CASE("what follows within a millisecond on one connection travels with it")
   CHECK(lab.world.advance(at(5s))->at - one == 1ns);
 }
 
-TEST_CASE("loss delays a message by the retransmission time-out, doubled each time, and all behind it") {
-  Lab lab(2);
-  lab.connect({{0, 1}});
-  lab.world.set_link(n(0), n(1), {.latency = Quantiles(1ms), .loss_millionths = 300'000});
-  std::vector<std::int64_t> delays;
-  for (int i = 0; i < 1000; ++i) {
-    const Time sent = lab.world.now();
-    lab.world.request(n(0), n(1), text("a"));
-    const Happening* arrived = lab.world.advance(kraft::kNever);
-    delays.push_back((arrived->at - sent - 1ms) / 200ms);
-  }
-  const auto share = [&](std::int64_t timeouts) { return std::count(delays.begin(), delays.end(), timeouts); };
-  // 0, 200 ms, 600 ms, 1,400 ms … with probabilities 0.7, 0.21, 0.063: five standard deviations either side.
-  CHECK(std::abs(share(0) - 700) < 72);
-  CHECK(std::abs(share(1) - 210) < 64);
-  CHECK(std::abs(share(3) - 63) < 38);
-  CHECK(share(2) == 0);
-
-  lab.world.request(n(0), n(1), text("first"));
-  for (int i = 0; i < 50; ++i) lab.world.request(n(0), n(1), text(std::to_string(i)));
-  lab.world.advance(kraft::kNever);
-  for (int i = 0; i < 50; ++i) {
-    const Happening* next = lab.world.advance(kraft::kNever);
-    CHECK(get<Arrived>(next->what).payload->text() == std::to_string(i));
-  }
-}
-
-TEST_CASE("a cut in one direction stalls that direction only; after the heal all comes in order at the back-off") {
-  Lab lab(2);
-  lab.connect({{0, 1}});
-  lab.world.cut(n(0), n(1));
-  CHECK(lab.world.is_cut(n(0), n(1)));
-  CHECK_FALSE(lab.world.is_cut(n(1), n(0)));
-  lab.world.request(n(0), n(1), text("a"));
-  lab.run(20ms);
-  lab.world.request(n(0), n(1), text("b"));
-  lab.world.respond(n(1), n(0), text("other way"));
-  lab.run(1s);
-  lab.world.heal(n(0), n(1));
-  lab.run(1200ms);
-  lab.world.request(n(0), n(1), text("c"));
-  // Sent at 10 ms: tried again at 210 ms, 610 ms and 1410 ms.
-  CHECK(lab.run(5s) == Log{"21ms 0<-1 other way", "1.411s 1<-0 a", "1.411000001s 1<-0 b", "1.411000002s 1<-0 c"});
-  lab.world.request(n(0), n(1), text("d"));
-  CHECK(lab.run(6s).back() == "5.001s 1<-0 d");
-}
-
 TEST_CASE("the back-off starts afresh after a success") {
   Lab lab(2);
   lab.connect({{0, 1}});
@@ -394,7 +347,8 @@ TEST_CASE("what is in flight when the cut begins is lost too, and what follows d
   lab.world.cut(n(0), n(1));
   lab.run(1350ms);
   lab.world.heal(n(0), n(1));
-  CHECK(lab.run(10s) == Log{"1.800000001s 1<-0 a", "1.800000002s 1<-0 b"});
+  // The acknowledgement of b reveals the loss at 1.501 s.
+  CHECK(lab.run(10s) == Log{"1.801s 1<-0 a", "1.801000001s 1<-0 b"});
 }
 
 TEST_CASE("nothing arrives behind what a sender that is gone will never send again") {
@@ -414,29 +368,6 @@ TEST_CASE("nothing arrives behind what a sender that is gone will never send aga
     lab.world.heal(n(0), n(1));
     CHECK(lab.run(10s) == Log{kraft::line(death) + " 0 crashed"});
   }
-}
-
-TEST_CASE("what a damaged link loses comes with the first retransmission after it is mended") {
-  Lab lab(2);
-  lab.connect({{0, 1}});
-  const DamageId damage = lab.world.damage_link(n(0), n(1), {.loss_millionths = 999'999});
-  lab.world.request(n(0), n(1), text("a"));
-  lab.world.request(n(0), n(1), text("b"));
-  lab.run(1s);
-  lab.world.mend_link(n(0), n(1), damage);
-  // Sent at 10 ms: tried again at 210 ms, 610 ms and 1410 ms.
-  CHECK(lab.run(10s) == Log{"1.411s 1<-0 a", "1.411000001s 1<-0 b"});
-}
-
-TEST_CASE("what is sent between the heal and the retransmission does not overtake what stalls") {
-  Lab lab(2);
-  lab.connect({{0, 1}});
-  lab.world.cut(n(0), n(1));
-  lab.world.request(n(0), n(1), text("a"));  // tried again at 210 ms
-  lab.run(209500us);
-  lab.world.heal(n(0), n(1));
-  lab.world.request(n(0), n(1), text("b"));
-  CHECK(lab.run(1s) == Log{"211ms 1<-0 a", "211.000001ms 1<-0 b"});
 }
 
 TEST_CASE("cuts count: each needs a heal of its own") {
@@ -472,10 +403,10 @@ TEST_CASE("a machine that vanishes is silent; its peer learns of it from the res
   lab.world.crash(n(1), true);
   lab.run(1s);
   CHECK(lab.log == Log{"10ms 1 crashed"});
-  lab.world.request(n(0), n(1), text("a"));  // tried again at 1.2 s, 1.6 s, 2.4 s
+  lab.world.request(n(0), n(1), text("a"));  // retransmitted at 1.2 s, 1.4 s, 1.8 s and 2.6 s
   lab.run(2s);
   lab.world.start(n(1));
-  CHECK(lab.run(10s) == Log{"10ms 1 crashed", "2s 1 started", "2.402s 0 lost server 1"});
+  CHECK(lab.run(10s) == Log{"10ms 1 crashed", "2s 1 started", "2.602s 0 lost server 1"});
   lab.world.request(n(0), n(1), text("b"));
   CHECK(lab.run(20s).back() == "10.003s 1<-0 b");
 }
@@ -491,19 +422,6 @@ TEST_CASE("the server's end of a vanished client stays open until the server sen
   CHECK(lab.run(1s).back() == "102ms 1 lost client 0");
   lab.world.respond(n(1), n(0), text("answer"));
   CHECK(lab.run(2s).back() == "102ms 1 lost client 0");
-}
-
-TEST_CASE("a reset that a cut swallows leaves the peer's end open until it sends after the heal") {
-  Lab lab(2);
-  lab.connect({{0, 1}});
-  lab.world.cut(n(1), n(0));
-  lab.world.crash(n(1));
-  lab.world.start(n(1));
-  lab.run(100ms);
-  lab.world.request(n(0), n(1), text("a"));  // the refusal cannot come back: tried again at 300 ms
-  lab.run(200ms);
-  lab.world.heal(n(1), n(0));
-  CHECK(lab.run(1s) == Log{"10ms 1 crashed", "10ms 1 started", "302ms 0 lost server 1"});
 }
 
 TEST_CASE("a message is not delivered to the process that came after the one it was sent to") {

@@ -1,0 +1,29 @@
+// Flow: the timing of one direction of one generation of a connection.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+
+#include "core/base/time.hpp"
+#include "sim/world/pipe.hpp"
+
+namespace kraftsim::world {
+
+/// Whatever is sent in a flow arrives in order.
+struct Flow {
+  std::uint32_t generation = 0;
+  bool has_transfer = false;  // new messages must go through its Transfer
+  kraft::Time last_arrival{};
+  kraft::Duration latency{};
+  kraft::Time latency_changes_at{};
+  Pipe window{};  // the round trips that the socket buffers impose on large messages
+
+  /// The arrival time of a message that would arrive at `earliest` if it were alone. Messages are a nanosecond apart,
+  /// so that order within a connection survives a shuffling of ties.
+  kraft::Time arrive_in_order(kraft::Time earliest) {
+    last_arrival = std::max(earliest, last_arrival + kraft::Duration(1));
+    return last_arrival;
+  }
+};
+
+}  // namespace kraftsim::world
