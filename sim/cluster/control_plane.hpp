@@ -21,6 +21,7 @@
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/cluster/target.hpp"
+#include "sim/cluster/write_statistics.hpp"
 #include "sim/world/world.hpp"
 
 namespace kraftsim::cluster {
@@ -91,6 +92,12 @@ class ControlPlane {
   [[nodiscard]] virtual std::vector<NodeId> resolve(const Target& target, kraft::Rng& rng) const = 0;
   /// The producers and consumers. `resolve` never returns their hosts; see client_hosts.
   [[nodiscard]] virtual std::span<const DataClients> data_clients() const { return {}; }
+  /// A link or a broker may have become impaired. Replication over it is simulated until it has recovered.
+  virtual void probe_replication() {}
+  /// Only the records that are written from then on count towards `write_statistics`.
+  virtual void measure_writes_from(Time) {}
+  /// For each of `data_clients`, as if the run ended now.
+  [[nodiscard]] virtual std::vector<WriteStatistics> write_statistics() const { return {}; }
   /// Asks a node's process to stop cleanly (SIGTERM); it stops when its protocol lets it.
   virtual void stop_cleanly(NodeId node) = 0;
 

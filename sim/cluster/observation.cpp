@@ -90,6 +90,12 @@ std::string line(const Fact& fact) {
             return fmt::format("group of client {} {}", f.client, kChanges.at(static_cast<std::size_t>(f.kind)));
           },
           [](const RecordsReread& f) { return fmt::format("client {} reads {} records again", f.client, f.records); },
+          [](const FetcherStalled& f) {
+            return fmt::format("node {} waits for a fetch of node {}", f.leader.value(), f.follower.value());
+          },
+          [](const FetcherResumed& f) {
+            return fmt::format("node {} fetches from node {} again", f.follower.value(), f.leader.value());
+          },
           [](const BufferLimitsRate& f) { return fmt::format("{} limits the rate of client {}", f.key, f.client); },
           [](const RecordsFailed& f) { return fmt::format("records failed {}", f.records); },
           [](const RecordsLost& f) {

@@ -247,6 +247,16 @@ struct BufferLimitsRate {
   std::int32_t client = 0;
   const char* key = "";
 };
+/// The leader has waited so long for the follower to fetch a record, in all partitions that they share.
+struct FetcherStalled {
+  NodeId follower;
+  NodeId leader;
+  Duration waited{};
+};
+struct FetcherResumed {
+  NodeId follower;
+  NodeId leader;
+};
 /// A consumer group has lost or regained its partitions, or its ability to commit offsets.
 struct GroupChanged {
   enum class Kind : std::uint8_t { kAssignmentLost, kAssigned, kCommitsStalled, kCommitsResumed } kind{};
@@ -317,7 +327,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             UpgradeObserved,
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
                             UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied, DeletionAwaits,
-                            GroupChanged, RecordsReread, BufferLimitsRate>;
+                            GroupChanged, RecordsReread, BufferLimitsRate, FetcherStalled, FetcherResumed>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

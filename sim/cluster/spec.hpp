@@ -237,6 +237,8 @@ struct DataClients {
   OffsetCommit commit = OffsetCommit::kNone;  // of consumers
   std::int64_t rate = 0;                      // of all these producers, in bytes per second; 0: not stated
   std::int64_t record_size = 0;               // of the records that make up `rate`
+  bool samples_classes = false;               // `partitions` is not stated; see sampled_partitions.hpp
+  std::int32_t class_partitions = 0;          // the part of `partitions` that was added for that
 
   [[nodiscard]] bool is_group() const { return commit != OffsetCommit::kNone; }
   friend bool operator==(const DataClients&, const DataClients&) = default;

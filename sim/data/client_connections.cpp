@@ -44,6 +44,7 @@ bool ClientConnections::connect(ClientStep& step, Endpoint endpoint) {
       step.world.connection_status(cluster::data_client_id(client_), endpoint.broker, channel_of(endpoint));
   connection.state = State::kConnecting;
   connection.attempt_begins = std::max(step.now, status.retry_at);
+  if (!is_java_) connection.scan_phase = rng_.between(Duration{}, kTimeoutScanInterval);
   transmit(step, endpoint, ApiVersionsRequest{}, connection.attempt_begins + negotiation_timeout_);
   return false;
 }
@@ -77,32 +78,43 @@ void ClientConnections::connect_any(ClientStep& step, const std::vector<NodeId>&
   for (std::size_t i = 0; i < brokers.size(); ++i) {
     const NodeId broker = brokers[(first + i) % brokers.size()];
     const auto found = connections_.find({broker});
-    const Connection connection = found == connections_.end() ? Connection{} : found->second;
-    if (connection.state == State::kConnecting) {
-      if (is_java_ && connection.attempt_begins <= step.now) return;
-    } else if (!oldest || connection.attempt_begins < oldest->first) {
-      oldest.emplace(connection.attempt_begins, broker);
+    const Time attempt_begins = found == connections_.end() ? Time{} : found->second.attempt_begins;
+    if (is_connecting({broker})) {
+      if (is_java_ && attempt_begins <= step.now) return;
+    } else if (!oldest || attempt_begins < oldest->first) {
+      oldest.emplace(attempt_begins, broker);
     }
   }
   if (oldest) connect(step, {oldest->second});
 }
 
-std::int64_t ClientConnections::send(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline) {
+std::int64_t ClientConnections::send(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline,
+                                     const world::Stream& records) {
   ENSURE(state_of(endpoint) == State::kReady, "a request needs a ready connection");
-  return transmit(step, endpoint, std::move(body), deadline);
+  return transmit(step, endpoint, std::move(body), deadline, records);
 }
 
-std::int64_t ClientConnections::transmit(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline) {
+std::int64_t ClientConnections::transmit(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline,
+                                         const world::Stream& records) {
   Connection& connection = connections_.at(endpoint);
   const std::int64_t id = ++last_id_;
   connection.last_sent = step.now;
   if (deadline) {
-    const Duration unnoticed = is_java_ ? Duration{} : rng_.between(Duration{}, kTimeoutScanInterval);
-    connection.in_flight.emplace_back(id, *deadline + unnoticed);
+    const Duration since_scan = (deadline->time_since_epoch() + connection.scan_phase) % kTimeoutScanInterval;
+    const Time noticed = is_java_ ? *deadline : *deadline + kTimeoutScanInterval - since_scan;
+    auto& in_flight = connection.in_flight;
+    for (auto earlier = in_flight.rbegin(); earlier != in_flight.rend() && earlier->second > noticed; ++earlier) {
+      earlier->second = noticed;
+    }
+    in_flight.emplace_back(id, noticed);
   }
-  step.world.request(cluster::data_client_id(client_), endpoint.broker,
-                     kraft::share<Payload>(Message{.id = id, .client = client_, .body = std::move(body)}),
-                     channel_of(endpoint));
+  Message message{.id = id, .client = client_, .body = std::move(body)};
+  world::Stream stream = records;
+  if (stream.bytes > 0) stream.bytes += header_bytes(message);
+  step.world.request(
+      cluster::data_client_id(client_), endpoint.broker,
+      stream.bytes > 0 ? kraft::share<Payload>(std::move(message), stream) : kraft::share<Payload>(std::move(message)),
+      channel_of(endpoint));
   return id;
 }
 
@@ -110,20 +122,18 @@ void ClientConnections::received(Endpoint endpoint, const Message& response) {
   const auto* const fetched = get_if<FetchResponse>(&response.body);
   if (fetched != nullptr && fetched->interim) return;
   Connection& connection = connections_[endpoint];
-  const auto answered =
-      std::erase_if(connection.in_flight, [&](const auto& each) { return each.first == response.id; });
-  if (answered > 0) connection.state = State::kReady;
+  if (connection.in_flight.empty() || connection.in_flight.front().first != response.id) return;
+  connection.in_flight.pop_front();
+  connection.state = State::kReady;
 }
 
 std::optional<Endpoint> ClientConnections::overdue(ClientStep& step) {
   for (auto& [endpoint, connection] : connections_) {
-    for (auto& [id, deadline] : connection.in_flight) {
-      if (deadline > step.now) continue;
-      const world::ConnectionStatus status =
-          step.world.connection_status(cluster::data_client_id(client_), endpoint.broker, channel_of(endpoint));
-      if (connection.state == State::kReady || !status.is_connecting || status.is_negotiating) return endpoint;
-      deadline = step.now + negotiation_timeout_;  // ApiVersions has not been sent yet
-    }
+    if (connection.in_flight.empty() || connection.in_flight.front().second > step.now) continue;
+    const world::ConnectionStatus status =
+        step.world.connection_status(cluster::data_client_id(client_), endpoint.broker, channel_of(endpoint));
+    if (connection.state == State::kReady || !status.is_connecting || status.is_negotiating) return endpoint;
+    connection.in_flight.front().second = step.now + negotiation_timeout_;  // ApiVersions has not been sent yet
   }
   return std::nullopt;
 }
@@ -131,7 +141,7 @@ std::optional<Endpoint> ClientConnections::overdue(ClientStep& step) {
 Time ClientConnections::next_deadline() const {
   Time next = kraft::kNever;
   for (const auto& [endpoint, connection] : connections_) {
-    for (const auto& [id, deadline] : connection.in_flight) next = std::min(next, deadline);
+    if (!connection.in_flight.empty()) next = std::min(next, connection.in_flight.front().second);
   }
   return next;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -41,7 +42,9 @@ class ClientConnections {
   [[nodiscard]] std::optional<NodeId> any_broker(ClientStep& step, const std::vector<NodeId>& brokers);
 
   /// Returns the id of the request. Without a deadline, no response is expected.
-  std::int64_t send(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline);
+  std::int64_t send(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline,
+                    const world::Stream& records = {});
+  [[nodiscard]] std::int64_t next_id() const { return last_id_ + 1; }
   /// To be called for every message that arrives.
   void received(Endpoint endpoint, const Message& response);
 
@@ -63,12 +66,15 @@ class ClientConnections {
     State state = State::kClosed;
     Time attempt_begins{};  // of the latest attempt
     Time last_sent{};
-    std::vector<std::pair<std::int64_t, Time>> in_flight{};  // request ids and their deadlines
+    Duration scan_phase{};  // of librdkafka's check for timeouts
+    /// Request ids, each with the earliest deadline of it and the later ones. Responses come in this order.
+    std::deque<std::pair<std::int64_t, Time>> in_flight{};
   };
 
   [[nodiscard]] State state_of(Endpoint endpoint) const;
   [[nodiscard]] world::Channel channel_of(Endpoint endpoint) const;
-  std::int64_t transmit(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline);
+  std::int64_t transmit(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline,
+                        const world::Stream& records = {});
   /// Lower is better.
   [[nodiscard]] std::int64_t rank(const Connection& connection, Time now) const;
   void connect_any(ClientStep& step, const std::vector<NodeId>& brokers, std::size_t first);

@@ -1,7 +1,9 @@
-// Every request timeout is reported, because each adds its full length to the outage. Other causes are reported once.
+// Every request timeout is reported, because each adds its full length to the outage. Other causes are repeated,
+// so that a reason that returns, or that began before the run did, is credited with its time.
 #include "sim/data/client_reasons.hpp"
 
 #include <algorithm>
+#include <chrono>
 
 #include "sim/cluster/keys/keys.hpp"
 
@@ -15,42 +17,47 @@ ClientReasons::ClientReasons(std::int32_t client, const cluster::DataClients& cl
       config_(client_config(clients)),
       reported_(static_cast<std::size_t>(clients.partitions)) {}
 
-bool ClientReasons::is_new(PartitionIndex partition, const Cause& cause) {
-  std::vector<Cause>& causes = reported(partition);
-  if (std::ranges::find(causes, cause) != causes.end()) return false;
-  causes.push_back(cause);
+bool ClientReasons::is_new(kraft::Time now, PartitionIndex partition, const Cause& cause) {
+  Reported& causes = reported(partition);
+  const auto known = std::ranges::find(causes, cause, &Reported::value_type::first);
+  if (known == causes.end()) {
+    causes.emplace_back(cause, now);
+    return true;
+  }
+  if (now - known->second < std::chrono::seconds(1)) return false;
+  known->second = now;
   return true;
 }
 
-Reason& ClientReasons::report(PartitionIndex partition, const Cause& cause, ClientEffects& fx) const {
+Reason& ClientReasons::report(PartitionIndex partition, const Cause& cause, ClientStep& step) const {
   Reason reason{.kind = cause.kind, .request = request_, .client = client_, .partition = partition.value()};
   if (cause.error != Error::kNone) reason.error = line(cause.error);
   if (cause.broker != kNobody) reason.peer = cause.broker;
-  return get<Reason>(fx.facts.emplace_back(std::move(reason)));
+  return get<Reason>(step.fx.facts.emplace_back(std::move(reason)));
 }
 
 void ClientReasons::disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, Disconnect why,
-                                 ClientEffects& fx) {
+                                 ClientStep& step) {
   const bool timed_out = why == Disconnect::kRequestTimeout;
   const Cause cause = timed_out ? Cause{Reason::Kind::kTimeout, Error::kRequestTimedOut, broker}
                                 : Cause{Reason::Kind::kUnreachable, Error::kNetworkException, broker};
-  fx.facts.emplace_back(cluster::ClientError{line(cause.error)});
+  step.fx.facts.emplace_back(cluster::ClientError{line(cause.error)});
   for (const PartitionIndex partition : partitions) {
     if (timed_out) {
-      Reason& reason = report(partition, cause, fx);
+      Reason& reason = report(partition, cause, step);
       reason.key = config_.response_timeout_key;
       reason.timeout = config_.response_timeout;
-    } else if (is_new(partition, cause)) {
-      report(partition, cause, fx);
+    } else if (is_new(step.now, partition, cause)) {
+      report(partition, cause, step);
     }
   }
 }
 
-void ClientReasons::rejected(PartitionIndex partition, NodeId broker, Error error, ClientEffects& fx) {
-  fx.facts.emplace_back(cluster::ClientError{line(error)});
+void ClientReasons::rejected(PartitionIndex partition, NodeId broker, Error error, ClientStep& step) {
+  step.fx.facts.emplace_back(cluster::ClientError{line(error)});
   const Cause cause{Reason::Kind::kRejection, error, broker};
-  if (!is_new(partition, cause)) return;
-  Reason& reason = report(partition, cause, fx);
+  if (!is_new(step.now, partition, cause)) return;
+  Reason& reason = report(partition, cause, step);
   if (error == Error::kNotEnoughReplicas || error == Error::kNotEnoughReplicasAfterAppend) {
     reason.key = keys::kMinInsyncReplicas.name;
   } else if (error == Error::kRequestTimedOut) {  // the broker's timer for the same limit expired first
@@ -59,30 +66,30 @@ void ClientReasons::rejected(PartitionIndex partition, NodeId broker, Error erro
   }
 }
 
-void ClientReasons::leaderless(PartitionIndex partition, ClientEffects& fx) {
+void ClientReasons::leaderless(PartitionIndex partition, ClientStep& step) {
   const Cause cause{.kind = Reason::Kind::kRejection, .error = Error::kLeaderNotAvailable};
-  if (is_new(partition, cause)) report(partition, cause, fx).request = "Metadata";
+  if (is_new(step.now, partition, cause)) report(partition, cause, step).request = "Metadata";
 }
 
-void ClientReasons::under_min_isr(PartitionIndex partition, NodeId broker, ClientEffects& fx) {
+void ClientReasons::under_min_isr(PartitionIndex partition, NodeId broker, ClientStep& step) {
   const Cause cause{.kind = Reason::Kind::kRejection, .broker = broker};
-  if (is_new(partition, cause)) report(partition, cause, fx).key = keys::kMinInsyncReplicas.name;
+  if (is_new(step.now, partition, cause)) report(partition, cause, step).key = keys::kMinInsyncReplicas.name;
 }
 
-void ClientReasons::retries_exhausted(PartitionIndex partition, ClientEffects& fx) {
+void ClientReasons::retries_exhausted(PartitionIndex partition, ClientStep& step) {
   const Cause cause{.kind = Reason::Kind::kRejection};
-  if (is_new(partition, cause)) report(partition, cause, fx).key = keys::kRetries.name;
+  if (is_new(step.now, partition, cause)) report(partition, cause, step).key = keys::kRetries.name;
 }
 
-void ClientReasons::buffer_full(PartitionIndex partition, const char* key, ClientEffects& fx) {
+void ClientReasons::buffer_full(PartitionIndex partition, const char* key, ClientStep& step) {
   const Cause cause{.kind = Reason::Kind::kBlocked};
-  if (is_new(partition, cause)) report(partition, cause, fx).key = key;
+  if (is_new(step.now, partition, cause)) report(partition, cause, step).key = key;
 }
 
-void ClientReasons::delivery_timed_out(PartitionIndex partition, ClientEffects& fx) {
+void ClientReasons::delivery_timed_out(PartitionIndex partition, ClientStep& step) {
   const Cause cause{.kind = Reason::Kind::kTimeout};
-  if (!is_new(partition, cause)) return;
-  Reason& reason = report(partition, cause, fx);
+  if (!is_new(step.now, partition, cause)) return;
+  Reason& reason = report(partition, cause, step);
   reason.key = config_.delivery_timeout_key;
   reason.timeout = config_.delivery_timeout;
 }

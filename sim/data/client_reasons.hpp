@@ -1,8 +1,9 @@
 // ClientReasons: reports why a group of producers or consumers cannot use a partition. Clients retry several times a
-// second, so a reason that repeats is reported once until the partition recovers.
+// second, so a reason that repeats is reported once a second.
 #pragma once
 
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "sim/cluster/reason.hpp"
@@ -16,14 +17,14 @@ class ClientReasons {
   ClientReasons(std::int32_t client, const cluster::DataClients& clients);
 
   /// A request for these partitions failed with its connection.
-  void disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, Disconnect why, ClientEffects& fx);
-  void rejected(PartitionIndex partition, NodeId broker, Error error, ClientEffects& fx);
-  void leaderless(PartitionIndex partition, ClientEffects& fx);
+  void disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, Disconnect why, ClientStep& step);
+  void rejected(PartitionIndex partition, NodeId broker, Error error, ClientStep& step);
+  void leaderless(PartitionIndex partition, ClientStep& step);
   /// The high watermark has stopped because the ISR is too small.
-  void under_min_isr(PartitionIndex partition, NodeId broker, ClientEffects& fx);
-  void buffer_full(PartitionIndex partition, const char* key, ClientEffects& fx);
-  void delivery_timed_out(PartitionIndex partition, ClientEffects& fx);
-  void retries_exhausted(PartitionIndex partition, ClientEffects& fx);
+  void under_min_isr(PartitionIndex partition, NodeId broker, ClientStep& step);
+  void buffer_full(PartitionIndex partition, const char* key, ClientStep& step);
+  void delivery_timed_out(PartitionIndex partition, ClientStep& step);
+  void retries_exhausted(PartitionIndex partition, ClientStep& step);
   void recovered(PartitionIndex partition) { reported(partition).clear(); }
 
  private:
@@ -33,19 +34,20 @@ class ClientReasons {
     NodeId broker = kNobody;
     friend bool operator==(const Cause&, const Cause&) = default;
   };
+  using Reported = std::vector<std::pair<Cause, kraft::Time>>;
 
-  [[nodiscard]] std::vector<Cause>& reported(PartitionIndex partition) {
+  [[nodiscard]] Reported& reported(PartitionIndex partition) {
     return reported_[static_cast<std::size_t>(partition.value())];
   }
   /// Remembers the cause, and returns whether it has yet to be reported.
-  [[nodiscard]] bool is_new(PartitionIndex partition, const Cause& cause);
-  /// Adds the reason to `fx` and returns it for the caller to complete.
-  cluster::Reason& report(PartitionIndex partition, const Cause& cause, ClientEffects& fx) const;
+  [[nodiscard]] bool is_new(kraft::Time now, PartitionIndex partition, const Cause& cause);
+  /// Adds the reason to the step's facts and returns it for the caller to complete.
+  cluster::Reason& report(PartitionIndex partition, const Cause& cause, ClientStep& step) const;
 
   std::int32_t client_;
   const char* request_;
   ClientConfig config_;
-  std::vector<std::vector<Cause>> reported_;  // by partition
+  std::vector<Reported> reported_;  // by partition
 };
 
 }  // namespace kraftsim::data

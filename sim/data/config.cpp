@@ -40,6 +40,10 @@ void read_java_keys(const cluster::ConfigValues& values, ClientConfig& config) {
   config.buffer = {.bytes = keys::kBufferMemory.number(values),
                    .bytes_key = keys::kBufferMemory.name,
                    .max_block = keys::kMaxBlock.duration(values)};
+  config.batch = {.linger = keys::kLinger.duration(values),
+                  .bytes = keys::kBatchSize.number(values),
+                  .records = keys::kIntMax,
+                  .most_in_flight = keys::kMaxInFlight.number(values)};
 }
 
 void read_librdkafka_keys(const cluster::ConfigValues& values, ClientConfig& config) {
@@ -55,6 +59,13 @@ void read_librdkafka_keys(const cluster::ConfigValues& values, ClientConfig& con
   config.buffer = {.bytes = keys::kQueueBufferingMaxKbytes.number(values) * 1024,
                    .records = keys::kQueueBufferingMaxMessages.number(values),
                    .bytes_key = keys::kQueueBufferingMaxKbytes.name};
+  const auto stated_or_million = [&](const keys::Declaration& key) -> std::int64_t {
+    return values.contains(key.name) ? key.number(values) : 1'000'000;
+  };
+  config.batch = {.linger = keys::kLinger.duration(values),
+                  .bytes = stated_or_million(keys::kBatchSize),
+                  .records = 10'000,  // batch.num.messages
+                  .most_in_flight = stated_or_million(keys::kMaxInFlight)};
 }
 
 }  // namespace

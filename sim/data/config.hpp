@@ -41,6 +41,14 @@ struct BufferConfig {
   std::optional<kraft::Duration> max_block{};  // none: the application waits without a limit
 };
 
+/// How one producer forms its requests.
+struct BatchConfig {
+  kraft::Duration linger{};
+  std::int64_t bytes = 0;    // of one partition in a request
+  std::int64_t records = 0;  // likewise
+  std::int64_t most_in_flight = 0;
+};
+
 struct GroupConfig {
   cluster::OffsetCommit commit{};
   kraft::Duration session_timeout{};
@@ -64,6 +72,7 @@ struct ClientConfig {
   bool rebootstraps = false;
   kraft::Duration rebootstrap_trigger{};
   BufferConfig buffer{};
+  BatchConfig batch{};
   GroupConfig group{};
   const char* response_timeout_key = "";
   const char* delivery_timeout_key = "";

@@ -12,8 +12,6 @@ namespace {
 /// The leader of an available partition responds at least this often, with interim responses if the fetch waits longer.
 constexpr Duration kResponseInterval = std::chrono::milliseconds(500);
 constexpr Duration kLook = std::chrono::milliseconds(100);  // how often it is seen whether a partition stands
-/// The least time between two fetches from one broker. It keeps a consumer's cost independent of the number of writers.
-constexpr Duration kFetchInterval = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -110,13 +108,14 @@ void Consumers::fetch(ClientStep& step) {
     const auto& [leader, epoch] = metadata_.leadership(index);
     if (leader == kNobody) {
       metadata_.want();
-      if (partitions_[i].known) reasons_.leaderless(index, step.fx);
+      if (partitions_[i].known) reasons_.leaderless(index, step);
       continue;
     }
     Fetch& next = fetch_at(leader);
     if (next.state != Fetch::State::kNone || partitions_[i].retry_at > step.now) continue;
     if (next.not_before > step.now) {
       fetch_due_ = std::min(fetch_due_, next.not_before);
+      next.wanted_since = std::min(next.wanted_since, step.now);
     } else if (!next.asked.empty() || connections_.connect(step, {leader})) {
       const LeaderEpoch sent = sends_epochs_ ? epoch : LeaderEpoch(-1);
       next.asked.push_back({.partition = index, .leader_epoch = sent, .offset = positions_[i]});
@@ -139,6 +138,7 @@ void Consumers::send_fetch(ClientStep& step, Fetch& fetch) {
   const Duration timeout = config_.response_timeout + (config_.is_java() ? Duration{} : request.max_wait);
   if (request.max_wait > std::min(kResponseInterval, timeout / 2)) request.interim_every = kResponseInterval / 2;
   fetch.state = Fetch::State::kSent;
+  fetch.deferral = {.from = std::exchange(fetch.wanted_since, kraft::kNever), .until = fetch.not_before};
   fetch.not_before = step.now + kFetchInterval;
   fetch.id = connections_.send(step, {fetch.broker}, std::move(request), step.now + timeout);
 }
@@ -182,7 +182,7 @@ void Consumers::fetched(ClientStep& step, NodeId broker, const Fetched& result) 
   Partition& partition = partitions_[static_cast<std::size_t>(result.partition.value())];
   Offset& position = positions_[static_cast<std::size_t>(result.partition.value())];
   if (result.error != Error::kNone) {
-    reasons_.rejected(result.partition, broker, result.error, step.fx);
+    reasons_.rejected(result.partition, broker, result.error, step);
     const bool news = metadata_.take_hint(result.partition, result.error, result.now);
     partition.retry_at = news ? now : now + config_.fetch_error_backoff;
     metadata_.want();
@@ -197,13 +197,14 @@ void Consumers::fetched(ClientStep& step, NodeId broker, const Fetched& result) 
                             .acks = Acks::kAll});
     position += run.records;
   }
+  if (position > first) step.tracker.read(now, client_, result.partition, position, fetch_at(broker).deferral);
   if (const std::int64_t again = std::min(position, partition.read_until) - first; again > 0) {
     step.fx.facts.emplace_back(cluster::RecordsReread{.client = client_, .records = again});
   }
   partition.read_until = std::max(partition.read_until, position);
   if (result.diverging) partition.read_until = position = result.diverging->end;
   if (result.records.empty() && result.holds_back) {
-    if (result.under_min_isr) reasons_.under_min_isr(result.partition, broker, step.fx);
+    if (result.under_min_isr) reasons_.under_min_isr(result.partition, broker, step);
     return;
   }
   reasons_.recovered(result.partition);
@@ -240,7 +241,7 @@ void Consumers::fail(ClientStep& step, Endpoint endpoint, Disconnect why) {
     affected.push_back(index);
     partitions_[i].retry_at = step.now + config_.fetch_error_backoff;
   }
-  if (!affected.empty()) reasons_.disconnected(affected, broker, why, step.fx);
+  if (!affected.empty()) reasons_.disconnected(affected, broker, why, step);
 }
 
 /// Consumers without a group are assumed to store their positions elsewhere.

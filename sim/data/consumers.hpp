@@ -57,6 +57,8 @@ class Consumers {
     std::vector<FetchFrom> asked{};  // empty in the state kNone, except while a request is assembled
     FetchResponse response{};
     Time not_before{};  // of the next one; see kFetchInterval
+    Time wanted_since = kraft::kNever;  // the next one, while it waits for that
+    FetchDeferral deferral{};           // of this one
 
     void end() {
       state = State::kNone;

@@ -41,19 +41,28 @@ DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
   places_ = std::move(in_use.all);
   latest_.resize(places_.size());
   if (spec.recovery) add_recovery_model(spec);
-  if (places_.empty()) return;
+  if (spec.topics.empty() && spec.workload.create_topics.empty()) return;
   const bool has_kraft = spec.coordination == cluster::Coordination::kKraft;
   for (const cluster::NodeSpec& broker : spec.brokers) {
     const std::string release = has_kraft || !spec.release.empty() ? spec.release : "3.9";
     brokers_.emplace(broker.id,
                      Broker{.replicas = ReplicaManager(broker.id, replica_config(broker.config), places_.size()),
-                            .coordinator = group_coordinator(broker, release)});
+                            .coordinator = group_coordinator(broker, release),
+                            .requests = RequestQueues(broker.id, seed),
+                            .monitor = FetchMonitor(broker.id)});
   }
+  if (places_.empty()) return;
   const std::vector<NodeId> brokers = cluster::ids_of(spec.brokers);
   const bool sends_epochs = spec.release.empty() || cluster::version_number(spec.release) >=
                                                         cluster::version_number(kFirstReleaseWithConsumerEpochs);
-  for (cluster::DataClients these : spec.workload.data_clients) {
+  std::vector<cluster::DataClients> clients = spec.workload.data_clients;
+  for (cluster::DataClients& these : clients) {
     these.partitions = std::min(these.partitions, static_cast<std::int32_t>(places_.size()));
+  }
+  tracker_ = WriteTracker(clients, places_.size());
+  traffic_ = Traffic(spec, clients, places_.size());
+  for (auto& [id, broker] : brokers_) broker.replicas.limit_fetches(traffic_.fetch_limits());
+  for (const cluster::DataClients& these : clients) {
     const auto number = static_cast<std::int32_t>(clients_.size());
     limits_.push_back(connection_limits(spec, these));
     std::optional<PartitionIndex> offsets_partition;
@@ -90,6 +99,7 @@ std::optional<PartitionIndex> DataPlane::find(const Place& place) const {
 void DataPlane::configure(NodeId broker, const cluster::ConfigValues& values) {
   if (const auto found = brokers_.find(broker); found != brokers_.end()) {
     found->second.replicas.configure(replica_config(values));
+    traffic_.configure(broker, values);
   }
 }
 
@@ -107,11 +117,12 @@ void DataPlane::started(world::World& world, NodeId node) {
   if (recovery_) world.set_listening(node, true);
   if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.replicas.start(world.local_now(node));
+    if (has_probed_) world.set_timer({node, kThread}, broker->second.wake_at());
   }
 }
 
 template <class Act> void DataPlane::at_client(world::World& world, NodeId host, Act act) {
-  ClientStep step{.world = world, .now = world.now()};
+  ClientStep step{.world = world, .tracker = tracker_, .now = world.now()};
   Time wake = kraft::kNever;
   visit(
       [&](auto& client) {
@@ -131,10 +142,11 @@ template <class Act> void DataPlane::at_client(world::World& world, NodeId host,
 
 void DataPlane::apply_phases(world::World& world, const cluster::TimerPhases& phases) {
   if (recovery_) recovery_->apply_phases(world.now(), phases);
+  if (!exists()) return;
   for (auto& [id, broker] : brokers_) {
     if (world.process(id) == world::ProcessState::kDown) continue;
     broker.replicas.reschedule(world.local_now(id), phases.tasks(id));
-    world.set_timer({id, kThread}, std::min(broker.replicas.wake_at(), broker.coordinator.wake_at()));
+    world.set_timer({id, kThread}, broker.wake_at());
   }
   for (std::size_t i = 0; i < clients_.size(); ++i) {
     at_client(world, cluster::data_client_id(static_cast<std::int32_t>(i)), [&](auto& client, ClientStep& step) {
@@ -146,6 +158,12 @@ void DataPlane::apply_phases(world::World& world, const cluster::TimerPhases& ph
 void DataPlane::before_crash(NodeId broker, const cluster::CrashFault& how) {
   if (recovery_ && cluster::is_broker(broker)) recovery_->before_crash(broker, how);
   if (const auto found = brokers_.find(broker); found != brokers_.end()) found->second.next_crash = how;
+}
+
+void DataPlane::stop_serving(world::World& world, NodeId broker) {
+  const auto found = brokers_.find(broker);
+  if (found == brokers_.end() || std::exchange(found->second.has_stopped, true)) return;
+  world.stop_serving({broker, kThread});
 }
 
 void DataPlane::ended(world::World& world, NodeId node) {
@@ -160,6 +178,9 @@ void DataPlane::ended(world::World& world, NodeId node) {
   if (how.wipe) broker.replicas.wipe();
   disks_forgot_ = disks_forgot_ || loses || how.wipe;
   broker.coordinator.end();
+  broker.requests.clear();
+  broker.monitor.end();
+  broker.has_stopped = false;
   broker.inbox.clear();
 }
 
@@ -181,6 +202,7 @@ void DataPlane::learn(world::World& world, NodeId broker, world::ThreadNumber fr
 }
 
 void DataPlane::apply(world::World& world, NodeId broker, const News& news) {
+  if (brokers_.at(broker).has_stopped) return;
   ReplicaManager::Effects fx;
   ReplicaManager& replicas = brokers_.at(broker).replicas;
   for (const auto& [partition, state] : news) replicas.learn(world.local_now(broker), partition, state, fx);
@@ -200,34 +222,71 @@ GroupCoordinator::Context DataPlane::coordinator_context(world::World& world, No
           .fx = fx};
 }
 
-void DataPlane::confirm_appends(world::World& world, const Message& request,
-                                const std::vector<PartitionIndex>& partitions) {
+void DataPlane::confirm_appends(world::World& world, const Message& request, const ReplicaManager::Effects& fx) {
   const NodeId host = cluster::data_client_id(request.client);
-  if (partitions.empty() || world.process(host) == world::ProcessState::kDown) return;
+  if (fx.appended.empty() || world.process(host) == world::ProcessState::kDown) return;
   const auto confirm = [&](Producers& producers, ClientStep& step) {
-    for (const PartitionIndex partition : partitions) producers.appended(step, request.id, partition);
+    for (const auto& [partition, from] : fx.appended) producers.appended(step, request.id, partition);
   };
   at_client(world, host, overloaded{confirm, [](Consumers&, ClientStep&) {}});
 }
 
-void DataPlane::at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived, const Message& message) {
-  world::World& world = plane.world();
-  const Caller from{.node = arrived.from, .channel = arrived.channel, .generation = arrived.generation};
-  ReplicaManager::Effects fx;
-  GroupCoordinator::Context context = coordinator_context(world, arrived.node, fx);
-  if (holds_alternative<MetadataRequest>(message.body)) {
-    context.replicas.answer_metadata(from, message, plane.metadata_at(arrived.node).brokers, fx);
-  } else if (holds_alternative<GroupRequest>(message.body)) {
-    brokers_.at(arrived.node).coordinator.receive(context, from, message);
-  } else {
-    context.replicas.receive(context.now, from, message, fx);
-    if (!fx.appended.empty()) confirm_appends(world, message, fx.appended);
+/// A follower has only one request in flight, so its connection needs no queue.
+void DataPlane::arrived_at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived) {
+  Broker& broker = brokers_.at(arrived.node);
+  if (broker.has_stopped) return;
+  const RequestQueues::Request request{
+      .from = {.node = arrived.from, .channel = arrived.channel, .generation = arrived.generation},
+      .payload = arrived.payload};
+  if (arrived.channel == cluster::channel::kReplicaFetch || broker.requests.admit(request)) {
+    serve(plane, arrived.node, request);
   }
-  carry_out(world, arrived.node, std::move(fx));
+}
+
+void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQueues::Request& request) {
+  world::World& world = plane.world();
+  Broker& broker = brokers_.at(node);
+  const Message& message = request.message();
+  if (!broker.requests.charge(world, request)) {
+    if (holds_alternative<FetchResponse>(message.body)) broker.replicas.stop_fetch_timer(request.from.node, message.id);
+    return world.set_timer({node, kThread}, broker.wake_at());
+  }
+  if (holds_alternative<FetchRequest>(message.body)) probe_arrived(world, request.from.node, node);
+  ReplicaManager::Effects fx;
+  GroupCoordinator::Context context = coordinator_context(world, node, fx);
+  if (holds_alternative<MetadataRequest>(message.body)) {
+    context.replicas.answer_metadata(request.from, message, plane.metadata_at(node).brokers, fx);
+  } else if (holds_alternative<GroupRequest>(message.body)) {
+    broker.coordinator.receive(context, request.from, message);
+  } else {
+    context.replicas.receive(context.now, request.from, message, fx);
+  }
+  if (const auto* const produce = get_if<ProduceRequest>(&message.body)) {
+    track_appends(node, message, fx);
+    if (produce->acks == Acks::kNone) {
+      confirm_appends(world, message, fx);
+      broker.requests.finish(context.now, request.from, message.id, /*is_connected=*/true);
+    }
+  }
+  carry_out(world, node, std::move(fx));
+}
+
+void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
+  world::World& world = plane.world();
+  Broker& broker = brokers_.at(node);
+  if (broker.has_stopped) return;
+  if (const std::optional<RequestQueues::Request> due = broker.requests.take_due(world.local_now(node))) {
+    return serve(plane, node, *due);  // which sets the timer again for whatever else is due
+  }
+  ReplicaManager::Effects fx;
+  GroupCoordinator::Context context = coordinator_context(world, node, fx);
+  broker.replicas.tick(context.now, fx);
+  broker.coordinator.tick(context);
+  carry_out(world, node, std::move(fx));
 }
 
 bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& happening) {
-  if (!exists()) return false;
+  if (!is_active()) return false;
   world::World& world = plane.world();
   return visit(
       overloaded{
@@ -238,7 +297,7 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
               const Endpoint from = ClientConnections::endpoint_of(a.from, a.channel);
               at_client(world, a.node, [&](auto& client, ClientStep& step) { client.receive(step, from, message); });
             } else {
-              at_broker(plane, a, message);
+              arrived_at_broker(plane, a);
             }
             return true;
           },
@@ -248,11 +307,7 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
               at_client(world, t.node, [](auto& client, ClientStep& step) { client.tick(step); });
               return true;
             }
-            ReplicaManager::Effects fx;
-            GroupCoordinator::Context context = coordinator_context(world, t.node, fx);
-            context.replicas.tick(context.now, fx);
-            brokers_.at(t.node).coordinator.tick(context);
-            carry_out(world, t.node, std::move(fx));
+            broker_timer(plane, t.node);
             return true;
           },
           [&](const world::ConnectionLost& c) {
@@ -266,6 +321,8 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
               });
               return true;
             }
+            if (brokers_.at(c.node).has_stopped) return true;
+            if (!brokers_.at(c.peer).is_serving()) end_probe_if_healthy(world, c.node, c.peer);
             ReplicaManager::Effects fx;
             brokers_.at(c.node).replicas.connection_lost(world.local_now(c.node), c.peer, fx);
             carry_out(world, c.node, std::move(fx));
@@ -324,17 +381,26 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
                                               .replicas = replicas.replicas(partition)});
     if (begun.epoch < latest.epoch) continue;  // it has slept, and does not know that others have led since
     if (latest.leader == kNobody) partition_created(world, partition);
-    const auto returned = std::exchange(latest, begun) == begun ? std::optional(node) : std::nullopt;
-    lost(acknowledged_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/false, returned);
-    lost(read_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/true);
+    count_losses(world, node, partition, std::exchange(latest, begun));
   }
+  for (const PartitionIndex partition : replicas.advanced()) {
+    if (!tracker_.has_readers(partition) || !is_latest_leader(node, partition)) continue;
+    tracker_.replicated(world.now(), partition, replicas.log(partition).high_watermark());
+  }
+  broker.replicas.forget_advanced();
   for (cluster::Reason& reason : fx.reasons) reasons_.emplace_back(node, std::move(reason));
   for (const NodeId silent : fx.hang_ups) world.disconnect(node, silent, cluster::channel::kReplicaFetch);
   for (auto& [to, message] : fx.requests) {
     world.request(node, to, world::PayloadRef(new Payload(std::move(message))), cluster::channel::kReplicaFetch);
   }
   for (auto& [to, message] : fx.answers) {
-    world.respond(node, to.node, world::PayloadRef(new Payload(std::move(message))), to.channel, to.generation);
+    const auto* const fetched = get_if<FetchResponse>(&message.body);
+    if (to.channel != cluster::channel::kReplicaFetch && (fetched == nullptr || !fetched->interim)) {
+      broker.requests.finish(world.local_now(node), to, message.id,
+                             world.is_served(node, to.node, to.channel, to.generation));
+    }
+    if (fetched != nullptr) probe_answered(world, to.node, node, message);
+    world.respond(node, to.node, traffic_.response(node, to.node, std::move(message)), to.channel, to.generation);
   }
   for (auto& [partition, isr] : fx.isrs) {
     WantedIsr& wanted = isrs_.emplace_back(WantedIsr{.leader = node, .partition = partition, .isr = std::move(isr)});
@@ -350,7 +416,8 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
     wanted.left = lacking_in(present, wanted.isr);
     wanted.leader_epoch = replicas.leader_epoch(partition);
   }
-  world.set_timer({node, kThread}, std::min(replicas.wake_at(), broker.coordinator.wake_at()));
+  broker.monitor.tick(world.local_now(node), facts_);
+  world.set_timer({node, kThread}, broker.wake_at());
 }
 
 void DataPlane::partition_created(world::World& world, PartitionIndex partition) {
@@ -362,6 +429,7 @@ void DataPlane::partition_created(world::World& world, PartitionIndex partition)
 }
 
 void DataPlane::reseed(const engine::Reseed& reseed) {
+  for (auto& [id, broker] : brokers_) broker.requests.reseed(reseed);
   for (Client& client : clients_) {
     if (auto* const producers = get_if<Producers>(&client)) {
       producers->reseed(reseed);

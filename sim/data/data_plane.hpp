@@ -1,13 +1,14 @@
 // DataPlane: the logs of topics and those who write and read them, as a part of a cluster of either coordination. It
-// exists where the scenario has producers or consumers; without them it does nothing and costs nothing.
+// exists where the scenario has producers or consumers. Without them it only probes impaired pairs of brokers.
 //
 // Who coordinates tells it what each broker learns about partitions, and gets from it which ISRs their leaders want.
 // Everything goes by messages through the world, on a thread of its own in each process: a paused broker answers no
-// producer, and a broken switch delays a follower. Clients use the first partitions of the initial topics, as many as
+// producer, and a broken switch delays a follower. Clients use a sample of the initial partitions, as many as
 // the scenario says, and alike clients are one to simulate, on a host of their own: the cost grows with brokers and
 // partitions, not with records.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -23,11 +24,15 @@
 #include "sim/cluster/spec.hpp"
 #include "sim/cluster/target.hpp"
 #include "sim/data/consumers.hpp"
+#include "sim/data/fetch_monitor.hpp"
 #include "sim/data/group_coordinator.hpp"
 #include "sim/data/ledger.hpp"
 #include "sim/data/partitions_in_use.hpp"
 #include "sim/data/producers.hpp"
 #include "sim/data/replica_manager.hpp"
+#include "sim/data/request_queues.hpp"
+#include "sim/data/traffic.hpp"
+#include "sim/data/write_tracker.hpp"
 #include "sim/engine/reseed.hpp"
 #include "sim/world/world.hpp"
 
@@ -52,7 +57,9 @@ class DataPlane {
 
   explicit DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed = 0);
 
-  [[nodiscard]] bool exists() const { return !brokers_.empty(); }
+  [[nodiscard]] bool exists() const { return !places_.empty(); }
+  /// It may have messages and timers of its own.
+  [[nodiscard]] bool is_active() const { return exists() || has_probed_; }
   using Place = data::Place;
   /// Those that clients use, by index.
   [[nodiscard]] const std::vector<Place>& partitions() const { return places_; }
@@ -68,6 +75,8 @@ class DataPlane {
   void started(world::World& world, NodeId node);
   /// What the crash that is about to come does to the node's disk.
   void before_crash(NodeId broker, const cluster::CrashFault& how);
+  /// A broker that shuts down closes its listeners and fetchers some time before its process ends.
+  void stop_serving(world::World& world, NodeId broker);
   void ended(world::World& world, NodeId node);
   void apply_phases(world::World& world, const cluster::TimerPhases& phases);
   /// The broker's replicas of these are gone for good, with the log directory that they lay in.
@@ -75,6 +84,14 @@ class DataPlane {
   using News = std::vector<std::pair<PartitionIndex, PartitionState>>;
   /// Thread `from` of the broker has applied metadata that say this.
   void learn(world::World& world, NodeId broker, world::ThreadNumber from, News news);
+
+  // ---- measurement (data_plane_writes.cpp) ----
+  void measure_from(Time from) { tracker_.measure_from(from); }
+  [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics(Time now) const;
+
+  // ---- replication of all partitions (data_plane_probes.cpp), which also works without clients ----
+  /// To be called whenever a link or a broker may have become impaired.
+  void probe_replication(world::World& world);
 
   // ---- the recovery model (data_plane_recovery.cpp), which also works without clients ----
   [[nodiscard]] bool has_recovery_model() const { return static_cast<bool>(recovery_); }
@@ -115,8 +132,16 @@ class DataPlane {
   struct Broker {
     ReplicaManager replicas;
     GroupCoordinator coordinator;
+    RequestQueues requests;
+    FetchMonitor monitor;
+    bool has_stopped = false;  // see stop_serving
     std::deque<News> inbox{};  // what the thread has not come to yet
     cluster::CrashFault next_crash{};
+
+    [[nodiscard]] bool is_serving() const { return replicas.runs() && !has_stopped; }
+    [[nodiscard]] Time wake_at() const {
+      return std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), monitor.wake_at()});
+    }
   };
   using Client = kraft::Variant<Producers, Consumers>;
 
@@ -125,12 +150,24 @@ class DataPlane {
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);
   [[nodiscard]] GroupCoordinator::Context coordinator_context(world::World& world, NodeId broker,
                                                               ReplicaManager::Effects& fx);
-  void at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived, const Message& message);
+  void arrived_at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived);
+  /// Handles the message, or else sets the timer for the end of its service time.
+  void serve(cluster::ControlPlane& plane, NodeId node, const RequestQueues::Request& request);
+  void broker_timer(cluster::ControlPlane& plane, NodeId node);
   /// Runs one step of the clients on this host.
   template <class Act> void at_client(world::World& world, NodeId host, Act act);
   void partition_created(world::World& world, PartitionIndex partition);
+  [[nodiscard]] bool may_delay_replication(const world::World& world, NodeId one, NodeId other) const;
+  void begin_probe(world::World& world, NodeId follower, NodeId leader);
+  void end_probe_if_healthy(const world::World& world, NodeId follower, NodeId leader);
+  void probe_arrived(const world::World& world, NodeId follower, NodeId leader);
+  void probe_answered(const world::World& world, NodeId follower, NodeId leader, const Message& response);
   void update_behind(world::World* world);
-  void confirm_appends(world::World& world, const Message& request, const std::vector<PartitionIndex>& partitions);
+  [[nodiscard]] bool is_latest_leader(NodeId broker, PartitionIndex partition) const;
+  void track_appends(NodeId broker, const Message& request, const ReplicaManager::Effects& fx);
+  void confirm_appends(world::World& world, const Message& request, const ReplicaManager::Effects& fx);
+  /// Counts the records that the new leader of a partition lacks.
+  void count_losses(const world::World& world, NodeId broker, PartitionIndex partition, const Leadership& previous);
   void lost(const Ledger::Lost& lost, PartitionIndex partition, bool read, std::optional<NodeId> returned_leader = {});
 
   std::vector<Place> places_;
@@ -138,9 +175,12 @@ class DataPlane {
   std::vector<Client> clients_;
   std::vector<world::ConnectionLimits> limits_;  // by client
   bool have_clients_begun_ = false;              // they wait for the first partition to exist
+  bool has_probed_ = false;
   GroupSpecs groups_;
   std::map<std::string, std::string> offsets_partitions_;  // "TOPIC-INDEX", by the name of the clients entry
   GroupStore group_store_;
+  Traffic traffic_;
+  WriteTracker tracker_;
   Ledger acknowledged_;
   Ledger read_;
   bool disks_forgot_ = false;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/base/overloaded.hpp"
+#include "sim/cluster/write_size.hpp"
 
 namespace kraftsim::data {
 namespace {
@@ -71,20 +72,23 @@ std::string line(const Message& message) {
   return fmt::format("{} #{}", what, message.id);
 }
 
-std::int64_t size_bytes(const Message& message) {
+std::int64_t header_bytes(const Message& message) {
   const auto listed = [](const auto& m) -> std::size_t {
     if constexpr (requires { m.partitions; }) return m.partitions.size();
     if constexpr (requires { m.records; }) return m.records.size();
     return 0;
   };
-  const std::size_t partitions = visit(listed, message.body);
+  return kHeaderBytes + static_cast<std::int64_t>(visit(listed, message.body)) * kPartitionBytes;
+}
+
+std::int64_t size_bytes(const Message& message) {
   std::int64_t records = 0;
   if (const auto* produce = get_if<ProduceRequest>(&message.body)) {
     for (const auto& [partition, count] : produce->records) records += count;
   } else if (const auto* fetched = get_if<FetchResponse>(&message.body)) {
     records = records_in(*fetched);
   }
-  return kHeaderBytes + static_cast<std::int64_t>(partitions) * kPartitionBytes + records * kRecordBytes;
+  return header_bytes(message) + records * cluster::kSmallRecordBytes;
 }
 
 }  // namespace kraftsim::data

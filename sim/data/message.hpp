@@ -29,8 +29,6 @@ using kraft::NodeId;
 /// A partition that clients use, by its place among them.
 using PartitionIndex = kraft::Strong<struct PartitionIndexTag, std::int32_t>;
 inline constexpr NodeId kNobody{-1};
-/// The size of a simulated record.
-inline constexpr std::int64_t kRecordBytes = 100;
 
 /// Who leads a partition, as far as whoever says so knows.
 struct Leadership {
@@ -88,6 +86,7 @@ struct Fetched {
   std::optional<EpochEnd> diverging{};  // whoever asks has read what is no longer there
   Leadership now{};
   bool holds_back = false;  // records wait to be committed; a real answer does not say so, only measures read it
+  std::int64_t copied = 0;  // of the records: the recovery model has already charged for their transfer
   bool under_min_isr = false;  // that is because the ISR is too small; likewise for measurement only
 };
 struct FetchResponse {
@@ -118,6 +117,14 @@ struct GroupResponse {
 using Body = kraft::Variant<MetadataRequest, MetadataResponse, ProduceRequest, ProduceResponse, FetchRequest,
                             FetchResponse, ApiVersionsRequest, ApiVersionsResponse, GroupRequest, GroupResponse>;
 
+/// The connection that brought a request.
+struct Caller {
+  NodeId node;
+  std::uint8_t channel = 0;
+  std::uint32_t generation = 0;
+  friend auto operator<=>(const Caller&, const Caller&) = default;
+};
+
 struct Message {
   std::int64_t id = 0;  // of the request; its answer has the same
   std::int32_t client = 0;  // index into Workload::data_clients
@@ -125,19 +132,30 @@ struct Message {
 };
 /// "Produce 5 acks=all 3 partitions".
 [[nodiscard]] std::string line(const Message& message);
+/// The size without the records.
+[[nodiscard]] std::int64_t header_bytes(const Message& message);
+/// The size if every record is small, as it is without a stated rate.
 [[nodiscard]] std::int64_t size_bytes(const Message& message);
 
 /// A message as the world carries it.
 class Payload final : public world::Payload {
  public:
   explicit Payload(Message&& message) : message_(std::move(message)) {}
+  /// The message stands for the records of a stated rate.
+  Payload(Message&& message, const world::Stream& stream) : message_(std::move(message)), stream_(stream) {
+    is_stream_ = true;
+  }
   [[nodiscard]] const Message& message() const { return message_; }
   [[nodiscard]] std::string text() const override { return line(message_); }
-  [[nodiscard]] std::int64_t size_bytes() const override { return data::size_bytes(message_); }
+  [[nodiscard]] std::int64_t size_bytes() const override {
+    return is_stream_ ? stream_.bytes : data::size_bytes(message_);
+  }
+  [[nodiscard]] world::Stream stream() const override { return is_stream_ ? stream_ : world::Payload::stream(); }
   [[nodiscard]] std::uint64_t fingerprint() const override { return engine::fingerprint(message_); }
 
  private:
   Message message_;
+  world::Stream stream_{};
 };
 
 }  // namespace kraftsim::data

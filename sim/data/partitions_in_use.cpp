@@ -1,7 +1,6 @@
 // The scenario reader guarantees that a cluster with consumer groups has an offsets topic.
 #include "sim/data/partitions_in_use.hpp"
 
-#include <algorithm>
 #include <optional>
 #include <set>
 
@@ -27,15 +26,8 @@ Place end_of_offsets_topic(const cluster::ClusterSpec& spec) {
 }  // namespace
 
 PlacesInUse places_in_use(const cluster::ClusterSpec& spec, std::uint64_t seed) {
-  std::int32_t wanted = 0;
-  for (const cluster::DataClients& each : spec.workload.data_clients) wanted = std::max(wanted, each.partitions);
-  std::set<Place> all;
-  std::int32_t topic = 0;
-  for (const cluster::TopicSpec& topics : spec.topics) {
-    for (std::int32_t i = 0; i < topics.count && std::ssize(all) < wanted; ++i, ++topic) {
-      for (std::int32_t p = 0; p < topics.partitions && std::ssize(all) < wanted; ++p) all.insert({topic, p});
-    }
-  }
+  const std::vector<Place> sampled = cluster::sampled_partitions(spec);
+  std::set<Place> all(sampled.begin(), sampled.end());
   PlacesInUse places;
   for (std::int32_t client = 0; client < std::ssize(spec.workload.data_clients); ++client) {
     if (!spec.workload.data_clients[static_cast<std::size_t>(client)].is_group()) continue;

@@ -1,21 +1,16 @@
-// The partitions whose replicas are simulated record by record: those that producers and consumers use, which are the
-// first of the initial topics, and the partition of the offsets topic of each consumer group.
+// The partitions whose replicas are simulated record by record: those that producers and consumers use, and the
+// partition of the offsets topic of each consumer group.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <vector>
 
-#include "sim/cluster/spec.hpp"
+#include "sim/cluster/sampled_partitions.hpp"
 
 namespace kraftsim::data {
 
-/// A partition of the initial topics, which are numbered in the scenario's order.
-struct Place {
-  std::int32_t topic = 0;
-  std::int32_t partition = 0;
-  friend auto operator<=>(const Place&, const Place&) = default;
-};
+using Place = cluster::PartitionPlace;
 
 /// Every partition of `offsets` is among `all`.
 struct PlacesInUse {

@@ -10,27 +10,23 @@
 #include "core/base/check.hpp"
 #include "sim/cluster/keys/client_keys.hpp"
 #include "sim/cluster/recovery_costs.hpp"
+#include "sim/cluster/write_size.hpp"
 #include "sim/data/client_effects.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/message.hpp"
 
 namespace kraftsim::data {
 
-/// Counts writes. A write is what the producer sends to one partition in one interval: its part of `rate`, or else
-/// one small record. The count is never negative, and an empty buffer is never full.
+/// Counts the records of all producers of an entry. The count is never negative, and an empty buffer is never full.
 class ProducerBuffer {
  public:
   ProducerBuffer(const BufferConfig& config, const cluster::DataClients& clients) : key_(config.bytes_key) {
-    const std::int64_t bytes_per_interval =
-        cluster::scaled(clients.rate, clients.every.count(), cluster::kNanosPerSecond) / clients.count;
-    const std::int64_t bytes = std::max<std::int64_t>(1, bytes_per_interval / clients.partitions);
-    capacity_ = config.bytes / (clients.rate > 0 ? bytes : kRecordBytes);
-    const std::int64_t by_count =
-        clients.rate > 0 ? cluster::scaled(config.records, clients.record_size, bytes) : config.records;
-    if (config.records > 0 && by_count < capacity_) {
-      capacity_ = by_count;
+    capacity_ = config.bytes / cluster::write_size(clients).record_bytes;
+    if (config.records > 0 && config.records < capacity_) {
+      capacity_ = config.records;
       key_ = keys::kQueueBufferingMaxMessages.name;
     }
+    capacity_ = cluster::scaled(capacity_, clients.count);
     if (clients.rate == 0) return;
     std::int64_t records = config.bytes / clients.record_size;
     if (config.records > 0) records = std::min(records, config.records);
@@ -39,13 +35,13 @@ class ProducerBuffer {
     window_ = kWritesPerWindow * clients.partitions;
   }
 
-  [[nodiscard]] bool is_full() const { return writes_ > 0 && writes_ >= capacity_; }
+  [[nodiscard]] bool is_full() const { return records_ > 0 && records_ >= capacity_; }
   /// The setting that limits it.
   [[nodiscard]] const char* key() const { return key_; }
-  void add() { ++writes_; }
-  void remove() {
-    ENSURE_GT(writes_, 0);
-    --writes_;
+  void add(std::int64_t records) { records_ += records; }
+  void remove(std::int64_t records) {
+    ENSURE_GE(records_, records);
+    records_ -= records;
   }
 
   /// A write was released after `held`. A real producer writes continuously, so its buffer has to hold its rate for the
@@ -64,7 +60,7 @@ class ProducerBuffer {
   static constexpr std::int64_t kWritesPerWindow = 4;  // of each partition
 
   std::int64_t capacity_ = 0;
-  std::int64_t writes_ = 0;
+  std::int64_t records_ = 0;
   const char* key_;
   std::optional<kraft::Duration> fill_time_;  // at the stated rate; none without one, or once the limit is reported
   std::int64_t window_ = 0;

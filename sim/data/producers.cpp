@@ -1,4 +1,5 @@
-// A partition's records wait in one queue, and go all together as soon as nothing of that partition is under way.
+// A partition's records stay in one queue until they are acknowledged or fail. The Java client puts a batch of every
+// partition into a request and has few requests in flight; librdkafka sends a request per batch, almost without limit.
 #include "sim/data/producers.hpp"
 
 #include <algorithm>
@@ -9,6 +10,14 @@ namespace {
 /// An unavailable partition whose records have all failed is probed with an empty batch at this interval. Otherwise its
 /// outage would seem to last until the next write, however distant.
 constexpr Duration kProbeInterval = std::chrono::milliseconds(500);
+constexpr Duration kShortLinger = std::chrono::milliseconds(5);
+constexpr std::int64_t kRecordOverhead = 9;             // in a batch, without key and headers
+constexpr std::int64_t kSocketBufferBytes = 4 << 20;    // Linux's default net.ipv4.tcp_wmem maximum
+constexpr std::int64_t kMergedBatchBytes = 1 << 20;     // that one request carries of a backlog, if batches are quick
+
+using cluster::WriteOutcome;
+
+bool is_unsent(const Write& write) { return write.request == 0; }
 
 }  // namespace
 
@@ -17,11 +26,17 @@ Producers::Producers(std::int32_t client, const cluster::DataClients& these, con
     : client_(client),
       these_(these),
       config_(client_config(these)),
+      size_(cluster::write_size(these)),
+      batch_records_(these.count * std::clamp<std::int64_t>(config_.batch.bytes / (size_.record_bytes + kRecordOverhead),
+                                                            1, config_.batch.records)),
+      lingered_(std::min(config_.batch.linger, kShortLinger)),
+      rng_(kraft::Rng::stream(seed, client, "client.batches")),
       connections_(client, config_, seed),
       metadata_(client, config_, brokers, static_cast<std::size_t>(these.partitions)),
       reasons_(client, these),
       buffer_(config_.buffer, these),
-      partitions_(static_cast<std::size_t>(these.partitions)) {}
+      partitions_(static_cast<std::size_t>(these.partitions)),
+      pipelines_(brokers.size()) {}
 
 void Producers::created(Time now, PartitionIndex index) {
   if (index.value() < these_.partitions) at(index).expected_at = now + kDiscoveryAllowance;
@@ -36,7 +51,10 @@ void Producers::tick(ClientStep& step) {
     const PartitionIndex index(i);
     detect_stall(step, index);
     wakes_sender = expire(step, index) || wakes_sender;
-    if (probes && !blocked_since_ && at(index).stands && at(index).queue.empty()) at(index).queue.push_back({now, 0});
+    if (Partition& partition = at(index); probes && !blocked_since_ && partition.stands && partition.queue.empty()) {
+      partition.queue.push_back({.at = now});
+      ++partition.unsent;
+    }
   }
   if (wakes_sender || now >= timeouts_checked_at()) check_timeouts(step);
   send(step);
@@ -57,7 +75,7 @@ void Producers::check_timeouts(ClientStep& step) {
   }
 }
 
-/// A record by each of them to each partition that has ever had a leader. False if the buffer is full.
+/// The records of one interval to each partition that has ever had a leader. False if the buffer is full.
 bool Producers::write(ClientStep& step) {
   const Time now = step.now;
   next_write_ = now + these_.every;
@@ -71,9 +89,10 @@ bool Producers::write(ClientStep& step) {
     const PartitionIndex index(i);
     Partition& partition = at(index);
     if (metadata_.leadership(index).epoch < LeaderEpoch(0) && now < partition.expected_at) continue;
-    partition.queue.push_back({now, these_.count});
-    buffer_.add();
-    if (!partition.waiting_since) partition.waiting_since = now;
+    partition.queue.push_back({.at = now - lingered_, .records = size_.records});
+    ++partition.unsent;
+    buffer_.add(size_.records);
+    if (!partition.waiting_since) partition.waiting_since = now - lingered_ + config_.batch.linger;
   }
   return true;
 }
@@ -81,32 +100,55 @@ bool Producers::write(ClientStep& step) {
 /// The application waits in send(), so it writes to no partition.
 void Producers::block(ClientStep& step) {
   blocked_since_ = blocked_since_.value_or(step.now);
+  step.tracker.blocked(step.now, client_, size_.records * these_.partitions);
   for (std::int32_t i = 0; i < these_.partitions; ++i) {
     Partition& partition = at(PartitionIndex(i));
     if (!partition.queue.empty() || (!partition.waiting_since && step.now < partition.expected_at)) continue;
     partition.waiting_since = partition.waiting_since.value_or(step.now);
-    reasons_.buffer_full(PartitionIndex(i), buffer_.key(), step.fx);
+    reasons_.buffer_full(PartitionIndex(i), buffer_.key(), step);
   }
   if (!config_.buffer.max_block) return;
   const std::int64_t timeouts = (step.now - *blocked_since_) / *config_.buffer.max_block;
+  const Write failed{.at = *blocked_since_, .records = timeouts * these_.count};
+  step.tracker.finished(step.now, client_, PartitionIndex(0), failed, WriteOutcome::kFailed);
   *blocked_since_ += timeouts * *config_.buffer.max_block;
-  fail_records(step, timeouts * these_.count);
+  fail_records(step, failed.records);
 }
 
 void Producers::fail_records(ClientStep& step, std::int64_t records) const {
   if (records > 0) step.fx.facts.emplace_back(cluster::RecordsFailed{.records = records, .client = client_});
 }
 
+template <class Matches>
+std::int64_t Producers::remove(ClientStep& step, PartitionIndex index, WriteOutcome outcome, Matches matches) {
+  Partition& partition = at(index);
+  std::int64_t records = 0;
+  // The writes of one request, and those that have expired, are consecutive.
+  const auto first = std::ranges::find_if(partition.queue, matches);
+  auto last = first;
+  for (; last != partition.queue.end() && matches(*last); ++last) {
+    records += last->records;
+    if (is_unsent(*last)) --partition.unsent;
+    if (outcome == WriteOutcome::kCompleted && buffer_.limits_rate(step.now - last->at)) {
+      step.fx.facts.emplace_back(cluster::BufferLimitsRate{.client = client_, .key = buffer_.key()});
+    }
+    if (outcome == WriteOutcome::kCompleted && these_.acks == Acks::kNone && step.tracker.has_readers(index)) {
+      partition.unconfirmed.push_back(*last);
+    }
+    step.tracker.finished(step.now, client_, index, *last, outcome);
+  }
+  partition.queue.erase(first, last);
+  buffer_.remove(records);
+  if (outcome == WriteOutcome::kFailed) fail_records(step, records);
+  return records;
+}
+
 /// Returns whether any record has expired.
 bool Producers::expire(ClientStep& step, PartitionIndex index) {
-  Partition& partition = at(index);
-  std::int64_t expired = 0;
-  while (!partition.queue.empty() && partition.queue.front().at + config_.delivery_timeout <= step.now) {
-    expired += dequeue(partition);
-  }
-  if (expired == 0) return false;
-  reasons_.delivery_timed_out(index, step.fx);
-  fail_records(step, expired);
+  const auto has_expired = [&](const Write& write) { return write.at + config_.delivery_timeout <= step.now; };
+  if (at(index).queue.empty() || !has_expired(at(index).queue.front())) return false;
+  if (remove(step, index, WriteOutcome::kFailed, has_expired) == 0) return false;
+  reasons_.delivery_timed_out(index, step);
   return true;
 }
 
@@ -118,58 +160,122 @@ void Producers::detect_stall(ClientStep& step, PartitionIndex index) {
       cluster::PartitionStands{.client = client_, .partition = index.value(), .since = *partition.waiting_since});
 }
 
-void Producers::send(ClientStep& step) {
-  metadata_.refresh(step, connections_);  // before the requests below count as load, as in NetworkClient.poll
-  std::map<NodeId, ProduceRequest> requests;
-  for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    const PartitionIndex index(static_cast<std::int32_t>(i));
-    Partition& partition = partitions_[i];
-    if (partition.queue.empty() || partition.in_flight) continue;
-    const auto& [leader, epoch] = metadata_.leadership(index);
-    if (sends_at(index) > step.now) {
-      if (leader != kNobody) continue;
-      metadata_.want();
-      reasons_.leaderless(index, step.fx);
-      continue;
-    }
-    if (!connections_.connect(step, {leader})) {
-      metadata_.leader_unreachable(step.now);
-      continue;
-    }
-    std::int64_t records = 0;
-    for (const Written& written : partition.queue) records += written.records;
-    partition.in_flight = true;
-    partition.sent = partition.queue.size();
-    partition.tried = epoch;
-    if (std::exchange(partition.sent_to, leader) != leader) partition.pipelined_since.reset();
-    requests[leader].records.emplace_back(index, records);
-  }
-  for (auto& [leader, request] : requests) send_to(step, leader, std::move(request));
+/// Once the socket buffer is full, librdkafka forms no further request (queue.buffering.backpressure.threshold).
+bool Producers::has_room(NodeId broker) const {
+  const ProducePipeline& its = pipelines_.at(static_cast<std::size_t>(broker.value() - cluster::kFirstBroker));
+  return its.requests() < config_.batch.most_in_flight && its.bytes() < kSocketBufferBytes * these_.count;
 }
 
-void Producers::send_to(ClientStep& step, NodeId leader, ProduceRequest request) {
-  request.acks = these_.acks;
-  request.timeout = config_.ack_timeout;
-  Request sent{.broker = leader};
-  sent.partitions.reserve(request.records.size());
-  Time deadline = step.now + config_.response_timeout;
-  for (const auto& [index, records] : request.records) {
-    sent.partitions.push_back(index);
-    if (config_.is_java()) continue;
-    Partition& partition = at(index);
-    partition.pipelined_since = partition.pipelined_since.value_or(step.now);
-    // rd_kafka_ProduceRequest also limits the wait to the remaining time of the first record.
-    deadline = std::min({deadline, *partition.pipelined_since + config_.response_timeout,
-                         partition.queue.front().at + config_.delivery_timeout});
+/// Never, as long as the partition has no leader or has to wait for a response.
+Time Producers::sends_at(PartitionIndex index) const {
+  const Partition& partition = partitions_[static_cast<std::size_t>(index.value())];
+  const auto& [leader, epoch] = metadata_.leadership(index);
+  if (partition.unsent == 0 || leader == kNobody || !has_room(leader)) return kraft::kNever;
+  const auto oldest = std::ranges::find_if(partition.queue, is_unsent);
+  // The Java client keeps the order of a partition's batches (RecordAccumulator.shouldStopDrainBatchesForPartition).
+  const bool has_others_in_flight = partition.unsent < partition.queue.size();
+  if (config_.is_java() && has_others_in_flight && (oldest->retries > 0 || partition.sent_to != leader)) {
+    return kraft::kNever;
   }
+  const bool is_full = oldest->records == 0 || static_cast<std::int64_t>(partition.unsent) * size_.records >= batch_records_;
+  const Time lingers_until = is_full ? Time{} : oldest->at + config_.batch.linger;
+  return std::max(lingers_until, config_.leader_discovery && epoch > partition.tried ? Time{} : partition.retry_at);
+}
+
+void Producers::send(ClientStep& step) {
+  metadata_.refresh(step, connections_);  // before the requests below count as load, as in NetworkClient.poll
+  std::map<NodeId, std::vector<PartitionIndex>> ready;
+  for (std::int32_t i = 0; i < these_.partitions; ++i) {
+    const PartitionIndex index(i);
+    if (at(index).unsent == 0) continue;
+    const NodeId leader = metadata_.leadership(index).leader;
+    if (leader == kNobody) {
+      metadata_.want();
+      reasons_.leaderless(index, step);
+    } else if (sends_at(index) > step.now) {
+      continue;
+    } else if (ready.contains(leader) || connections_.connect(step, {leader})) {
+      ready[leader].push_back(index);
+    } else {
+      metadata_.leader_unreachable(step.now);
+    }
+  }
+  for (auto& [leader, partitions] : ready) drain(step, leader, partitions);
+}
+
+void Producers::drain(ClientStep& step, NodeId leader, std::vector<PartitionIndex>& ready) {
+  while (!ready.empty()) {
+    if (config_.is_java() || pipeline(leader).can_merge(std::ssize(ready))) {
+      send_request(step, leader, ready);
+    } else {
+      // rd_kafka_broker_produce_toppars begins with another partition each time, also when it finds nothing to send.
+      std::ranges::rotate(ready, ready.begin() + static_cast<std::ptrdiff_t>(rng_.below(ready.size())));
+      for (const PartitionIndex& index : ready) {
+        if (has_room(leader)) send_request(step, leader, {&index, 1});
+      }
+    }
+    std::erase_if(ready, [&](PartitionIndex index) { return sends_at(index) > step.now; });
+  }
+}
+
+/// A sampled write is not split if the real batches that it stands for would keep up with the rate.
+std::int64_t Producers::batch_limit(const Partition& partition, const ProducePipeline& pipeline) const {
+  if (pipeline.is_fast()) {
+    return std::max({size_.records, batch_records_, kMergedBatchBytes * these_.count / size_.record_bytes});
+  }
+  const bool keeps_up = partition.queue.size() == 1 &&
+                        cluster::scaled(pipeline.service_time().count(), size_.records, batch_records_) <
+                            these_.every.count();
+  return keeps_up ? size_.records : batch_records_;
+}
+
+std::pair<std::int64_t, Time> Producers::take_batch(PartitionIndex index, NodeId leader) {
+  Partition& partition = at(index);
+  partition.tried = metadata_.leadership(index).epoch;
+  partition.sent_to = leader;
+  const std::int64_t limit = batch_limit(partition, pipeline(leader));
+  auto write = std::ranges::find_if(partition.queue, is_unsent);
+  const Time oldest = write->at;
+  std::int64_t records = 0;
+  for (; write != partition.queue.end() && is_unsent(*write) && records < limit; ++write) {
+    if (const std::int64_t fits = limit - records; write->records > fits) {
+      Write head = *write;
+      head.records = fits;
+      write->records -= fits;
+      write->appended_at += fits;
+      write = partition.queue.insert(write, head);
+      ++partition.unsent;
+    }
+    write->request = connections_.next_id();
+    --partition.unsent;
+    records += write->records;
+  }
+  return {records, oldest};
+}
+
+void Producers::send_request(ClientStep& step, NodeId leader, std::span<const PartitionIndex> partitions) {
+  Request sent{.broker = leader};
+  sent.records.reserve(partitions.size());
+  Time deadline = step.now + config_.response_timeout;
+  for (const PartitionIndex index : partitions) {
+    const auto [records, oldest] = take_batch(index, leader);
+    sent.records.emplace_back(index, records);
+    sent.bytes += records * size_.record_bytes;
+    // rd_kafka_ProduceRequest also limits the wait to the remaining time of the first record.
+    if (!config_.is_java()) deadline = std::min(deadline, oldest + config_.delivery_timeout);
+  }
+  ProduceRequest request{.acks = these_.acks, .records = sent.records, .timeout = config_.ack_timeout};
+  const world::Stream stream{.bytes = these_.rate > 0 ? sent.bytes : 0, .spread = these_.every};
   if (these_.acks != Acks::kNone) {
-    requests_[connections_.send(step, {leader}, std::move(request), deadline)] = std::move(sent);
+    pipeline(leader).sent(step.now, sent.bytes);
+    const std::int64_t id = connections_.send(step, {leader}, std::move(request), deadline, stream);
+    requests_.emplace_hint(requests_.end(), id, std::move(sent));
     return;
   }
-  const std::int64_t id = connections_.send(step, {leader}, std::move(request), std::nullopt);
-  for (const PartitionIndex index : sent.partitions) {
+  const std::int64_t id = connections_.send(step, {leader}, std::move(request), std::nullopt, stream);
+  for (const PartitionIndex index : partitions) {
     at(index).last_sent = id;
-    release_sent(step, at(index));
+    remove(step, index, WriteOutcome::kCompleted, [&](const Write& write) { return write.request == id; });
   }
 }
 
@@ -181,93 +287,88 @@ void Producers::receive(ClientStep& step, Endpoint from, const Message& answer) 
   const auto request = requests_.extract(answer.id);
   if (const auto* metadata = get_if<MetadataResponse>(&answer.body)) {
     metadata_.answered(step, broker, *metadata);
-    if (!config_.is_java()) follow_leaders();
   } else if (response != nullptr && these_.acks == Acks::kNone) {
     for (const Produced& result : response->partitions) {
-      if (result.error != Error::kNone) reasons_.rejected(result.partition, broker, result.error, step.fx);
+      if (result.error != Error::kNone) reasons_.rejected(result.partition, broker, result.error, step);
     }
     connections_.close(step, from);
     fail(step, broker, Disconnect::kReset);
   } else if (response != nullptr && !request.empty()) {
-    const std::vector<PartitionIndex>& awaited = request.mapped().partitions;
-    for (const Produced& result : response->partitions) {
-      if (std::ranges::binary_search(awaited, result.partition)) produced(step, broker, result);
-    }
+    pipeline(broker).answered(step.now, request.mapped().bytes);
+    for (const Produced& result : response->partitions) produced(step, answer.id, request.mapped(), result);
   }
   check_timeouts(step);
   send(step);
 }
 
-/// librdkafka is not idempotent by default, so it sends to a new leader without waiting for the previous one.
-void Producers::follow_leaders() {
-  for (auto& [id, request] : requests_) {
-    const NodeId broker = request.broker;
-    std::erase_if(request.partitions, [&](PartitionIndex index) {
-      const NodeId leader = metadata_.leadership(index).leader;
-      if (leader == broker || leader == kNobody) return false;
-      at(index).in_flight = false;
-      return true;
-    });
-  }
-}
-
-void Producers::produced(ClientStep& step, NodeId broker, const Produced& result) {
-  Partition& partition = at(result.partition);
-  if (result.error != Error::kRequestTimedOut || partition.queue.size() == partition.sent) {
-    partition.pipelined_since.reset();
-  }
+void Producers::produced(ClientStep& step, std::int64_t id, const Request& request, const Produced& result) {
   if (result.error != Error::kNone) {
-    reasons_.rejected(result.partition, broker, result.error, step.fx);
+    reasons_.rejected(result.partition, request.broker, result.error, step);
     metadata_.take_hint(result.partition, result.error, result.now);
     // rd_kafka_handle_Produce_error retries these errors without a refresh.
     const bool names_no_other_leader = result.error == Error::kRequestTimedOut ||
                                        result.error == Error::kNotEnoughReplicas ||
                                        result.error == Error::kNotEnoughReplicasAfterAppend;
     if (config_.is_java() || !names_no_other_leader) metadata_.want();
-    return retry(step, result.partition);
+    return retry(step, result.partition, id);
   }
+  const std::int64_t sent = std::ranges::find(request.records, result.partition, &Batch::first)->second;
+  const std::int64_t records =
+      remove(step, result.partition, WriteOutcome::kCompleted, [&](const Write& write) { return write.request == id; });
   step.fx.acknowledged.push_back({.partition = result.partition,
                                   .epoch = result.now.epoch,
-                                  .from = result.from,
-                                  .records = sent_records(partition),
+                                  .from = result.from + (sent - records),  // the first may have expired meanwhile
+                                  .records = records,
                                   .acks = these_.acks});
-  release_sent(step, partition);
+  at(result.partition).acknowledged_by = request.broker;
+  at(result.partition).acknowledged_at = step.now;
   succeeded(step, result.partition);
 }
 
+void Producers::track(WriteTracker& tracker, std::int64_t request, PartitionIndex index, const PartitionLog& log,
+                      Offset from) {
+  std::deque<Write>& writes = these_.acks == Acks::kNone ? at(index).unconfirmed : at(index).queue;
+  auto write = std::ranges::find(writes, request, &Write::request);
+  for (; write != writes.end() && write->request == request; ++write) {
+    tracker.appended(index, log, from, *write, these_.acks);
+    from += write->records;
+  }
+}
+
 void Producers::appended(ClientStep& step, std::int64_t request, PartitionIndex index) {
-  if (request < at(index).last_appended) return;  // a later request overtook it
-  at(index).last_appended = request;
+  Partition& partition = at(index);
+  if (request < partition.last_appended) return;  // a later request overtook it
+  partition.last_appended = request;
+  std::deque<Write>& unconfirmed = partition.unconfirmed;
+  for (; !unconfirmed.empty() && unconfirmed.front().request <= request; unconfirmed.pop_front()) {
+    step.tracker.not_appended(step.now, index, unconfirmed.front(), WriteOutcome::kFailed);
+  }
   succeeded(step, index);
 }
 
-std::int64_t Producers::sent_records(const Partition& partition) {
-  std::int64_t records = 0;
-  for (std::size_t i = 0; i < partition.sent; ++i) records += partition.queue[i].records;
-  return records;
+std::int64_t Producers::draw_unreplicated(PartitionIndex index, NodeId leader, Time fetched, Duration fetch_cycle) {
+  if (these_.acks != Acks::kLeader || these_.rate == 0 || index.value() >= these_.partitions) return 0;
+  const Partition& partition = at(index);
+  const bool was_writing = partition.acknowledged_at + these_.every + kStallThreshold >= fetched;
+  if (partition.acknowledged_by != leader || !was_writing) return 0;
+  const Duration per_record = std::max(Duration(1), these_.every * these_.count / size_.records);  // of one producer
+  const std::int64_t records = std::min(batch_records_ / these_.count, config_.batch.linger / per_record + 1);
+  const BatchStream batches{.interval = std::max(Duration(1), per_record * records / these_.count), .records = records};
+  // The sampled writes themselves wait for a longer cycle.
+  return draw_unreplicated_records(batches, std::min(fetch_cycle, these_.every), rng_);
 }
 
-std::int64_t Producers::dequeue(Partition& partition) {
-  const std::int64_t records = partition.queue.front().records;
-  partition.queue.pop_front();
-  if (partition.sent > 0) --partition.sent;
-  if (records > 0) buffer_.remove();  // a probe takes no space
-  return records;
-}
-
-void Producers::dequeue_sent(Partition& partition) {
-  while (partition.sent > 0) dequeue(partition);
-  partition.in_flight = false;
-  partition.failures = 0;
-  partition.retries = 0;
-}
-
-void Producers::release_sent(ClientStep& step, Partition& partition) {
-  for (std::size_t i = 0; i < partition.sent; ++i) {
-    if (!buffer_.limits_rate(step.now - partition.queue[i].at)) continue;
-    step.fx.facts.emplace_back(cluster::BufferLimitsRate{.client = client_, .key = buffer_.key()});
+void Producers::add_pending(WriteTracker& tracker, Time now) const {
+  for (std::int32_t i = 0; i < these_.partitions; ++i) {
+    const Partition& partition = partitions_[static_cast<std::size_t>(i)];
+    const auto is_slow = [&](const Write& write) { return now - write.at >= cluster::kSlowRecord; };
+    for (const Write& write : partition.queue) {
+      if (is_slow(write)) tracker.finished(now, client_, PartitionIndex(i), write, WriteOutcome::kPending);
+    }
+    for (const Write& write : partition.unconfirmed) {
+      if (is_slow(write)) tracker.not_appended(now, PartitionIndex(i), write, WriteOutcome::kPending);
+    }
   }
-  dequeue_sent(partition);
 }
 
 void Producers::succeeded(ClientStep& step, PartitionIndex index) {
@@ -280,27 +381,24 @@ void Producers::succeeded(ClientStep& step, PartitionIndex index) {
   }
   // The backlog of one outage must not count as an outage per request.
   const bool has_backlog = partition.last_appended < partition.last_sent || !partition.queue.empty();
-  partition.waiting_since = has_backlog ? std::optional(now) : std::nullopt;
+  partition.waiting_since = has_backlog ? std::optional(now - lingered_ + config_.batch.linger) : std::nullopt;
 }
 
-/// The request with the partition's records has failed.
-void Producers::retry(ClientStep& step, PartitionIndex index) {
+/// The request with some of the partition's records has failed.
+void Producers::retry(ClientStep& step, PartitionIndex index, std::int64_t request) {
   Partition& partition = at(index);
-  if (partition.retries++ >= config_.retries) {
-    if (sent_records(partition) > 0) reasons_.retries_exhausted(index, step.fx);
-    fail_records(step, sent_records(partition));
-    dequeue_sent(partition);
+  const auto is_exhausted = [&](const Write& write) {
+    return write.request == request && write.retries >= config_.retries;
+  };
+  if (remove(step, index, WriteOutcome::kFailed, is_exhausted) > 0) reasons_.retries_exhausted(index, step);
+  std::int32_t failures = 0;
+  auto write = std::ranges::find(partition.queue, request, &Write::request);
+  for (; write != partition.queue.end() && write->request == request; ++write) {
+    failures = std::max(failures, write->retries++);
+    write->request = 0;
+    ++partition.unsent;
   }
-  partition.in_flight = false;
-  partition.retry_at = step.now + config_.backoff(partition.failures++);
-}
-
-/// Never, as long as nobody leads the partition.
-Time Producers::sends_at(PartitionIndex index) const {
-  const Partition& partition = partitions_[static_cast<std::size_t>(index.value())];
-  const auto& [leader, epoch] = metadata_.leadership(index);
-  if (leader == kNobody) return kraft::kNever;
-  return config_.leader_discovery && epoch > partition.tried ? Time{} : partition.retry_at;
+  partition.retry_at = std::max(partition.retry_at, step.now + config_.backoff(failures));
 }
 
 void Producers::connection_lost(ClientStep& step, Endpoint endpoint, Disconnect why) {
@@ -312,34 +410,39 @@ void Producers::connection_lost(ClientStep& step, Endpoint endpoint, Disconnect 
 
 void Producers::fail(ClientStep& step, NodeId broker, Disconnect why) {
   metadata_.failed(step, broker, why);
+  pipeline(broker).disconnected(step.now);
+  std::vector<bool> is_affected(partitions_.size());
+  std::vector<std::pair<PartitionIndex, std::int64_t>> failed;  // with their requests
+  std::erase_if(requests_, [&](const auto& request) {
+    if (request.second.broker != broker) return false;
+    for (const auto& [index, records] : request.second.records) {
+      failed.emplace_back(index, request.first);
+      is_affected[static_cast<std::size_t>(index.value())] = true;
+    }
+    return true;
+  });
   std::vector<PartitionIndex> affected;
-  for (std::int32_t i = 0; i < these_.partitions; ++i) {
-    const PartitionIndex index(i);
-    Partition& partition = at(index);
-    if (partition.sent_to == broker) partition.pipelined_since.reset();
-    const NodeId awaited = partition.in_flight ? partition.sent_to : metadata_.leadership(index).leader;
-    if (awaited == broker && (partition.in_flight || !partition.queue.empty())) affected.push_back(index);
+  for (std::size_t i = 0; i < partitions_.size(); ++i) {
+    const PartitionIndex index(static_cast<std::int32_t>(i));
+    if (is_affected[i] || (partitions_[i].unsent > 0 && metadata_.leadership(index).leader == broker)) {
+      affected.push_back(index);
+    }
   }
-  if (!affected.empty()) reasons_.disconnected(affected, broker, why, step.fx);
-  for (const PartitionIndex index : affected) {
-    if (at(index).in_flight) retry(step, index);
-  }
-  std::erase_if(requests_, [&](const auto& request) { return request.second.broker == broker; });
+  if (!affected.empty()) reasons_.disconnected(affected, broker, why, step);
+  for (const auto& [index, request] : failed) retry(step, index, request);
 }
 
 void Producers::crashed(ClientStep& step) {
   for (std::int32_t i = 0; i < these_.partitions; ++i) {
     Partition& partition = at(PartitionIndex(i));
-    partition.sent = partition.queue.size();
-    fail_records(step, sent_records(partition));
-    dequeue_sent(partition);
-    partition.pipelined_since.reset();
+    remove(step, PartitionIndex(i), WriteOutcome::kFailed, [](const Write&) { return true; });
     partition.waiting_since = partition.waiting_since.value_or(step.now);
     if (std::exchange(partition.stands, true)) continue;
     step.fx.facts.emplace_back(
         cluster::PartitionStands{.client = client_, .partition = i, .since = *partition.waiting_since});
   }
   requests_.clear();
+  std::ranges::fill(pipelines_, ProducePipeline{});
   connections_.clear();
   metadata_.restart();
   blocked_since_.reset();
@@ -354,7 +457,7 @@ Time Producers::wake_at() const {
     if (partition.queue.empty()) continue;
     wake = std::min(wake, partition.queue.front().at + config_.delivery_timeout);
     const PartitionIndex index(static_cast<std::int32_t>(i));
-    if (partition.in_flight || connections_.is_connecting({metadata_.leadership(index).leader})) continue;
+    if (partition.unsent == 0 || connections_.is_connecting({metadata_.leadership(index).leader})) continue;
     wake = std::min(wake, sends_at(index));
   }
   return wake;

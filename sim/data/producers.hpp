@@ -9,14 +9,18 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "core/base/periodic.hpp"
+#include "sim/cluster/write_size.hpp"
 #include "sim/data/client_metadata.hpp"
 #include "sim/data/client_reasons.hpp"
 #include "sim/data/message.hpp"
+#include "sim/data/produce_pipeline.hpp"
 #include "sim/data/producer_buffer.hpp"
+#include "sim/data/unreplicated_tail.hpp"
 #include "sim/engine/reseed.hpp"
 
 namespace kraftsim::data {
@@ -28,8 +32,16 @@ class Producers {
 
   /// The partition has its first leader.
   void created(Time now, PartitionIndex index);
-  /// A leader has appended the records of an acks=0 request. For measurement only: a real producer is not told.
+  // ---- for measurement only: a real producer is not told ----
+  /// The leader of the latest epoch has appended the request's records to this log.
+  void track(WriteTracker& tracker, std::int64_t request, PartitionIndex index, const PartitionLog& log, Offset from);
+  /// A leader has appended the records of an acks=0 request.
   void appended(ClientStep& step, std::int64_t request, PartitionIndex index);
+  /// Draws the records that the leader had acknowledged, and that a follower lacked which last fetched at that time.
+  [[nodiscard]] std::int64_t draw_unreplicated(PartitionIndex index, NodeId leader, Time fetched, Duration fetch_cycle);
+  /// Adds the records that have no outcome yet.
+  void add_pending(WriteTracker& tracker, Time now) const;
+
   void receive(ClientStep& step, Endpoint from, const Message& answer);
   void connection_lost(ClientStep& step, Endpoint endpoint, Disconnect why);
   void tick(ClientStep& step);
@@ -41,34 +53,33 @@ class Producers {
     kraft::reschedule(next_write_, "write", these_.every, now, next_run);
     metadata_.reschedule(now, next_run);
   }
-  void reseed(const engine::Reseed& reseed) { connections_.reseed(reseed); }
+  void reseed(const engine::Reseed& reseed) {
+    connections_.reseed(reseed);
+    reseed.apply(rng_);
+  }
 
  private:
-  struct Written {
-    Time at{};
-    std::int64_t records = 0;
-  };
   struct Partition {
-    std::deque<Written> queue;
-    bool in_flight = false;
-    std::size_t sent = 0;  // so many of the queue are in the request under way
+    std::deque<Write> queue;  // in order of time
+    std::size_t unsent = 0;   // of these
     NodeId sent_to = kNobody;
-    /// librdkafka sends later records behind a request that waits, so its oldest request on the connection is this old.
-    std::optional<Time> pipelined_since{};
     Time retry_at{};
     LeaderEpoch tried{-1};  // with the leader of that epoch; a newer one is tried at once (KIP-951)
-    int failures = 0;
-    std::int64_t retries = 0;  // of the records that were sent last; a failure to connect is none
     // ---- measurement ----
     Time expected_at = kraft::kNever;     // from then on records are written even if no leader was ever known
     std::optional<Time> waiting_since{};  // the first write that no success has followed
     std::int64_t last_sent = 0;           // acks=0: request ids
     std::int64_t last_appended = 0;
     bool stands = false;
+    NodeId acknowledged_by = kNobody;  // most recently
+    Time acknowledged_at{};
+    std::deque<Write> unconfirmed{};  // acks=0: sent, and not known to be appended
   };
+  using Batch = std::pair<PartitionIndex, std::int64_t>;  // its number of records
   struct Request {
     NodeId broker;
-    std::vector<PartitionIndex> partitions{};
+    std::vector<Batch> records{};
+    std::int64_t bytes = 0;
   };
 
   [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_[static_cast<std::size_t>(index.value())]; }
@@ -78,31 +89,41 @@ class Producers {
   void detect_stall(ClientStep& step, PartitionIndex index);
   void check_timeouts(ClientStep& step);
   [[nodiscard]] Time timeouts_checked_at() const;
-  void send_to(ClientStep& step, NodeId leader, ProduceRequest request);
-  void send(ClientStep& step);
-  void follow_leaders();
-  void produced(ClientStep& step, NodeId broker, const Produced& result);
-  void retry(ClientStep& step, PartitionIndex index);
+  [[nodiscard]] ProducePipeline& pipeline(NodeId broker) {
+    return pipelines_.at(static_cast<std::size_t>(broker.value() - cluster::kFirstBroker));
+  }
+  [[nodiscard]] bool has_room(NodeId broker) const;
   [[nodiscard]] Time sends_at(PartitionIndex index) const;
+  void send(ClientStep& step);
+  void drain(ClientStep& step, NodeId leader, std::vector<PartitionIndex>& ready);
+  [[nodiscard]] std::int64_t batch_limit(const Partition& partition, const ProducePipeline& pipeline) const;
+  /// Assigns the oldest records that wait to the next request. Returns their number and the time of the first.
+  std::pair<std::int64_t, Time> take_batch(PartitionIndex index, NodeId leader);
+  void send_request(ClientStep& step, NodeId leader, std::span<const PartitionIndex> partitions);
+  void produced(ClientStep& step, std::int64_t id, const Request& request, const Produced& result);
+  void retry(ClientStep& step, PartitionIndex index, std::int64_t request);
   void fail(ClientStep& step, NodeId broker, Disconnect why);
   void fail_records(ClientStep& step, std::int64_t records) const;
-  [[nodiscard]] static std::int64_t sent_records(const Partition& partition);
-  /// Removes the oldest write, and returns its number of records.
-  std::int64_t dequeue(Partition& partition);
-  void dequeue_sent(Partition& partition);
-  /// As `dequeue_sent`, for records that have not failed.
-  void release_sent(ClientStep& step, Partition& partition);
+  /// Removes the writes that match, with this outcome. Returns their number of records.
+  template <class Matches>
+  std::int64_t remove(ClientStep& step, PartitionIndex index, cluster::WriteOutcome outcome, Matches matches);
   void succeeded(ClientStep& step, PartitionIndex index);
 
   std::int32_t client_;
   cluster::DataClients these_;
   ClientConfig config_;
+  cluster::WriteSize size_;
+  std::int64_t batch_records_;  // of all these producers together
+  /// A write is dated this much earlier, so that a short linger.ms counts towards its latency without costing a timer.
+  Duration lingered_;
+  kraft::Rng rng_;
   ClientConnections connections_;
   ClientMetadata metadata_;
   ClientReasons reasons_;
   ProducerBuffer buffer_;
   std::vector<Partition> partitions_;  // by index
   std::map<std::int64_t, Request> requests_;
+  std::vector<ProducePipeline> pipelines_;  // by broker
   std::optional<Time> blocked_since_;  // the application waits for space for its present record
   Time last_woken_{};                  // the Java client's sender thread
   Time next_write_{};

@@ -269,6 +269,8 @@ void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluste
     ReplicaState& state = states.emplace_back(state_of(broker));
     state.in_isr = std::ranges::count(status.isr, broker) > 0;
     if (state.in_isr) state.throttle = 0;
+    state.in_sync_followers =
+        state.throttle == 0 || status.isr.empty() ? 0 : static_cast<std::int32_t>(status.isr.size()) - 1;
     state.under_min_isr = std::ssize(status.isr) < status.min_isr;
     if (std::exchange(state.leader, leader) != leader && leader != kNobody) {
       // What the new leader lacks is truncated everywhere. One that is down is replaced before anyone fetches from it.

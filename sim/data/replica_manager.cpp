@@ -16,6 +16,7 @@ using namespace std::chrono_literals;
 constexpr Duration kIsrRetry = 500ms;      // after a request to expand an ISR that has had no effect
 constexpr Duration kLeastFetchWait = 1ms;  // simulated time must advance, even on a network without latency
 constexpr Duration kStartupBackoff = 1s;   // the longest fetch backoff of a partition that is being created
+constexpr Duration kProbeWait = 250ms;     // of a fetch without partitions, as if a record were written so often
 
 bool contains(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
 
@@ -23,7 +24,19 @@ bool contains(const std::vector<NodeId>& nodes, NodeId node) { return std::range
 
 void ReplicaManager::start(Time now) {
   runs_ = true;
-  isr_check_at_ = now + config_.lag_time_max / 2;
+  if (!partitions_.empty()) isr_check_at_ = now + config_.lag_time_max / 2;
+  for (const NodeId leader : probed_) begin_probe(now, leader);
+}
+
+void ReplicaManager::begin_probe(Time now, NodeId leader) {
+  probed_.insert(leader);
+  if (!runs_) return;
+  Fetcher& fetcher = fetchers_.try_emplace(leader, Fetcher{.due = now}).first->second;
+  if (fetcher.id == 0 && fetcher.due == kraft::kNever) fetcher.due = now;
+}
+
+bool ReplicaManager::holds_fetch_of(NodeId follower) const {
+  return std::ranges::any_of(fetches_, [&](const DelayedFetch& fetch) { return fetch.from.node == follower; });
 }
 
 void ReplicaManager::end(std::optional<Time> lost_since) {
@@ -75,6 +88,9 @@ PartitionState ReplicaManager::as_it_can(const Partition& partition, PartitionSt
 }
 
 void ReplicaManager::set_behind(PartitionIndex partition, const std::vector<NodeId>& followers) {
+  if (const auto before = behind_.find(partition); before != behind_.end()) {
+    for (const NodeId follower : before->second) at(partition).copied_until[follower] = at(partition).log.end();
+  }
   if (followers.empty()) {
     behind_.erase(partition);
   } else {
@@ -183,6 +199,7 @@ bool ReplicaManager::is_caught_up(const Partition& partition, const Follower& fo
 /// smaller than it must be.
 void ReplicaManager::advance(Time now, Partition& partition) {
   if (is_held_by_min_isr(partition)) return;
+  const Offset before = partition.log.high_watermark();
   Offset committed = partition.log.end();
   for (const auto& [node, follower] : partition.followers) {
     if (follower.end >= committed) continue;
@@ -190,6 +207,7 @@ void ReplicaManager::advance(Time now, Partition& partition) {
     if (may_join || contains(partition.joining, node) || contains(partition.state.isr, node)) committed = follower.end;
   }
   partition.log.commit(committed);
+  if (committed > before) advanced_.emplace_back(static_cast<std::int32_t>(&partition - partitions_.data()));
 }
 
 void ReplicaManager::produce(Time now, const Caller& from, const Message& message, const ProduceRequest& request,
@@ -200,6 +218,7 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
                          .parts = {},
                          .deadline = now + request.timeout};
   delayed.parts.reserve(request.records.size());
+  fx.appended.reserve(request.records.size());
   for (const auto& [index, records] : request.records) {
     Partition& partition = at(index);
     DelayedProduce::Part& part = delayed.parts.emplace_back();
@@ -215,18 +234,18 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
       fx.writes_records = true;
       part.required = partition.log.end();
       if (request.acks != Acks::kAll) part.result = Error::kNone;
-      if (request.acks == Acks::kNone) fx.appended.push_back(index);
+      fx.appended.emplace_back(index, part.from);
       advance(now, partition);
     }
   }
   const auto failed = [](const DelayedProduce::Part& part) { return part.result != Error::kNone; };
-  if (request.acks != Acks::kNone || std::ranges::any_of(delayed.parts, failed))
-    produces_.push_back(std::move(delayed));
+  if (request.acks == Acks::kNone && std::ranges::none_of(delayed.parts, failed)) return;
+  if (!serve_produce(now, delayed, fx)) produces_.push_back(std::move(delayed));
 }
 
 /// DelayedProduce: an answer goes when all partitions of its request are settled, so that one partition whose follower
 /// is dead holds back the others.
-void ReplicaManager::serve_produces(Time now, Effects& fx) {
+bool ReplicaManager::serve_produce(Time now, DelayedProduce& delayed, Effects& fx) const {
   const auto settle = [&](DelayedProduce::Part& part) {
     const Partition& partition = at(part.partition);
     if (!leads(part.partition)) {
@@ -236,29 +255,31 @@ void ReplicaManager::serve_produces(Time now, Effects& fx) {
       part.result = enough ? Error::kNone : Error::kNotEnoughReplicasAfterAppend;
     }
   };
-  std::erase_if(produces_, [&](DelayedProduce& delayed) {
-    const bool late = now >= delayed.deadline;
-    bool settled = true;
-    for (DelayedProduce::Part& part : delayed.parts) {
-      if (!part.result) settle(part);
-      if (!part.result && late) part.result = Error::kRequestTimedOut;
-      settled = settled && part.result;
-    }
-    if (!settled) return false;
-    ProduceResponse response;
-    response.partitions.reserve(delayed.parts.size());
-    for (const DelayedProduce::Part& part : delayed.parts) {
-      Produced& produced = response.partitions.emplace_back();
-      produced.partition = part.partition;
-      produced.error = *part.result;
-      produced.from = part.from;
-      produced.now = at(part.partition).state.now;
-      if (*part.result == Error::kNone) produced.now.epoch = part.epoch;
-    }
-    fx.answers.emplace_back(delayed.from,
-                            Message{.id = delayed.id, .client = delayed.client, .body = std::move(response)});
-    return true;
-  });
+  const bool late = now >= delayed.deadline;
+  bool settled = true;
+  for (DelayedProduce::Part& part : delayed.parts) {
+    if (!part.result) settle(part);
+    if (!part.result && late) part.result = Error::kRequestTimedOut;
+    settled = settled && part.result;
+  }
+  if (!settled) return false;
+  ProduceResponse response;
+  response.partitions.reserve(delayed.parts.size());
+  for (const DelayedProduce::Part& part : delayed.parts) {
+    Produced& produced = response.partitions.emplace_back();
+    produced.partition = part.partition;
+    produced.error = *part.result;
+    produced.from = part.from;
+    produced.now = at(part.partition).state.now;
+    if (*part.result == Error::kNone) produced.now.epoch = part.epoch;
+  }
+  fx.answers.emplace_back(delayed.from,
+                          Message{.id = delayed.id, .client = delayed.client, .body = std::move(response)});
+  return true;
+}
+
+void ReplicaManager::serve_produces(Time now, Effects& fx) {
+  std::erase_if(produces_, [&](DelayedProduce& delayed) { return serve_produce(now, delayed, fx); });
 }
 
 /// Partition.maybeShrinkIsr, for all that it leads.
@@ -328,7 +349,7 @@ std::optional<EpochEnd> ReplicaManager::diverges(const FetchFrom& fetch) const {
   return end;
 }
 
-Fetched ReplicaManager::read(const FetchFrom& fetch, bool follower) const {
+Fetched ReplicaManager::read(const FetchFrom& fetch, NodeId follower) const {
   const Partition& partition = at(fetch.partition);
   const PartitionLog& log = partition.log;
   Fetched fetched{.partition = fetch.partition,
@@ -339,15 +360,23 @@ Fetched ReplicaManager::read(const FetchFrom& fetch, bool follower) const {
                   .now = partition.state.now,
                   .holds_back = false};
   if (fetched.error != Error::kNone) return fetched;
-  if (!follower) {
+  const auto limited = [&](Offset from, Offset to) {
+    if (fetch_limits_.empty()) return to;
+    return std::min(to, from + fetch_limits_[static_cast<std::size_t>(fetch.partition.value())]);
+  };
+  if (follower == kNobody) {
     if (fetch.offset > log.end()) fetched.diverging = EpochEnd{.epoch = log.last_epoch(), .end = log.end()};
-    fetched.records = log.read(fetch.offset, log.high_watermark());
+    fetched.records = log.read(fetch.offset, limited(fetch.offset, log.high_watermark()));
     fetched.holds_back = log.high_watermark() < log.end();
     fetched.under_min_isr = is_held_by_min_isr(partition);
     return fetched;
   }
   fetched.diverging = diverges(fetch);
-  if (!fetched.diverging) fetched.records = log.read(fetch.offset, log.end());
+  if (fetched.diverging) return fetched;
+  if (const auto copied = partition.copied_until.find(follower); copied != partition.copied_until.end()) {
+    fetched.copied = std::max<std::int64_t>(0, std::min(copied->second, log.end()) - fetch.offset);
+  }
+  fetched.records = log.read(fetch.offset, limited(fetch.offset + fetched.copied, log.end()));
   return fetched;
 }
 
@@ -371,7 +400,7 @@ bool ReplicaManager::serve_fetch(Time now, DelayedFetch& delayed, Effects& fx) c
   delayed.interim_at = now + request.interim_every;
   FetchResponse response{.interim = waits};
   response.partitions.reserve(request.partitions.size());
-  for (const FetchFrom& fetch : request.partitions) response.partitions.push_back(read(fetch, follower));
+  for (const FetchFrom& fetch : request.partitions) response.partitions.push_back(read(fetch, request.follower));
   fx.answers.emplace_back(delayed.from, Message{.id = delayed.request.id,
                                                 .client = delayed.request.client,
                                                 .body = std::move(response)});
@@ -386,6 +415,7 @@ void ReplicaManager::answer_metadata(const Caller& from, const Message& request,
 }
 
 void ReplicaManager::receive(Time now, const Caller& from, const Message& message, Effects& fx) {
+  const std::size_t advanced_before = advanced_.size();
   visit(kraft::overloaded{
                  [&](const ProduceRequest& request) { produce(now, from, message, request, fx); },
                  [&](const ApiVersionsRequest&) {
@@ -410,13 +440,14 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
                  [](const GroupResponse&) {},
              },
              message.body);
-  // A consumer's fetch changes no log, so the requests that already wait need no second look.
-  if (const auto* fetch = get_if<FetchRequest>(&message.body); fetch != nullptr && fetch->follower == kNobody) {
-    if (serve_fetch(now, fetches_.back(), fx)) fetches_.pop_back();
-    return;
+  // The requests that already wait need a second look only if a leader's log or high watermark has changed.
+  const bool has_advanced = advanced_.size() > advanced_before;
+  if (has_advanced) serve_produces(now, fx);
+  if (has_advanced || holds_alternative<ProduceRequest>(message.body)) {
+    serve_fetches(now, fx);
+  } else if (holds_alternative<FetchRequest>(message.body) && serve_fetch(now, fetches_.back(), fx)) {
+    fetches_.pop_back();
   }
-  serve_produces(now, fx);
-  serve_fetches(now, fx);
 }
 
 // ---- a follower ----
@@ -447,7 +478,8 @@ void ReplicaManager::fetch(Time now, NodeId leader, Effects& fx) {
   }
   if (request.partitions.empty()) {
     fetcher.due = kraft::kNever;  // until it follows there again
-    return;
+    if (!probed_.contains(leader)) return;
+    request.max_wait = kProbeWait;
   }
   // BrokerBlockingSender: replica.socket.timeout.ms limits the wait for the connection, request.timeout.ms the fetch.
   fetcher.id = ++last_id_;
@@ -514,12 +546,18 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
       for (const Run& run : result.records) append(now, partition, run.epoch, run.records);
       if (!result.records.empty()) fx.writes_records = true;
       partition.log.commit(result.high_watermark);
+      partition.fetched_at = now;
       partition.was_replicated = true;
     }
   }
   fetcher.asked.clear();
   fetcher = {.id = 0, .asked = std::move(fetcher.asked), .due = now};  // keeps the capacity for the next fetch
   fetch(now, leader, fx);
+}
+
+void ReplicaManager::stop_fetch_timer(NodeId leader, std::int64_t id) {
+  const auto fetcher = fetchers_.find(leader);
+  if (fetcher != fetchers_.end() && fetcher->second.id == id) fetcher->second.due = kraft::kNever;
 }
 
 void ReplicaManager::connection_lost(Time now, NodeId leader, Effects& fx) {

@@ -10,6 +10,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -37,13 +38,6 @@ struct PartitionState {
   std::int32_t min_insync = 0;  // min.insync.replicas of its topic or of all brokers; 0: nobody has set it there
 };
 
-/// The connection that brought a request.
-struct Caller {
-  NodeId node;
-  std::uint8_t channel = 0;
-  std::uint32_t generation = 0;
-};
-
 class ReplicaManager {
  public:
   struct Effects {
@@ -53,7 +47,7 @@ class ReplicaManager {
     /// The broker, which leads the partition, wants it to have this ISR.
     std::vector<std::pair<PartitionIndex, std::vector<NodeId>>> isrs{};
     std::vector<PartitionIndex> begun{};  // it begins to lead these in a new epoch
-    std::vector<PartitionIndex> appended{};  // by the acks=0 request that was received
+    std::vector<std::pair<PartitionIndex, Offset>> appended{};  // by the Produce request that was received, and where
     std::vector<cluster::Reason> reasons{};
     bool writes_records = false;  // as a leader or as a follower
   };
@@ -62,6 +56,8 @@ class ReplicaManager {
       : self_(self), config_(config), partitions_(partitions) {}
 
   void configure(const ReplicaConfig& config) { config_ = config; }
+  /// The most records of each partition in one Fetch response; empty: no limit.
+  void limit_fetches(std::vector<std::int64_t> limits) { fetch_limits_ = std::move(limits); }
   void start(Time now);
   /// The process is gone. `lost_since`: with the machine, and what was written since then.
   void end(std::optional<Time> lost_since);
@@ -73,10 +69,19 @@ class ReplicaManager {
   /// partition's records, and a leader ignores their fetches.
   void set_behind(PartitionIndex partition, const std::vector<NodeId>& followers);
 
+  /// Until `end_probe` it fetches from this broker even if it follows none of the partitions in use there.
+  void begin_probe(Time now, NodeId leader);
+  void end_probe(NodeId leader) { probed_.erase(leader); }
+  /// A Fetch request of this follower waits for records.
+  [[nodiscard]] bool holds_fetch_of(NodeId follower) const;
+  [[nodiscard]] bool runs() const { return runs_; }
+
   /// The broker has applied metadata that say this.
   void learn(Time now, PartitionIndex partition, const PartitionState& state, Effects& fx);
   void receive(Time now, const Caller& from, const Message& message, Effects& fx);
   void answer_metadata(const Caller& from, const Message& request, std::vector<NodeId> live_brokers, Effects& fx) const;
+  /// The response to its fetch has arrived, so the request cannot time out while the records wait to be appended.
+  void stop_fetch_timer(NodeId leader, std::int64_t id);
   /// Its own connection to a leader.
   void connection_lost(Time now, NodeId leader, Effects& fx);
   void tick(Time now, Effects& fx);
@@ -86,6 +91,11 @@ class ReplicaManager {
     kraft::reschedule(isr_check_at_, kIsrCheckTask, config_.lag_time_max / 2, now, next_run);
   }
   [[nodiscard]] const PartitionLog& log(PartitionIndex partition) const { return at(partition).log; }
+  /// The partitions whose high watermark it has advanced as their leader, since `forget_advanced`.
+  [[nodiscard]] const std::vector<PartitionIndex>& advanced() const { return advanced_; }
+  void forget_advanced() { advanced_.clear(); }
+  /// When it last fetched the partition successfully.
+  [[nodiscard]] Time fetched_at(PartitionIndex partition) const { return at(partition).fetched_at; }
   /// By the broker's own metadata.
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const { return at(partition).state.now; }
   [[nodiscard]] const std::vector<NodeId>& isr(PartitionIndex partition) const { return at(partition).state.isr; }
@@ -105,6 +115,8 @@ class ReplicaManager {
     bool is_offline = false;  // nobody can read it
     std::deque<std::pair<Time, Offset>> written{};  // when each end was reached, as far back as a power failure reaches
     bool was_replicated = false;  // it has led the partition, or fetched it successfully
+    Time fetched_at{};
+    std::map<NodeId, Offset> copied_until{};  // by followers, in a catch-up that the recovery model accounted for
     // ---- of the process ----
     PartitionState state{};
     Offset epoch_start{0};
@@ -162,12 +174,14 @@ class ReplicaManager {
   void advance(Time now, Partition& partition);
   void check_isrs(Time now, Effects& fx);
   void serve_produces(Time now, Effects& fx);
+  /// Returns whether the request is complete.
+  bool serve_produce(Time now, DelayedProduce& delayed, Effects& fx) const;
 
   void note_fetch(Time now, NodeId from, const FetchFrom& fetch, Effects& fx);
   [[nodiscard]] Error mistake_in(const FetchFrom& fetch) const;
   /// Where the follower's log parts from this one, if it does (KIP-595).
   [[nodiscard]] std::optional<EpochEnd> diverges(const FetchFrom& fetch) const;
-  [[nodiscard]] Fetched read(const FetchFrom& fetch, bool follower) const;
+  [[nodiscard]] Fetched read(const FetchFrom& fetch, NodeId follower) const;
   [[nodiscard]] bool has_news(const FetchFrom& fetch, bool follower) const;
   void serve_fetches(Time now, Effects& fx);
   /// Returns whether the request is complete.
@@ -185,6 +199,9 @@ class ReplicaManager {
   ReplicaConfig config_;
   std::vector<Partition> partitions_;  // by index
   std::map<PartitionIndex, std::vector<NodeId>> behind_;  // see set_behind
+  std::vector<std::int64_t> fetch_limits_;
+  std::vector<PartitionIndex> advanced_;
+  std::set<NodeId> probed_;
 
   // ---- the process ----
   bool runs_ = false;

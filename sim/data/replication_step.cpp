@@ -52,8 +52,9 @@ class RecoveryModel::Replication {
     std::int64_t in_sync_rate = 0;  // that they receive together, if produced to
     std::int64_t behind = 0;
     std::int64_t behind_rate = 0;
-    std::int64_t deepest = 0;   // backlog of one replica, in bytes
-    std::int64_t throttle = 0;  // the highest among the replicas that are behind; 0: none has one
+    std::int64_t deepest = 0;        // backlog of one replica, in bytes
+    std::int64_t throttle = 0;       // the highest among the replicas that are behind; 0: none has one
+    std::int64_t throttle_used = 0;  // by the in-sync followers of those partitions
     std::vector<std::size_t> resources{};
   };
   struct Resource {
@@ -67,7 +68,7 @@ class RecoveryModel::Replication {
     bool is_blocked = false;    // in some of its partitions
     std::int64_t slowest = -1;  // nanoseconds that its slowest transfer needs
   };
-  enum BrokerResource : std::uint8_t { kInbound, kOutbound, kDisk, kThrottle, kPerBroker };
+  enum BrokerResource : std::uint8_t { kInbound, kOutbound, kDisk, kThrottle, kLeaderThrottle, kPerBroker };
 
   static std::size_t index_of(const Broker& broker) {
     return static_cast<std::size_t>(broker.id.value() - cluster::kFirstBroker);
@@ -123,6 +124,7 @@ class RecoveryModel::Replication {
         transfer.behind += cohort.count();
         transfer.behind_rate += rate_of(cohort);
         transfer.throttle = std::max(transfer.throttle, state.throttle);
+        transfer.throttle_used += rate_of(cohort) * state.in_sync_followers;
         transfer.deepest = std::max(transfer.deepest, state.lag / kMillibytesPerByte);
       } else if (state.must_catch_up()) {
         Progress& progress = count_backlog(follower, cohort);
@@ -184,6 +186,7 @@ class RecoveryModel::Replication {
           {.broker = broker.id,
            .what = {.kind = Kind::kFollowerDisk, .bandwidth = is_stalled ? 0 : disk_bandwidth(world_, broker)}});
       resources_.push_back({.broker = broker.id, .what = {.kind = Kind::kThrottle}});
+      resources_.push_back({.broker = broker.id, .what = {.kind = Kind::kThrottle, .leader = broker.id}});
     }
     for (Transfer& transfer : transfers_) {
       transfer.resources = {resource_of(*transfer.follower, kInbound), resource_of(*transfer.follower, kDisk)};
@@ -194,16 +197,23 @@ class RecoveryModel::Replication {
       }
       const std::int64_t load = transfer.is_produced_to ? transfer.in_sync_rate : 0;
       for (const std::size_t resource : transfer.resources) resources_[resource].load += load;
-      if (transfer.throttle > 0) {  // follower.replication.throttled.rate
-        transfer.resources.push_back(resource_of(*transfer.follower, kThrottle));
-        std::int64_t& limit = resources_[transfer.resources.back()].what.bandwidth;
-        limit = std::max(limit, transfer.throttle);
-      }
+      if (transfer.throttle > 0) add_throttles(transfer);
       // Older records than the leader's page cache holds are read from its disk.
       if (cluster::scaled(transfer.deepest, transfer.leader->replicas) > model_.spec_->page_cache) {
         transfer.resources.push_back(resource_of(*transfer.leader, kDisk));
       }
     }
+  }
+
+  /// A reassignment sets follower.replication.throttled.rate and leader.replication.throttled.rate. The leader does not
+  /// delay in-sync followers, but their fetches use up its quota (ReplicaManager.shouldLeaderThrottle).
+  void add_throttles(Transfer& transfer) {
+    for (const std::size_t index :
+         {resource_of(*transfer.follower, kThrottle), resource_of(*transfer.leader, kLeaderThrottle)}) {
+      transfer.resources.push_back(index);
+      resources_[index].what.bandwidth = std::max(resources_[index].what.bandwidth, transfer.throttle);
+    }
+    if (transfer.is_produced_to) resources_[transfer.resources.back()].load += transfer.throttle_used;
   }
 
   /// Each fetcher thread has its own connection, and each partition belongs to one thread.
@@ -257,6 +267,7 @@ class RecoveryModel::Replication {
       Broker& broker = model_.at(resource.broker);
       cluster::Bottleneck what = resource.what;
       if (what.kind == Kind::kFollowerDisk) what.bandwidth = broker.disk_bandwidth;
+      if (what.kind == Kind::kThrottle) continue;
       if (resource.load <= what.bandwidth || std::exchange(broker.is_overloaded, true)) continue;
       model_.step_.facts.emplace_back(broker.id,
                                       cluster::ReplicationOverloaded{.bottleneck = what, .needed = resource.load});

@@ -180,7 +180,7 @@ void KraftCluster::forget_last_event() {
 
 void KraftCluster::handle(const world::Happening& happening) {
   forget_last_event();
-  if (data_->exists() && data_->handle(*this, happening)) return settle_data();
+  if (data_->is_active() && data_->handle(*this, happening)) return settle_data();
   const auto at = [&](NodeId id, auto&& act) {
     if (id == cluster::kClientNode) return client_handle(happening);
     touched_ = index_of(id);

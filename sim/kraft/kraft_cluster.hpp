@@ -68,6 +68,11 @@ class KraftCluster final : public cluster::ControlPlane {
   void handle(const world::Happening& happening) override;
   void submit(const cluster::Operation& operation) override;
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
+  void probe_replication() override { data_->probe_replication(*world_); }
+  void measure_writes_from(kraft::Time from) override { data_->measure_from(from); }
+  [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics() const override {
+    return data_->write_statistics(world_->now());
+  }
   [[nodiscard]] std::span<const cluster::DataClients> data_clients() const override {
     return spec_->workload.data_clients;
   }

@@ -7,6 +7,7 @@
 
 #include "sim/measure/catalogue/lower_bounds.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
+#include "sim/measure/catalogue/tables.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
 #include "sim/measure/watched_faults.hpp"
 #include "sim/measure/waves.hpp"
@@ -18,8 +19,9 @@ std::string expectation_text(const Expectation& expected) {
   if (expected.no_alert) return "no alert " + line(*expected.no_alert);
   if (expected.metric.empty())
     return expected.verdict + " within " + kraft::line(expected.within) + " after the last fault";
-  if (expected.most) return expected.metric + " at most " + std::to_string(*expected.most);
-  std::string text = expected.metric + " p" + std::to_string(expected.quantile_millionths / 10'000);
+  const std::string subject = expected.metric + (expected.entry.empty() ? "" : " of clients:" + expected.entry);
+  if (expected.most) return subject + " at most " + std::to_string(*expected.most);
+  std::string text = subject + " p" + std::to_string(expected.quantile_millionths / 10'000);
   if (const auto tenths = expected.quantile_millionths % 10'000 / 1'000) text += "." + std::to_string(tenths);
   if (expected.above) text += " above " + kraft::line(*expected.above);
   if (expected.below) text += " below " + kraft::line(*expected.below);
@@ -27,6 +29,22 @@ std::string expectation_text(const Expectation& expected) {
 }
 
 namespace {
+
+/// The latency of a record that failed. It exceeds every limit.
+constexpr std::int64_t kFailedRecord = Duration::max().count();
+
+std::vector<measure::Sample> samples_of_clients(const measure::Metric& metric, std::optional<std::int32_t> client,
+                                                const measure::Measures& measures) {
+  std::vector<measure::Sample> samples;
+  const std::size_t rows = measure::table_per(metric.per).rows(measures);
+  for (std::size_t row = 0; row < rows; ++row) {
+    const std::optional<measure::Sample> sample = metric.sample(measures, row);
+    if (!sample || (client && metric.client(measures, row) != *client)) continue;
+    const bool has_failed = metric.failed != nullptr && metric.failed(measures, row);
+    samples.push_back(has_failed ? measure::Sample{.value = kFailedRecord} : *sample);
+  }
+  return samples;
+}
 
 /// "it fires at 21.0 s and stands for 4.0 s; the value is 0".
 std::string expectation_text(const measure::Alerts& alerts, const measure::AlertRule& rule, Duration every,
@@ -140,7 +158,8 @@ std::vector<measure::Sample> samples_for(const Expectation& expected, const meas
   const measure::Metric* metric = measure::find_metric(expected.metric);
   ENSURE(metric != nullptr, "the reader lets no other metric pass");
   if (missing_input(*metric, measures)) return {};
-  std::vector<measure::Sample> samples = metric->observed(measures);
+  std::vector<measure::Sample> samples =
+      metric->client != nullptr ? samples_of_clients(*metric, expected.client, measures) : metric->observed(measures);
   if (samples.empty() || !is_lower_bound(*metric, measures)) return samples;
   if (metric->per == "run" || hidden_by(measures, metric->subject)) {
     for (measure::Sample& sample : samples) sample.open = true;
@@ -163,6 +182,10 @@ ExpectationResult judge_bounds(const Expectation& expected, std::span<const meas
   } else {
     const measure::Range range = *all.quantile_range(expected.quantile_millionths);
     result.held = is_within(range, expected);
+    if (range.low == kFailedRecord) {
+      result.observed = "the record at that rank failed";
+      return result;
+    }
     result.observed_ns = range.low;
     result.lower_bound = range.sample().open;
     if (result.lower_bound) result.observed = "> " + measure::about(Duration(range.low));

@@ -14,10 +14,12 @@ namespace kraftsim::scenario {
 namespace {
 
 /// Only the samples that are still growing are open, and not all those of a run that has faults ahead of it.
-std::vector<measure::Sample> samples_so_far(const measure::Metric& metric, const measure::Measures& measures) {
+std::vector<measure::Sample> samples_so_far(const measure::Metric& metric, const measure::Measures& measures,
+                                            std::optional<std::int32_t> client = {}) {
   std::vector<measure::Sample> samples;
   const std::size_t rows = measure::table_per(metric.per).rows(measures);
   for (std::size_t row = 0; row < rows; ++row) {
+    if (client && metric.client(measures, row) != *client) continue;
     const std::optional<measure::Sample> sample = metric.sample(measures, row);
     if (sample) samples.push_back({.value = sample->value, .open = sample->open && metric.so_far(measures, row)});
   }
@@ -60,7 +62,7 @@ bool FailureEnd::threatens(const Expectation& limit) const {
   const measure::Metric* const metric = measure::find_metric(limit.metric);
   if (metric == nullptr) return false;  // the time to recover counts from the end of the faults
   if (!grows_while_open(*metric)) return false;
-  const ExpectationResult so_far = judge_bounds(limit, samples_so_far(*metric, measures_));
+  const ExpectationResult so_far = judge_bounds(limit, samples_so_far(*metric, measures_, limit.client));
   return !so_far.held && so_far.lower_bound;
 }
 

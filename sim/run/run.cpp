@@ -2,6 +2,7 @@
 //
 // A run's time 0 is when the cluster is ready (every broker serves, the initial topics exist) plus the warm-up; studies
 // of the Raft papers begin at the very start, with fresh timers. Faults and workload are events like any other.
+#include "sim/measure/client_latencies.hpp"
 #include "sim/run/runner.hpp"
 
 #include <algorithm>
@@ -160,6 +161,8 @@ void Run::begin() {
   began_ = start;
   ends_at_ = start + scenario_->duration;
   recorder_.begin(start);
+  plane_->measure_writes_from(start);
+  plane_->probe_replication();
   world.age_lookups(start, spec_->uptime);
   // Connections that are in regular use but happen to be idle then are reopened in the rest of the warm-up.
   world.age_connections(world.now() + (start - world.now()) / 2, spec_->uptime);
@@ -344,12 +347,15 @@ void Run::due(Due what, std::size_t value) {
     case Due::kFault:
       if (const cluster::Injected* injected = strokes_.strike(value, *plane_, recorder_)) {
         note_links(injected->cuts);
+        if (cluster::degrades_until_healed(injected->action)) plane_->probe_replication();
         supervisor_.fault_injected(*injected, plane_->world());
       }
       break;
     case Due::kWatch: watch(); break;
     case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_).cuts); break;
-    case Due::kFaultToggle: note_links(strokes_.toggle(value, *plane_, recorder_).cuts); return;
+    case Due::kFaultToggle:
+      note_links(strokes_.toggle(value, *plane_, recorder_).cuts);
+      return plane_->probe_replication();
     case Due::kSupervisor: supervisor_.timer_fired(value, *plane_, recorder_); return;
     case Due::kPageCache: return;  // page caches are updated after every Due
     case Due::kPause: pauses_.strike(value, plane_->world()); return;
@@ -469,6 +475,8 @@ RunResult Run::result() const {
     measure::Recording recording = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short,
                                                     strokes_.watchers().results(*plane_, recorder_));
     recording.facts.partition_changes = partition_changes_.results(*plane_);
+    recording.facts.writes = plane_->write_statistics();
+    measure::add_write_statistics(recording.facts.writes, recording.measures.end, recording.measures.data);
     recording.measures.disks = plane_->disk_usage();
     if (began_) measure::add_pending_propagations(plane_->unpropagated(), *began_, recording.measures);
     measure::note_stopped_load(spec_->workload, recording.measures);

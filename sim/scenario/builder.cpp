@@ -512,8 +512,13 @@ class Builder {
       if (expected.over_sweep && !view.has("metric")) {
         view.wrong(problems_, "over", "expected \"run\", got \"sweep\": only a metric can be bounded over a sweep");
       }
+      if (view.has("clients") && !view.has("metric")) {
+        view.wrong(problems_, "clients", R"("clients" applies only to a limit on a "metric")");
+      }
       if (view.has("metric")) {
+        const std::size_t first = scenario_.expect.size();
         bounds(view, expected);
+        apply_to_clients(view, first, scenario_, problems_);
       } else if (view.has("no_alert")) {
         expected.no_alert = read_alert_rule(view.object("no_alert"), problems_);
         scenario_.expect.push_back(expected);

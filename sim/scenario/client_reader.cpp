@@ -10,6 +10,7 @@
 #include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -98,7 +99,8 @@ std::vector<cluster::DataClients> data_clients_of(const ClientsEntry& entry, std
                                  .library = library_of(view),
                                  .commit = reads ? commit_of(view) : OffsetCommit::kNone,
                                  .rate = view.rate("rate").value_or(0),
-                                 .record_size = view.size("record_size").value_or(kDefaultRecordSize)};
+                                 .record_size = view.size("record_size").value_or(kDefaultRecordSize),
+                                 .samples_classes = !view.has("partitions")};
     if (view.has("rack")) clients.rack = view.text("rack");
     clients.config = release_defaults(clients, release, mode);
     if (clients.count > 0) both.push_back(std::move(clients));
@@ -155,6 +157,49 @@ void add_offsets_topic(const ObjectView& root, Scenario& scenario, Problems& pro
                            .name = std::string(cluster::kOffsetsTopic),
                            .is_implicit = true,
                            .is_counted = replication <= keys::kMinInsyncReplicas.number(spec.brokers.front().config)});
+  }
+}
+
+void apply_to_clients(const ObjectView& view, std::size_t first, Scenario& scenario, Problems& problems) {
+  const measure::Metric* const metric = measure::find_metric(view.text("metric"));
+  if (metric == nullptr || scenario.clusters.empty()) return;
+  if (metric->clients == measure::ClientRole::kNone) {
+    if (!view.has("clients")) return;
+    return view.wrong(problems, "clients", fmt::format("'{}' is not measured for each clients entry", metric->name));
+  }
+  if (view.has("most") && view.text("over") == "sweep") {
+    view.wrong(problems, "over", fmt::format(R"(expected "run", because '{}' cannot be added up)", metric->name));
+  }
+  const bool reads = metric->clients == measure::ClientRole::kConsumers;
+  const bool needs_acks = !reads && metric->unit == measure::Unit::kNanoseconds;
+  const std::vector<cluster::DataClients>& all = scenario.clusters.front().workload.data_clients;
+  std::vector<std::string> names;
+  std::vector<std::int32_t> chosen;
+  for (std::int32_t client = 0; client < std::ssize(all); ++client) {
+    const cluster::DataClients& these = all[static_cast<std::size_t>(client)];
+    if (these.reads != reads || (needs_acks && these.acks == cluster::Acks::kNone)) continue;
+    names.push_back(these.name);
+    if (!view.has("clients") || view.text("clients") == these.name) chosen.push_back(client);
+  }
+  if (chosen.empty()) {  // without "clients", the expectation stays, and has no sample
+    if (!view.has("clients")) return;
+    const char* const role = reads        ? "consumers"
+                             : needs_acks ? "producers that wait for acknowledgements"
+                                          : "producers";
+    const std::string known = names.empty() ? "; there is none" : fmt::format(" ({})", fmt::join(names, ", "));
+    return view.wrong(
+        problems, "clients",
+        fmt::format("expected the name of a clients entry with {}{}, got '{}'", role, known, view.text("clients")));
+  }
+  const std::vector<Expectation> stated(scenario.expect.begin() + static_cast<std::ptrdiff_t>(first),
+                                        scenario.expect.end());
+  scenario.expect.resize(first);
+  for (const std::int32_t client : chosen) {
+    for (Expectation expected : stated) {
+      expected.client = client;
+      if (names.size() > 1) expected.entry = all[static_cast<std::size_t>(client)].name;
+      scenario.expect.push_back(std::move(expected));
+    }
   }
 }
 

@@ -33,4 +33,7 @@ void check_clients(const ObjectView& scenario, Problems& problems);
 /// To be called last: the recovery model and the partitions of clients leave an implicit topic out.
 void add_offsets_topic(const ObjectView& root, Scenario& scenario, Problems& problems);
 
+/// Replaces the expectations from `first` on, which `view` states, by one for each clients entry that they apply to.
+void apply_to_clients(const ObjectView& view, std::size_t first, Scenario& scenario, Problems& problems);
+
 }  // namespace kraftsim::scenario

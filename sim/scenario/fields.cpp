@@ -479,7 +479,8 @@ ObjectType connection() {
            .what = "Linux's tcp_syn_linear_timeouts. With the default of 4, a SYN is retransmitted after 1, 2, 3, 4, "
                    "5, 7 and 11 s. Use 0 for kernels before 6.5: after 1, 3, 7 and 15 s."},
           {.name = "retransmission_timeout", .kind = Kind::kDuration, .min = 1,
-           .what = "Initial retransmission timeout, which doubles with each retry. Defaults to 240ms."},
+           .what = "Minimum retransmission timeout. The round trip is added to it, and the sum doubles with each "
+                   "timeout. Defaults to 208ms."},
           {.name = "retransmission_timeout_max", .kind = Kind::kDuration, .min = 1,
            .what = "Maximum retransmission timeout. Defaults to 120s."},
           {.name = "close_after_kill", .kind = Kind::kDuration,
@@ -661,8 +662,7 @@ std::vector<ObjectType> workload_objects() {
             .what = "Interval between a producer's records. This is also the resolution of outage measurements."},
            produce_rate_field(),
            {.name = "record_size", .kind = Kind::kSize, .min = 1, .max = 1'000'000'000,
-            .what = "Size of the records that make up `rate`; 1kB by default. Only librdkafka's "
-                    "queue.buffering.max.messages depends on it."},
+            .what = "Size of the records that make up `rate`; 1kB by default. Counts of records depend on it."},
            {.name = "consumers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
             .what = "Number of consumers. Together they read every partition in use."},
            {.name = "commit", .kind = Kind::kChoice, .choices = {"auto", "sync"},
@@ -671,7 +671,8 @@ std::vector<ObjectType> workload_objects() {
                     "no group coordinator."},
            {.name = "partitions", .kind = Kind::kInteger, .fallback = "24", .min = 1, .max = kMostPartitionsInUse,
             .what = "Number of partitions that these producers and consumers use, starting with the first partition of "
-                    "the initial topics."},
+                    "the initial topics. If it is not stated, they also use one partition per broker of each "
+                    "combination of replication factor and min.insync.replicas."},
            {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kClient,
             .what = "Producer and consumer configuration keys of the library, such as request.timeout.ms for java or "
                     "socket.timeout.ms for librdkafka (`kraftsim list config`)."},
@@ -721,6 +722,9 @@ std::vector<ObjectType> expectation_objects() {
           {.name = "over", .kind = Kind::kChoice, .choices = {"run", "sweep"}, .fallback = "run",
            .what = "The samples that a metric's bounds apply to: those of each run, or those of all seeds of a sweep "
                    "together."},
+          {.name = "clients",
+           .what = "The name of the clients entry that a limit on produce_latency, end_to_end_latency, "
+                   "failed_writes_ppm or consumer_lag applies to. By default every entry must meet it."},
       },
       .one_of = {{"metric", "no_alert", "verdict"}}};
   for (const std::string_view quantile : {"min", "p50", "p90", "p95", "p99", "p99.9", "max"}) {

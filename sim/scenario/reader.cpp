@@ -9,6 +9,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
+#include "sim/cluster/sampled_partitions.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/scenario/builder.hpp"
 #include "sim/scenario/built_in.hpp"
@@ -100,6 +101,7 @@ Scenario assemble(const Value& root, const Value* surroundings, const std::strin
   const ObjectView view(object_type("scenario"), &root, {}, root.place);
   read_partition_changes(view, options.side_files, scenario, problems);
   add_offsets_topic(view, scenario, problems);
+  for (cluster::ClusterSpec& spec : scenario.clusters) cluster::sample_every_class(spec);
   if (scenario.name.empty()) scenario.name = path == kStandardInput ? "stdin" : file.stem().string();
   scenario.path = path;
   return scenario;

@@ -37,6 +37,8 @@ struct Expectation {
   std::string verdict;                         // "live"
   Duration within{};                           // after the last fault has ended
   bool over_sweep = false;                     // evaluated on the samples of all seeds together, not on each run
+  std::optional<std::int32_t> client{};        // of a metric of each clients entry: the index in Workload::data_clients
+  std::string entry{};                         // its name, if the text has to tell it from others
 };
 
 /// What a file that was written for one run says of it: `replay` takes the seed from here and compares the outcome.

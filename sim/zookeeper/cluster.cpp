@@ -190,7 +190,7 @@ void ZookeeperCluster::forget_last_event() {
 
 void ZookeeperCluster::handle(const world::Happening& happening) {
   forget_last_event();
-  if (data_->exists() && data_->handle(*this, happening)) return settle_data();
+  if (data_->is_active() && data_->handle(*this, happening)) return settle_data();
   Effects& fx = event_effects_;
   fx.clear();
   visit(overloaded{
@@ -459,7 +459,8 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   }
   // KafkaServer.startup opens the port after the registration.
   if (const auto broker = brokers_.find(node); broker != brokers_.end() && !broker->second.is_down()) {
-    world_->set_listening(node, broker->second.has_started());
+    world_->set_listening(node, broker->second.has_started() && !broker->second.is_closing());
+    if (broker->second.is_closing()) data_->stop_serving(*world_, node);
   }
   set_timer(node, wake);
   if (fx.applied != Zxid{}) {

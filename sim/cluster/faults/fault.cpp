@@ -110,6 +110,12 @@ Span span_of(const FaultAction& action) { return Length(action).value; }
 
 Duration length(const FaultAction& action) { return span_of(action).fixed(); }
 
+bool degrades_until_healed(const FaultAction& action) {
+  const auto is_any = [&]<class... Faults>() { return (holds_alternative<Faults>(action) || ...); };
+  return is_any.operator()<PartitionFault, CutFault, FlakyFault, BadLinkFault, SlowCpuFault, SlowDiskFault,
+                           DnsFailureFault>();
+}
+
 bool breaks_durability(const FaultAction& action) {
   return visit(
       [](const auto& fault) {

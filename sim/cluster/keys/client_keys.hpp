@@ -45,6 +45,42 @@ inline constexpr Declaration kMaxBlock{
                  "Java: a send() that is blocked by a full buffer for this long fails its record."}},
 };
 
+inline constexpr Declaration kLinger{
+    .name = "linger.ms",
+    .type = Type::kMilliseconds,
+    .purpose = Purpose::kBatching,
+    .default_value = 5,
+    .min = 0,
+    .max = 900'000,
+    .uses = {Use{Component::kClient,
+                 "How long a producer waits for more records before it sends a batch that is not "
+                 "full."}},
+    .history = {DefaultChange{"KIP-1030", "4.0", 0, "A Java producer waits 5 ms for more records instead of none."}},
+};
+
+inline constexpr Declaration kBatchSize{
+    .name = "batch.size",
+    .type = Type::kBytes,
+    .purpose = Purpose::kBatching,
+    .default_value = 16'384,
+    .min = 1,
+    .max = kIntMax,
+    .uses = {Use{Component::kClient,
+                 "The most bytes of one partition in a Produce request. The default of librdkafka is 1,000,000."}},
+};
+
+inline constexpr Declaration kMaxInFlight{
+    .name = "max.in.flight.requests.per.connection",
+    .type = Type::kCount,
+    .purpose = Purpose::kBatching,
+    .default_value = 5,
+    .min = 1,
+    .max = 1'000'000,
+    .uses = {Use{Component::kClient,
+                 "The most Produce requests that wait for one broker's response. The default of librdkafka is "
+                 "1,000,000."}},
+};
+
 inline constexpr Declaration kDefaultApiTimeout{
     .name = "default.api.timeout.ms",
     .type = Type::kMilliseconds,

@@ -1,0 +1,91 @@
+// The part of DataPlane that simulates replication for the availability of all partitions.
+//
+// While the link between two brokers or either of them is impaired, and until their fetchers have recovered, each
+// fetches from the other whether or not clients use their partitions. Healthy pairs cost nothing.
+#include <cstdint>
+
+#include "sim/cluster/channels.hpp"
+#include "sim/cluster/write_size.hpp"
+#include "sim/data/data_plane.hpp"
+
+namespace kraftsim::data {
+namespace {
+
+/// A replicated write passes two disks and two links, so shorter delays of each cannot add up to a stall.
+constexpr Duration kHarmlessDelay = kStallThreshold / 4;
+
+bool is_slow(const world::World& world, NodeId broker, std::int64_t bytes_per_second) {
+  const Duration excess = world.at_its_pace(broker, cluster::kRequestCpu) - cluster::kRequestCpu;
+  return excess >= (bytes_per_second > 0 ? Duration(1) : cluster::kShortestServiceTime) ||
+         world.disk(broker).longest_append() >= kHarmlessDelay;
+}
+
+bool is_impaired(const world::World& world, NodeId from, NodeId to, std::int64_t bytes_per_second) {
+  constexpr std::int64_t kSmallestWindow = 65'536;  // the default of replica.socket.receive.buffer.bytes
+  const world::LinkCondition link = world.link_condition(from, to);
+  const std::int64_t in_flight = cluster::scaled(bytes_per_second, 2 * link.latency.count(), cluster::kNanosPerSecond);
+  const bool is_narrow =
+      link.bandwidth_bytes_per_s > 0 && link.bandwidth_bytes_per_s < 2 * bytes_per_second + kSmallestWindow;
+  return world.is_cut(from, to) || link.unreachable || link.loss_millionths > 0 ||
+         link.tail_latency >= kHarmlessDelay || is_narrow || 2 * in_flight >= kSmallestWindow;
+}
+
+}  // namespace
+
+/// It may be true in vain, because only the simulated fetches decide whether there is an outage.
+bool DataPlane::may_delay_replication(const world::World& world, NodeId one, NodeId other) const {
+  const std::int64_t rate = traffic_.bytes_per_second() / std::ssize(brokers_);
+  return is_slow(world, one, rate) || is_slow(world, other, rate) || is_impaired(world, one, other, rate) ||
+         is_impaired(world, other, one, rate);
+}
+
+void DataPlane::probe_replication(world::World& world) {
+  for (auto one = brokers_.begin(); one != brokers_.end(); ++one) {
+    for (auto other = std::next(one); other != brokers_.end(); ++other) {
+      if (!may_delay_replication(world, one->first, other->first)) continue;
+      begin_probe(world, one->first, other->first);
+      begin_probe(world, other->first, one->first);
+    }
+  }
+}
+
+void DataPlane::begin_probe(world::World& world, NodeId follower, NodeId leader) {
+  Broker& leading = brokers_.at(leader);
+  if (leading.monitor.watches(follower)) return;
+  has_probed_ = true;
+  leading.monitor.watch(follower);
+  Broker& following = brokers_.at(follower);
+  following.replicas.begin_probe(world.local_now(follower), leader);
+  if (!following.is_serving()) return;
+  world.set_timer({follower, kThread}, following.wake_at());
+  if (!leading.is_serving()) return;
+  world.assume_connected(follower, leader, cluster::channel::kReplicaFetch);
+  if (!leading.replicas.holds_fetch_of(follower)) leading.monitor.awaits(follower, world.local_now(leader));
+  world.set_timer({leader, kThread}, leading.wake_at());
+}
+
+void DataPlane::end_probe_if_healthy(const world::World& world, NodeId follower, NodeId leader) {
+  FetchMonitor& monitor = brokers_.at(leader).monitor;
+  if (!monitor.watches(follower) || may_delay_replication(world, follower, leader)) return;
+  monitor.fetched(follower, facts_);
+  monitor.forget(follower);
+  brokers_.at(follower).replicas.end_probe(leader);
+}
+
+void DataPlane::probe_arrived(const world::World& world, NodeId follower, NodeId leader) {
+  FetchMonitor& monitor = brokers_.at(leader).monitor;
+  if (!monitor.watches(follower)) return;
+  monitor.fetched(follower, facts_);
+  end_probe_if_healthy(world, follower, leader);
+}
+
+/// The wait includes the leader's append, and the follower's unless the response has records for it to append.
+void DataPlane::probe_answered(const world::World& world, NodeId follower, NodeId leader, const Message& response) {
+  Broker& leading = brokers_.at(leader);
+  if (!leading.monitor.watches(follower) || leading.replicas.holds_fetch_of(follower)) return;
+  Duration appends = leading.requests.draw_append(world);
+  if (appends_of(response) == 0) appends += brokers_.at(follower).requests.draw_append(world);
+  leading.monitor.awaits(follower, world.local_now(leader) - appends);
+}
+
+}  // namespace kraftsim::data

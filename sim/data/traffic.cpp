@@ -1,0 +1,70 @@
+// Each fetcher thread has its own connection, so their windows add up.
+#include "sim/data/traffic.hpp"
+
+#include <algorithm>
+
+#include "sim/cluster/write_size.hpp"
+#include "sim/data/client_effects.hpp"
+
+namespace kraftsim::data {
+
+Traffic::Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::DataClients>& clients,
+                 std::size_t partitions) {
+  for (const cluster::DataClients& each : clients) {
+    if (!each.reads && each.rate > 0) spread_ = std::max(spread_, each.every);
+  }
+  if (spread_ == kraft::Duration{}) return;
+  if (spec.recovery) thread_latency_ = spec.recovery->thread_latency;
+  for (const cluster::NodeSpec& broker : spec.brokers) brokers_[broker.id] = cluster::recovery_config(broker.config);
+  for (std::int32_t index = 0; index < static_cast<std::int32_t>(partitions); ++index) {
+    std::int64_t records = 0;  // in a thousand seconds
+    std::int64_t bytes = 0;
+    for (const cluster::DataClients& each : clients) {
+      if (each.reads || index >= each.partitions) continue;
+      const cluster::WriteSize size = cluster::write_size(each);
+      const std::int64_t own =
+          std::max<std::int64_t>(1, cluster::scaled(size.records, 1000 * cluster::kNanosPerSecond, each.every.count()));
+      records = std::min(records + own, cluster::kSaturated);
+      bytes = std::min(bytes + cluster::scaled(own, size.record_bytes), cluster::kSaturated);
+    }
+    partitions_.push_back({.record_bytes = records == 0 ? cluster::kSmallRecordBytes : bytes / records,
+                           .bytes_per_second = bytes / 1000});
+    bytes_per_second_ = std::min(bytes_per_second_ + bytes / 1000, cluster::kSaturated);
+  }
+}
+
+void Traffic::configure(NodeId broker, const cluster::ConfigValues& config) {
+  if (!partitions_.empty()) brokers_[broker] = cluster::recovery_config(config);
+}
+
+/// A simulated fetch stands for all the real ones since the previous sample, so it also carries what was written
+/// meanwhile.
+std::vector<std::int64_t> Traffic::fetch_limits() const {
+  constexpr std::int64_t kMostBytes = 1 << 20;  // replica.fetch.max.bytes and max.partition.fetch.bytes
+  std::vector<std::int64_t> limits;
+  limits.reserve(partitions_.size());
+  for (const Partition& partition : partitions_) {
+    const std::int64_t written =
+        cluster::scaled(partition.bytes_per_second, (spread_ + kFetchInterval).count(), cluster::kNanosPerSecond);
+    limits.push_back(std::max<std::int64_t>(1, (kMostBytes + written) / partition.record_bytes));
+  }
+  return limits;
+}
+
+world::PayloadRef Traffic::response(NodeId from, NodeId to, Message&& message) const {
+  const auto* const fetched = partitions_.empty() ? nullptr : get_if<FetchResponse>(&message.body);
+  if (fetched == nullptr || fetched->partitions.empty()) return kraft::share<Payload>(std::move(message));
+  world::Stream stream{.bytes = header_bytes(message), .spread = spread_, .thread_latency = thread_latency_};
+  for (const Fetched& each : fetched->partitions) {
+    std::int64_t records = -each.copied;
+    for (const Run& run : each.records) records += run.records;
+    stream.bytes += records * partitions_[static_cast<std::size_t>(each.partition.value())].record_bytes;
+  }
+  if (const auto follower = brokers_.find(to); follower != brokers_.end()) {
+    const std::int64_t threads = std::min<std::int64_t>(follower->second.fetchers, std::ssize(fetched->partitions));
+    stream.window = threads * std::min(follower->second.receive_window(), brokers_.at(from).send_window());
+  }
+  return kraft::share<Payload>(std::move(message), stream);
+}
+
+}  // namespace kraftsim::data

@@ -1,0 +1,43 @@
+// Traffic: the bytes that the records of the partitions in use stand for, from the rates of the producers.
+// A log counts records, so all records of a partition have the mean size of those that are written to it.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include <boost/container/flat_map.hpp>
+
+#include "sim/cluster/recovery_costs.hpp"
+#include "sim/data/message.hpp"
+
+namespace kraftsim::data {
+
+/// Without a stated rate it is empty, and messages keep their own small size.
+class Traffic {
+ public:
+  Traffic() = default;
+  /// `clients` use the first of `partitions`.
+  Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::DataClients>& clients, std::size_t partitions);
+
+  void configure(NodeId broker, const cluster::ConfigValues& config);
+  /// Of all producers together.
+  [[nodiscard]] std::int64_t bytes_per_second() const { return bytes_per_second_; }
+  /// The most records of each partition in one Fetch response; empty if there is no limit.
+  [[nodiscard]] std::vector<std::int64_t> fetch_limits() const;
+  /// A broker's response. That to a follower is limited by the socket buffers of both.
+  [[nodiscard]] world::PayloadRef response(NodeId from, NodeId to, Message&& message) const;
+
+ private:
+  struct Partition {
+    std::int64_t record_bytes = 0;
+    std::int64_t bytes_per_second = 0;
+  };
+
+  std::vector<Partition> partitions_;
+  std::int64_t bytes_per_second_ = 0;
+  kraft::Duration spread_{};  // the longest interval of producers with a rate
+  kraft::Duration thread_latency_{};
+  boost::container::flat_map<NodeId, cluster::RecoveryConfig> brokers_;
+};
+
+}  // namespace kraftsim::data
