@@ -277,6 +277,17 @@ class Run(Concluded):
         from .plots import plot_run
         return plot_run(self, in_seconds("from_s", from_s), in_seconds("to_s", to_s), width)
 
+    def plot_latency(self, *, width: float = 7.0) -> Axes:
+        """Plots `produce_latency` and `end_to_end_latency` of each clients entry over time, with the faults shaded.
+
+        - width: the figure's width in inches.
+
+        Returns the first Matplotlib Axes; the data are in `tables.client_latency`. Raises ImportError if Matplotlib is
+        not installed, and ValueError if the run measured no latency.
+        """
+        from .latency_plot import plot_latency
+        return plot_latency(self, width)
+
     def to_html(self) -> str:
         """Returns the self-contained HTML report that `kraftsim run --html` writes. If the run was started with
         `trace=True`, the report includes every event and its cause.

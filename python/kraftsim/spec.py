@@ -206,6 +206,9 @@ ClientConfig = TypedDict("ClientConfig", {
     "metadata.recovery.rebootstrap.trigger.ms": int,
     "client.leader.discovery": int | bool,
     "socket.connection.setup.timeout.ms": int,
+    "linger.ms": int,
+    "batch.size": int,
+    "max.in.flight.requests.per.connection": int,
     "buffer.memory": int,
     "max.block.ms": int,
     "session.timeout.ms": int,
@@ -596,7 +599,8 @@ class Connection(SpecObject):
       to `setup_timeout` if that is longer.
     - syn_linear_timeouts: Linux's tcp_syn_linear_timeouts. With the default of 4, a SYN is retransmitted after 1,
       2, 3, 4, 5, 7 and 11 s. Use 0 for kernels before 6.5: after 1, 3, 7 and 15 s.
-    - retransmission_timeout: Initial retransmission timeout, which doubles with each retry. Defaults to 240ms.
+    - retransmission_timeout: Minimum retransmission timeout. The round trip is added to it, and the sum doubles
+      with each timeout. Defaults to 208ms.
     - retransmission_timeout_max: Maximum retransmission timeout. Defaults to 120s.
     - close_after_kill: Time from a crash until the kernel closes the process's connections. It frees the memory
       first. Defaults to 0s.
@@ -830,6 +834,8 @@ class Expectation(SpecObject):
     - coordination: The metadata mode that the expectation applies to. Defaults to all modes of the scenario.
     - over: The samples that a metric's bounds apply to: those of each run, or those of all seeds of a sweep
       together. Default: "run".
+    - clients: The name of the clients entry that a limit on produce_latency, end_to_end_latency, failed_writes_ppm
+      or consumer_lag applies to. By default every entry must meet it.
     - min: Bounds on this quantile.
     - p50: Bounds on this quantile.
     - p90: Bounds on this quantile.
@@ -846,9 +852,10 @@ class Expectation(SpecObject):
     - after: The event from which `within` is measured. Default: "last_fault".
     """
 
-    metric: Literal["controller_failover", "detected", "pre_vote", "candidate", "session_expired", "ephemeral_deleted", "elected", "established", "writable", "state_loaded", "active", "last_broker_told", "brokers_served", "election_latency", "epochs", "split_votes", "failovers", "commit_latency", "commit_lingered", "commit_leader_durable", "commit_replicated", "metadata_propagation", "operation_latency", "operations_ok", "operations_failed", "admin_changes_failed", "commit_latency_before", "commit_latency_during", "commit_latency_after", "unavailable_controller", "unavailable_controller_longest", "unavailable_changes", "unavailable_changes_longest", "write_gap", "unavailable_partitions_longest", "unavailable_partitions_most", "unavailable_acks_all_longest", "partitions_with_loss", "unavailable_writing_longest", "unavailable_reading_longest", "records_lost", "records_failed", "group_rebalances", "records_reread", "unavailable_offset_commits_longest", "reassignment", "brokers_fenced", "heartbeats_found", "forwarding_found", "fenced_after", "back_after", "shutdown", "voters_behind", "sessions_expired", "connects_per_second", "zookeeper_writes", "zookeeper_write_latency", "zookeeper_write_gap", "ensemble_failover", "metadata_lost", "log_recovery", "catch_up", "supervisor_restarts", "probe_kills", "metadata_disk_peak_bytes", "metadata_disk_time_to_full", "rolling_restart_duration", "rolling_restarts_incomplete", "zookeeper_behind", "topics_lost", "unavailable_commits"] | None = None
+    metric: Literal["controller_failover", "detected", "pre_vote", "candidate", "session_expired", "ephemeral_deleted", "elected", "established", "writable", "state_loaded", "active", "last_broker_told", "brokers_served", "election_latency", "epochs", "split_votes", "failovers", "commit_latency", "commit_lingered", "commit_leader_durable", "commit_replicated", "metadata_propagation", "operation_latency", "operations_ok", "operations_failed", "admin_changes_failed", "commit_latency_before", "commit_latency_during", "commit_latency_after", "unavailable_controller", "unavailable_controller_longest", "unavailable_changes", "unavailable_changes_longest", "write_gap", "unavailable_partitions_longest", "unavailable_partitions_most", "unavailable_acks_all_longest", "partitions_with_loss", "unavailable_writing_longest", "unavailable_reading_longest", "records_lost", "records_failed", "produce_latency", "end_to_end_latency", "failed_writes_ppm", "consumer_lag", "group_rebalances", "records_reread", "unavailable_offset_commits_longest", "reassignment", "brokers_fenced", "heartbeats_found", "forwarding_found", "fenced_after", "back_after", "shutdown", "voters_behind", "sessions_expired", "connects_per_second", "zookeeper_writes", "zookeeper_write_latency", "zookeeper_write_gap", "ensemble_failover", "metadata_lost", "log_recovery", "catch_up", "supervisor_restarts", "probe_kills", "metadata_disk_peak_bytes", "metadata_disk_time_to_full", "rolling_restart_duration", "rolling_restarts_incomplete", "zookeeper_behind", "topics_lost", "unavailable_commits"] | None = None
     coordination: Literal["kraft", "zookeeper", "migration"] | None = None
     over: Literal["run", "sweep"] | None = None
+    clients: str | None = None
     min: Bound | None = None
     p50: Bound | None = None
     p90: Bound | None = None
@@ -1119,14 +1126,14 @@ class Clients(Workload):
     - rate: Total rate at which these producers write, such as "10MB/s", spread evenly over all partitions of the
       initial topics. The rates of several groups add up. It fills the producers' buffers during an outage, and
       turns the recovery model on.
-    - record_size: Size of the records that make up `rate`; 1kB by default. Only librdkafka's
-      queue.buffering.max.messages depends on it.
+    - record_size: Size of the records that make up `rate`; 1kB by default. Counts of records depend on it.
     - consumers: Number of consumers. Together they read every partition in use. Default: 0.
     - commit: Makes the consumers a consumer group, which commits its offsets periodically (auto) or after every
       poll, before the next (sync). By default they assign their partitions themselves, and need no group
       coordinator.
     - partitions: Number of partitions that these producers and consumers use, starting with the first partition of
-      the initial topics. Default: 24.
+      the initial topics. If it is not stated, they also use one partition per broker of each combination of
+      replication factor and min.insync.replicas. Default: 24.
     - config: Producer and consumer configuration keys of the library, such as request.timeout.ms for java or
       socket.timeout.ms for librdkafka (`kraftsim list config`).
     - zookeeper_sessions: Number of ZooKeeper sessions of clients other than brokers. Ignored in KRaft mode.

@@ -121,6 +121,9 @@ class Timeline(Mapping[str, Table]):
     unavailable: Table
     clients: Table
     client_stalls: Table
+    client_latency: Table
+    produce_quantiles: Table
+    end_to_end_quantiles: Table
     commits: Table
     propagations: Table
     migration: Table

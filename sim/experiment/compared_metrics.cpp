@@ -39,12 +39,16 @@ measure::Metrics default_metrics(const std::vector<Summary>& sides) {
       shown.push_back(metric);
     }
   }
-  const measure::Metrics latencies = measure::latency_metrics();
-  const auto is_of_writes = [&](const measure::Metric* latency) {
-    const auto has_samples = [&](const Summary& side) { return !why_missing(side, *latency); };
-    return latency->per == "operation" && std::ranges::any_of(sides, has_samples);
+  const auto has_samples = [&](const measure::Metric* latency) {
+    return std::ranges::any_of(sides, [&](const Summary& side) { return !why_missing(side, *latency); });
   };
-  if (std::ranges::any_of(latencies, is_of_writes)) shown.insert(shown.end(), latencies.begin(), latencies.end());
+  const measure::Metrics latencies = measure::latency_metrics();
+  const bool has_metadata_writes = std::ranges::any_of(
+      latencies, [&](const measure::Metric* latency) { return latency->per == "operation" && has_samples(latency); });
+  for (const measure::Metric* latency : latencies) {
+    const bool is_of_records = latency->clients != measure::ClientRole::kNone;
+    if (is_of_records ? has_samples(latency) : has_metadata_writes) shown.push_back(latency);
+  }
   return shown;
 }
 

@@ -26,7 +26,7 @@ template <class Struct> struct KeptMembers;
 
 KRAFTSIM_KEPT(check::KnownBugHit, name, summary, invariant, detail, first_at, count, affects_safety);
 KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config, name, rack, library, commit, rate,
-              record_size);
+              record_size, samples_classes, class_partitions);
 KRAFTSIM_KEPT(cluster::DiskUsage, node, capacity, peak_bytes, filled, full_after, bounded_at, log_bytes_per_hour,
               snapshot_bytes, segment_bytes, held_by_segment);
 KRAFTSIM_KEPT(cluster::GateWait, node, before_restart, from, to, obstacle);
@@ -39,9 +39,12 @@ KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses, contr
               longest_at_least);
 KRAFTSIM_KEPT(measure::AvailabilitySample, at, partitions);
 KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at);
-KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors, impacts, stalls);
+KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors, impacts, stalls,
+              produce_latencies, end_to_end_latencies, intervals);
+KRAFTSIM_KEPT(measure::LatencyQuantiles, client, end, latency, outcome);
+KRAFTSIM_KEPT(measure::LatencyInterval, client, from, to, completed, pending, failed, mean, longest, peak_lag);
 KRAFTSIM_KEPT(measure::ClientImpact, longest, open, partitions, failed, rebalances, reread, commits_longest,
-              commits_open);
+              commits_open, records, pending, undelivered, blocked, peak_lag);
 KRAFTSIM_KEPT(measure::ClientStall, client, partition, leader, from, length, open);
 KRAFTSIM_KEPT(measure::Entry, at, kind, nodes, text, cause, duration, reasons, open, client, count, total, faults,
               obstructions, planned, visibility);

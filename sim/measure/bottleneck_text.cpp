@@ -27,7 +27,9 @@ std::string bottleneck_text(const cluster::Bottleneck& bottleneck, cluster::Nami
     case Limit::kLeaderNetwork: return fmt::format("the network interface of {} ({})", leader, rate);
     case Limit::kFollowerDisk: return fmt::format("its disk ({})", rate);
     case Limit::kLeaderDisk: return fmt::format("the disk of {} ({})", leader, rate);
-    case Limit::kThrottle: return fmt::format("the throttle of the reassignment ({})", rate);
+    case Limit::kThrottle:
+      return fmt::format("the throttle of the reassignment ({}){}", rate,
+                         leader.empty() ? "" : " on " + leader + ", which also counts the in-sync followers");
     case Limit::kNoLeader:
       return leader.empty() ? "those partitions have no leader" : "their leader, " + leader + ", is unavailable";
     case Limit::kLeaderUnreachable: return "it cannot reach " + leader;

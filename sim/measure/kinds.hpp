@@ -86,7 +86,8 @@ struct KindDescriptor {
   ROW(kCommitsUnavailable, "offset_commits_unavailable", "consumers could not commit offsets", 1, kNothing)     \
   ROW(kPartitionChange, "partition_change", "reassignment or leader election requested", 2, kNothing)           \
   ROW(kReassignment, "reassignment", "outcome of a reassignment", 4, kNothing)                                  \
-  ROW(kAcksAllUnavailable, "acks_all_unavailable", "partitions unable to acknowledge acks=all", 2, kNothing)
+  ROW(kAcksAllUnavailable, "acks_all_unavailable", "partitions unable to acknowledge acks=all", 2, kNothing)    \
+  ROW(kClientsSlow, "clients_slow", "slow producers or consumers", 2, kNothing)
 
 #define KRAFTSIM_KIND_ENUMERATOR(kind, ...) kind,
 enum class Kind : std::uint8_t {

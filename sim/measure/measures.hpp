@@ -15,6 +15,7 @@
 #include "sim/cluster/disk_usage.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/cluster/write_statistics.hpp"
 #include "sim/measure/availability/availability.hpp"
 #include "sim/measure/entry.hpp"
 #include "sim/measure/gaps/gap.hpp"
@@ -196,6 +197,36 @@ struct ClientImpact {
   std::int64_t reread = 0;  // records
   Duration commits_longest{};
   bool commits_open = false;
+  // ---- the records that were written from time 0 on: by these producers, or for these consumers ----
+  std::int64_t records = 0;    // except those that were only just written at the end
+  std::int64_t pending = 0;    // of these, neither completed nor failed
+  std::int64_t undelivered = 0;  // of these, failed; for consumers also lost
+  std::int64_t blocked = 0;    // not written, because the producers' buffers were full
+  std::int64_t peak_lag = 0;   // of consumers
+};
+
+/// The latencies of one set of clients are kept as this many quantiles, at equal distances. The last is the maximum.
+inline constexpr std::int32_t kLatencyQuantiles = 1000;
+
+/// Consecutive quantiles with the same value. A failed record ranks above all others, and a pending one by its age.
+struct LatencyQuantiles {
+  std::int32_t client = 0;
+  std::int32_t end = 0;  // the row after the last of them, counted over all clients of that role
+  Duration latency{};    // a lower bound, unless the record completed
+  cluster::WriteOutcome outcome{};
+};
+
+/// The records that were written in one interval: by the producers of an entry, or for its consumers.
+struct LatencyInterval {
+  std::int32_t client = 0;
+  Time from{};
+  Time to{};
+  std::int64_t completed = 0;
+  std::int64_t pending = 0;
+  std::int64_t failed = 0;
+  Duration mean{};
+  Duration longest{};
+  std::int64_t peak_lag = 0;
 };
 
 /// What producers and consumers went through.
@@ -208,6 +239,9 @@ struct Data {
   std::map<std::string, std::int64_t> errors; // that were answered by another try, by Kafka's name
   std::vector<ClientImpact> impacts;          // by client; results that release 0.4.0 or older has saved have none
   std::vector<ClientStall> stalls;
+  std::vector<LatencyQuantiles> produce_latencies;
+  std::vector<LatencyQuantiles> end_to_end_latencies;
+  std::vector<LatencyInterval> intervals;
   /// Some of the clients write, or read.
   [[nodiscard]] bool has(bool readers) const;
 };

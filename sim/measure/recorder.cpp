@@ -2,35 +2,25 @@
 #include "sim/measure/recorder.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "core/base/check.hpp"
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/recovery_spec.hpp"
 #include "sim/measure/availability/tracker.hpp"
 #include "sim/measure/gaps/severe_delay.hpp"
 
 namespace kraftsim::measure {
-
-namespace {
-
-/// Faults that stay in effect if the scenario gives them no duration.
-bool degrades_until_healed(const std::optional<cluster::FaultAction>& action) {
-  const auto is_any = [&]<class... Faults>() { return (holds_alternative<Faults>(*action) || ...); };
-  return action && is_any.operator()<cluster::PartitionFault, cluster::CutFault, cluster::FlakyFault,
-                                     cluster::BadLinkFault, cluster::SlowCpuFault, cluster::SlowDiskFault,
-                                     cluster::DnsFailureFault>();
-}
-
-}  // namespace
 
 Recorder::Recorder(const cluster::ClusterSpec& spec)
     : command_(spec), failovers_(spec), availability_(std::in_place, spec), causes_(spec),
       knows_disks_(spec.kraft_version > 0) {
   inputs_.coordination = spec.coordination;
   inputs_.clients = spec.workload.data_clients;
-  for (const cluster::LinkSpec& each : spec.links) {
-    inputs_.note_bandwidth(each.from, each.to, each.link.bandwidth_bytes_per_s);
-  }
+  std::int64_t rate = 0;
+  for (const cluster::DataClients& each : inputs_.clients) rate += each.reads ? 0 : each.rate;
+  inputs_.clients_carry_rate = spec.recovery && spec.recovery->produce_rate == rate;
   inputs_.models_recovery = spec.recovery != nullptr;
   inputs_.reassigns = std::ranges::count(spec.workload.partition_changes, cluster::PartitionChange::Kind::kReassign,
                                          &cluster::PartitionChange::kind) > 0;
@@ -57,22 +47,17 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
 }
 
 void Recorder::note_slow_configuration(const cluster::ClusterSpec& spec) {
-  if (delays_severely(spec.link)) {
-    inputs_.has_slow_quorum_network = spec.coordinators.size() > 1;
-    if (brokers_.size() > 1) inputs_.behind_slow_links = brokers_;
-  }
+  inputs_.has_slow_quorum_network = delays_severely(spec.link) && spec.coordinators.size() > 1;
   for (const auto& [from, to, link] : spec.links) {
-    if (!delays_severely(link)) continue;
-    presence_.set_slow({from, to}, true);
-    if (!cluster::is_broker(from) || !cluster::is_broker(to)) continue;
-    inputs_.behind_slow_links.insert(inputs_.behind_slow_links.end(), {from, to});
+    if (delays_severely(link)) presence_.set_slow({from, to}, true);
   }
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
     for (const cluster::NodeSpec& node : *nodes) {
-      if (!delays_severely(node.disk)) continue;
-      presence_.set_slow(node.id, true);
-      if (cluster::is_broker(node.id)) inputs_.with_slow_disks.push_back(node.id);
+      if (delays_severely(node.disk)) presence_.set_slow(node.id, true);
     }
+  }
+  for (const cluster::NodeSpec& broker : spec.brokers) {
+    if (limits_severely(broker.disk.bandwidth_bytes_per_s)) inputs_.with_slow_disks.push_back(broker.id);
   }
 }
 
@@ -120,13 +105,8 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
       if (cluster::is_broker(node)) availability_->storage_lost(node, LossCause::kPowerLoss, at);
     }
   }
-  if (inputs_.faults.back().lasts || degrades_until_healed(fault.action)) ++standing_;
+  if (inputs_.faults.back().lasts || cluster::degrades_until_healed(fault.action)) ++standing_;
   if (effects.sets == world::Mechanism::kDiskStall) stall(fault.nodes, true, at);
-  if (const auto* const bad_link = get_if<cluster::BadLinkFault>(&fault.action)) {
-    for (const auto& [link, damage] : fault.damages) {
-      inputs_.note_bandwidth(link.first, link.second, bad_link->damage.bandwidth_bytes_per_s);
-    }
-  }
   if (delays_severely(fault.action)) {
     for (const auto& [link, damage] : fault.damages) inputs_.faults.back().slow_links.push_back(link);
     set_slow(inputs_.faults.back(), true, at);

@@ -207,6 +207,14 @@ template <> void Recorder::on(const Observation&, const cluster::BufferLimitsRat
   inputs_.small_buffer = inputs_.small_buffer.value_or(limit);
 }
 
+template <> void Recorder::on(const Observation& observation, const cluster::FetcherStalled& stall) {
+  availability_->fetcher_changed({stall.follower, stall.leader}, observation.at - stall.waited, observation.at);
+}
+
+template <> void Recorder::on(const Observation& observation, const cluster::FetcherResumed& resumed) {
+  availability_->fetcher_changed({resumed.follower, resumed.leader}, std::nullopt, observation.at);
+}
+
 template <> void Recorder::on(const Observation& observation, const cluster::GroupChanged& change) {
   groups_.update(change, observation.at);
 }

@@ -35,6 +35,7 @@ struct Facts {
   Time end{};
   std::vector<GroupOutage> groups{};
   std::vector<PartitionChangeResult> partition_changes{};
+  std::vector<cluster::WriteStatistics> writes{};  // by client
 };
 
 struct Recording {

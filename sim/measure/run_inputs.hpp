@@ -42,26 +42,12 @@ struct RunInputs {
   std::vector<FaultWaiting> waiting{};
   std::optional<std::pair<Time, std::vector<NodeId>>> healed{};  // the end of fault injection, and the healed nodes
   cluster::NodeIds ids{};
-  std::vector<NodeId> behind_narrow_links{};  // brokers that some clients reach with less bandwidth than they need
+  bool clients_carry_rate = false;  // the produce rate of the recovery model is that of the simulated producers
   std::optional<cluster::BufferLimitsRate> small_buffer{};  // the first
   // ---- severely slow by configuration (gaps/severe_delay.hpp) ----
-  std::vector<NodeId> with_slow_disks{};    // brokers
-  std::vector<NodeId> behind_slow_links{};  // brokers, to other brokers
-  bool has_slow_quorum_network = false;     // the default link is, and there are several voters
+  std::vector<NodeId> with_slow_disks{};  // brokers, in their bandwidth
+  bool has_slow_quorum_network = false;   // the default link is, and there are several voters
 
-  /// Producers need their own rate, and consumers that of all producers.
-  void note_bandwidth(NodeId from, NodeId to, std::int64_t bytes_per_s) {
-    const bool is_download = cluster::is_broker(from);
-    const auto [client, broker] = is_download ? std::pair(to, from) : std::pair(from, to);
-    if (bytes_per_s == 0 || !cluster::is_data_client(client) || !cluster::is_broker(broker)) return;
-    const cluster::DataClients& these =
-        clients.at(static_cast<std::size_t>(client.value() - cluster::kFirstDataClient));
-    std::int64_t produced = 0;
-    for (const cluster::DataClients& each : clients) produced += each.reads ? 0 : each.rate;
-    if (these.reads == is_download && bytes_per_s < (these.reads ? produced : these.rate)) {
-      behind_narrow_links.push_back(broker);
-    }
-  }
   [[nodiscard]] cluster::Naming naming() const { return {coordination, ids}; }
 };
 

@@ -49,6 +49,7 @@ void add_partition_outages(Narrative& narrative);
 /// An event that only repeats an outage of the leaders is hidden in the timeline.
 void add_acks_all_events(Narrative& narrative);
 /// The ISR changes must have been added.
+void add_slow_periods(Narrative& narrative);
 void add_client_outages(Narrative& narrative);
 
 // ---- process_entries.cpp ----

@@ -67,4 +67,19 @@ void fold_brief_faults(std::vector<Entry>& events) {
   }
 }
 
+void fold_slow_periods(std::vector<Entry>& events) {
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const Entry& period = events[i];
+    if (period.kind != Kind::kClientsSlow) continue;
+    const Time end = period.at + period.duration.value_or(Duration{});
+    for (Entry& stall : events) {
+      const bool is_stall = stall.kind == Kind::kWritingStood || stall.kind == Kind::kReadingStood;
+      if (!is_stall || stall.client != period.client) continue;
+      const Duration length = stall.duration.value_or(Duration{});
+      const bool is_part = stall.at + length > period.at && stall.at < end && 2 * length <= period.duration;
+      if (is_part) stall.visibility = {Visibility::State::kFolded, i};
+    }
+  }
+}
+
 }  // namespace kraftsim::measure

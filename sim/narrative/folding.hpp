@@ -14,5 +14,7 @@ namespace kraftsim::measure {
 void fold_crash_loops(std::vector<Entry>& events, const std::vector<CrashLoop>& loops);
 /// In a run with many faults, folds the brief ones without an effect into the first such occurrence of the same fault.
 void fold_brief_faults(std::vector<Entry>& events);
+/// Folds the stalls of producers or consumers into the slow period that they are a part of.
+void fold_slow_periods(std::vector<Entry>& events);
 
 }  // namespace kraftsim::measure

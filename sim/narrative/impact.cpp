@@ -11,6 +11,7 @@
 
 #include "sim/measure/catalogue/metrics.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
+#include "sim/measure/client_latencies.hpp"
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/watched_faults.hpp"
 #include "sim/measure/waves.hpp"
@@ -198,6 +199,10 @@ std::optional<std::string> client_outage_clause(const Measures& measures, std::i
   const cluster::DataClients& clients = measures.data.clients[static_cast<std::size_t>(client)];
   const Tally waves = tally(measures.events, clients.reads ? Kind::kReadingStood : Kind::kWritingStood, open, client);
   if (!waves) return std::nullopt;
+  const std::optional<std::size_t> into = waves.longest->visibility.into;
+  if (into && measures.events[*into].kind == Kind::kClientsSlow) {
+    return open ? std::nullopt : std::optional("stalled for up to " + about(waves.length()) + " at a time");
+  }
   // Open outages all overlap at the end of the run.
   const std::int64_t partitions = open ? waves.count : waves.largest->count.value_or(0);
   const Duration longest = waves.length();
@@ -209,6 +214,15 @@ std::optional<std::string> client_outage_clause(const Measures& measures, std::i
   const std::string duration =
       open ? until_the_end(measures.cut_short, longest) : (partitions > 1 ? "for up to " : "for ") + about(longest);
   return fmt::format("could not {} {} {}", clients.reads ? "read" : "write to", affected, duration);
+}
+
+std::optional<std::string> slow_period_clause(const Measures& measures, std::int32_t client) {
+  const Tally periods = tally(measures.events, Kind::kClientsSlow, std::nullopt, client);
+  if (!periods) return std::nullopt;
+  const std::string duration = periods.longest->open
+                                   ? until_the_end(measures.cut_short, periods.length())
+                                   : (periods.entries > 1 ? "for up to " : "for ") + about(periods.length());
+  return fmt::format("were slow {} (latency {})", duration, latency_text(measures.data, client));
 }
 
 /// The rebalances of a consumer group, and the outages of its commits that did not stop it from reading.
@@ -245,6 +259,7 @@ Clauses client_effects(const Measures& measures, bool readers, ClientName subjec
     const auto index = static_cast<std::size_t>(client);
     if (measures.data.clients[index].reads != readers) continue;
     Clauses own;
+    if (auto clause = slow_period_clause(measures, client)) own.push_back(*std::move(clause));
     for (const bool open : {true, false}) {
       if (auto clause = client_outage_clause(measures, client, open)) own.push_back(*std::move(clause));
     }
@@ -316,9 +331,7 @@ ImpactRow partitions_row(const Measures& measures, const cluster::ClusterSpec& s
                        measures.availability ? "unavailable_acks_all_longest" : "unavailable_partitions_longest");
   for (const std::string& clause : controller_view_effects(measures)) row.text += "; " + clause;
   if (row.status == ImpactStatus::kOk && has_client_impact(measures)) {
-    row.text +=
-        "; clients stalled although their partitions were available, for example at a former leader or behind a cut "
-        "link";
+    row.text += "; clients were affected although their partitions had a leader and enough in-sync replicas";
   }
   return row;
 }
@@ -332,7 +345,8 @@ Clauses unaffected_entries(const Measures& measures, bool readers) {
     const ClientImpact& impact = measures.data.impacts[index];
     const std::string prefix = client_subject(measures, client, ClientName::kImplied);
     if (measures.data.clients[index].reads != readers || prefix.empty()) continue;
-    const bool has_clause = impact.failed > 0 || !group_effects(measures, client).empty();
+    const bool has_clause =
+        impact.failed > 0 || !group_effects(measures, client).empty() || slow_period_clause(measures, client);
     if (impact.longest < kNoticed && !impact.open && !has_clause) clauses.push_back(prefix + "no significant stall");
   }
   return clauses;

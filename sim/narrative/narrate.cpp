@@ -36,6 +36,7 @@ constexpr std::array kEventBuilders{
     &add_partition_outages,
     &add_acks_all_events,
     &add_group_outages,
+    &add_slow_periods,
     &add_client_outages,
     &add_lost_records,
     &add_metadata_stalls,
@@ -61,6 +62,7 @@ Measures narrate(Recording recording) {
   measures.events = narrative.take_in_order();
   fold_crash_loops(measures.events, crash_loops(narrative));
   fold_brief_faults(measures.events);
+  fold_slow_periods(measures.events);
   for (Entry& event : measures.events) event.at -= narrative.began().time_since_epoch();
   measures.story = timeline(measures.events);
   measures.summary = summary_sentence(narrative, headline);

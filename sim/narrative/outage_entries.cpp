@@ -1,4 +1,5 @@
 // Each wave of an outage is an entry, with the reasons that account for its longest wait.
+#include "sim/cluster/write_size.hpp"
 #include "sim/measure/availability/outage_log.hpp"
 #include "sim/narrative/entries.hpp"
 
@@ -138,7 +139,69 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
                 causes);
 }
 
+/// The records that the clients write, or are to read, in that time.
+std::int64_t records_within(const std::vector<cluster::DataClients>& all, const cluster::DataClients& clients,
+                            Duration length) {
+  std::int64_t records = 0;
+  for (const cluster::DataClients& producers : all) {
+    if (producers.reads || (!clients.reads && &producers != &clients)) continue;
+    const std::int64_t per_write =
+        cluster::write_size(producers).records * std::min(producers.partitions, clients.partitions);
+    records += cluster::scaled(per_write, length.count(), producers.every.count());
+  }
+  return records;
+}
+
+/// A period is slow, and not an outage, if many records are slow while the stalls are brief, or much shorter than
+/// the wait of the records that queue behind them.
+void add_slow_period(Narrative& narrative, std::int32_t client, const cluster::SlowPeriod& period) {
+  constexpr Duration kShortest = std::chrono::seconds(5);
+  const RunInputs& seen = narrative.seen();
+  const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
+  const PartitionWait whole{.from = period.from, .to = period.to, .over = !period.open, .partition = period.partition};
+  if (whole.length() < kShortest || 10 * period.records < records_within(seen.clients, clients, whole.length())) return;
+  std::vector<PartitionWait> stalls;
+  Duration longest{};
+  for (const DataStandstill& outage : narrative.facts().data) {
+    if (outage.client != client) continue;
+    for (const PartitionWait& wait : outage.waits) {
+      if (wait.to <= period.from || wait.from >= period.to) continue;
+      stalls.push_back(wait);
+      longest = std::max(longest, wait.length());
+    }
+  }
+  const bool records_queue = period.longest >= 2 * longest;
+  if ((longest >= kShortest && !records_queue) || 2 * longest > whole.length()) return;
+  Causes causes = causes_of_stall(narrative, client, whole);
+  for (const PartitionWait& stall : stalls) merge(causes, causes_of_stall(narrative, client, stall));
+  std::vector<Reason> reasons = client_reasons(narrative.facts().reasons, client, whole);
+  const std::string progress =
+      longest < kNoticed ? "no partition stalls" : "no partition stalls for more than " + about(longest);
+  std::string text = fmt::format("{} are slow {}: records take up to {} to be {}, but {}{}", who(seen.clients, client),
+                                 narrative.lasting(whole.length(), period.open), about(period.longest),
+                                 clients.reads ? "read" : "acknowledged", progress, because(reasons, seen.naming()));
+  narrative.add({.at = narrative.not_before(causes, period.from),
+                 .kind = Kind::kClientsSlow,
+                 .text = std::move(text),
+                 .duration = whole.length(),
+                 .reasons = std::move(reasons),
+                 .open = period.open,
+                 .client = client},
+                causes);
+}
+
 }  // namespace
+
+void add_slow_periods(Narrative& narrative) {
+  std::vector<std::pair<std::int32_t, cluster::SlowPeriod>> periods;
+  for (std::int32_t client = 0; client < std::ssize(narrative.facts().writes); ++client) {
+    for (const auto& period : narrative.facts().writes[static_cast<std::size_t>(client)].slow_periods()) {
+      periods.emplace_back(client, period);
+    }
+  }
+  std::ranges::stable_sort(periods, {}, [](const auto& each) { return each.second.from; });
+  for (const auto& [client, period] : periods) add_slow_period(narrative, client, period);
+}
 
 void add_partition_outages(Narrative& narrative) {
   for (const UnservedStretch& stretch : narrative.facts().unserved) {

@@ -46,12 +46,43 @@ std::optional<PartitionCondition> PartitionCohorts::condition_of(const Cohort& c
   return std::nullopt;
 }
 
+const PartitionCohorts::Stall* PartitionCohorts::oldest_stall(const PartitionLeadership& leadership) const {
+  const Stall* oldest = nullptr;
+  for (const NodeId member : leadership.isr) {
+    const auto found = stalls_.find({member, leadership.leader});
+    if (found != stalls_.end() && (oldest == nullptr || found->second.since < oldest->since)) oldest = &found->second;
+  }
+  return oldest;
+}
+
+/// An outage that stalls cause is the wait of one record. When the oldest stall ends, the high watermark advances, and
+/// the next outage is already under way.
+void PartitionCohorts::update_outage(Cohort& cohort) {
+  const PartitionLeadership& leadership = leadership_of(cohort);
+  const OutageLog::Affected affected{cohort.partitions, leadership.settings};
+  OutageProgress& outage = cohort.outage;
+  const std::optional<PartitionCondition> condition = condition_of(cohort);
+  const Stall* const stall = condition || stalls_.empty() ? nullptr : oldest_stall(leadership);
+  const Time previous = std::exchange(cohort.stalled_since, stall != nullptr ? stall->since : kraft::kNever);
+  if (stall == nullptr) return log_.enter(outage, condition, affected, now_);
+
+  std::optional<Time> from;
+  if (outage.condition && stall->since > previous) {
+    from = std::max(stall->since, outage.from);
+    log_.enter(outage, std::nullopt, affected, now_);
+  } else if (!outage.condition && stall->reported == now_) {
+    from = stall->since;
+  }
+  log_.enter(outage, PartitionCondition::kFollowerUnavailable, affected, now_);
+  if (from) outage.from = outage.condition_from = *from;
+}
+
 void PartitionCohorts::evaluate(Cohort& cohort) {
   const PartitionLeadership& leadership = leadership_of(cohort);
   const auto is_replicating = [&](NodeId member) { return replicates(member, leadership); };
   std::erase_if(cohort.awaited, [&](const auto& follower) { return follower.second <= now_; });
-  const std::optional<PartitionCondition> condition = condition_of(cohort);
-  log_.enter(cohort.outage, condition, {cohort.partitions, leadership.settings}, now_);
+  update_outage(cohort);
+  const std::optional<PartitionCondition> condition = cohort.outage.condition;
   std::optional<NodeId>& former = cohort.stale_leader;
   if (former && !health(*former).has_metadata) former.reset();
   const bool is_unaware = former && (is_stale(*former) || health(*former).cut_off.contains(controller_));
@@ -142,7 +173,10 @@ const BrokerHealth& PartitionCohorts::health(NodeId broker) const {
 
 void PartitionCohorts::set_health(NodeId broker, BrokerHealth health) {
   if (!health.is_ready && this->health(broker).is_ready) stopped_following_[broker] = now_;
-  if (!health.has_metadata) stale_.erase(broker);
+  if (!health.has_metadata) {
+    stale_.erase(broker);
+    std::erase_if(stalls_, [&](const auto& stall) { return stall.first.leader == broker; });
+  }
   if (health == healthy_) {
     brokers_.erase(broker);
   } else {
@@ -165,6 +199,25 @@ void PartitionCohorts::block_link(NodeId client, NodeId server, Time until) {
   link->second = std::max(link->second, until);
   deadlines_.insert(until);
   all_changed_ = all_changed_ || is_new;
+}
+
+void PartitionCohorts::set_stall(Fetcher fetcher, std::optional<Time> since) {
+  if (since) {
+    stalls_[fetcher] = {.since = *since, .reported = now_};
+  } else if (stalls_.erase(fetcher) == 0) {
+    return;
+  }
+  changed_leaders_.insert(fetcher.leader);
+}
+
+void PartitionCohorts::forget_unawaited_stalls() {
+  std::map<Fetcher, Stall> awaited;
+  for (const Cohort& cohort : cohorts_) {
+    if (cohort.partitions == 0 || !cohort.outage.condition) continue;
+    const PartitionLeadership& leadership = leadership_of(cohort);
+    for (const NodeId member : leadership.isr) awaited.insert(stalls_.extract({member, leadership.leader}));
+  }
+  stalls_ = std::move(awaited);
 }
 
 // ---- splitting and merging ----
@@ -251,8 +304,10 @@ void PartitionCohorts::release(Id id) {
 
 void PartitionCohorts::settle() {
   const bool all_changed = std::exchange(all_changed_, false);
-  for (Id id = 1; all_changed && id < cohorts_.size(); ++id) {
+  const bool any_changed = all_changed || !changed_leaders_.empty();
+  for (Id id = 1; any_changed && id < cohorts_.size(); ++id) {
     Cohort& cohort = cohorts_[id];
+    if (!all_changed && !changed_leaders_.contains(leadership_of(cohort).leader)) continue;
     if (cohort.partitions > 0) evaluate(cohort);
     Id& steady = states_[cohort.state].steady;
     if (steady != id || (cohort.partitions > 0 && !cohort.outage.condition && !cohort.lost_records)) continue;
@@ -265,6 +320,8 @@ void PartitionCohorts::settle() {
     if (!all_changed) evaluate(cohorts_[id]);
     merge_if_steady(id);
   }
+  if (!stalls_.empty() && (any_changed || !splits_.empty())) forget_unawaited_stalls();
+  changed_leaders_.clear();
   splits_.clear();
   for (const Id id : emptied_) release(id);
   emptied_.clear();

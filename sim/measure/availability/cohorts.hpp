@@ -24,6 +24,13 @@ struct BrokerHealth {
   friend bool operator==(const BrokerHealth&, const BrokerHealth&) = default;
 };
 
+/// It replicates all partitions with this follower and leader.
+struct Fetcher {
+  NodeId follower;
+  NodeId leader;
+  friend auto operator<=>(const Fetcher&, const Fetcher&) = default;
+};
+
 struct PartitionLeadership {
   NodeId leader = cluster::LeadershipsChanged::kNoLeader;
   BrokerList isr{};     // in ascending order
@@ -65,6 +72,9 @@ class PartitionCohorts {
   void set_stale(NodeId broker, bool is_stale);
   [[nodiscard]] bool is_stale(NodeId broker) const { return stale_.contains(broker); }
   void block_link(NodeId client, NodeId server, Time until);
+  /// The simulated fetcher lacks a record that was written at `since`; none: it has fetched it. A stall that no
+  /// partition waits for is forgotten, because a follower that joins an ISR or gets a new leader fetches again.
+  void set_stall(Fetcher fetcher, std::optional<Time> since);
   void lose_storage(NodeId broker, LossCause cause);
   void set_controller_view(NodeId controller, std::int64_t offline, bool is_withheld) {
     controller_ = controller;
@@ -85,6 +95,11 @@ class PartitionCohorts {
     bool was_available = false;                           // until then it has no records
     std::optional<NodeId> stale_leader{};                 // it has not learned that the partition is offline
     bool lost_records = false;
+    Time stalled_since = kraft::kNever;  // of the oldest stall, if only stalls make it unavailable
+  };
+  struct Stall {
+    Time since{};
+    Time reported{};
   };
   struct State {
     PartitionLeadership leadership;
@@ -98,6 +113,9 @@ class PartitionCohorts {
   void merge_if_steady(Id id);
   void release(Id id);
   void evaluate(Cohort& cohort);
+  void update_outage(Cohort& cohort);
+  [[nodiscard]] const Stall* oldest_stall(const PartitionLeadership& leadership) const;
+  void forget_unawaited_stalls();
   void lose_records(Cohort& cohort, LossCause cause);
   [[nodiscard]] bool replicates(NodeId follower, const PartitionLeadership& leadership) const;
   [[nodiscard]] std::optional<PartitionCondition> condition_of(const Cohort& cohort) const;
@@ -119,10 +137,12 @@ class PartitionCohorts {
   std::map<NodeId, Time> stopped_following_;                 // when each broker last did
   std::map<std::pair<NodeId, NodeId>, Time> blocked_links_;  // until when, by client and server
   std::set<Time> deadlines_;                                 // at which a blocked link or an awaited follower expires
+  std::map<Fetcher, Stall> stalls_;
 
   Time now_{};
   std::map<std::pair<Id, std::uint32_t>, Id> splits_;  // at now_, by the previous cohort and the new state
   std::vector<Id> emptied_;                            // at now_
+  std::set<NodeId> changed_leaders_;                   // at now_: a stall of theirs has begun or ended
   bool all_changed_ = false;
 };
 

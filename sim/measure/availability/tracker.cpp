@@ -174,6 +174,11 @@ void AvailabilityTracker::link_blocked(NodeId client, NodeId server, Time at, Ti
   cohorts_.block_link(client, server, until);
 }
 
+void AvailabilityTracker::fetcher_changed(Fetcher fetcher, std::optional<Time> stalled_since, Time at) {
+  advance(at);
+  cohorts_.set_stall(fetcher, stalled_since);
+}
+
 void AvailabilityTracker::storage_lost(NodeId broker, LossCause cause, Time at) {
   advance(at);
   cohorts_.lose_storage(broker, cause);

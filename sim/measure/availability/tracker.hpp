@@ -24,6 +24,8 @@ class AvailabilityTracker {
   void metadata_applied(NodeId broker, Time at);
   /// `client`, a broker or the clients' node, cannot connect to the broker `server` in this interval.
   void link_blocked(NodeId client, NodeId server, Time at, Time until);
+  /// See PartitionCohorts::set_stall.
+  void fetcher_changed(Fetcher fetcher, std::optional<Time> stalled_since, Time at);
   /// The broker has lost its page cache or its disk.
   void storage_lost(NodeId broker, LossCause cause, Time at);
 

@@ -8,5 +8,8 @@ namespace kraftsim::measure {
 
 [[nodiscard]] TableCard clients_table();
 [[nodiscard]] TableCard client_stalls_table();
+[[nodiscard]] TableCard client_latency_table();
+[[nodiscard]] TableCard produce_quantiles_table();
+[[nodiscard]] TableCard end_to_end_quantiles_table();
 
 }  // namespace kraftsim::measure

@@ -43,7 +43,17 @@ Bound client_outage(const Measures& measures, Missed::What what) {
                      (measures.is_open(what) || measures.unfinished.recent_fault));
 }
 
+Bound pending_records(const Measures& measures, std::size_t client, bool of_readers) {
+  const ClientImpact& impact = measures.data.impacts[client];
+  return measured_if(measures.data.clients[client].reads == of_readers && impact.records > 0 &&
+                     (impact.pending > 0 || measures.unfinished.recent_fault));
+}
+
 }  // namespace
+
+Bound pending_writes(const Measures& measures, std::size_t client) { return pending_records(measures, client, false); }
+
+Bound pending_reads(const Measures& measures, std::size_t client) { return pending_records(measures, client, true); }
 
 Bound phase(const Measures& measures, std::size_t failover, Phase phase) {
   const Failover& last = measures.failovers[failover];

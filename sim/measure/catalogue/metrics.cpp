@@ -10,6 +10,7 @@
 #include "sim/measure/catalogue/lower_bounds.hpp"
 #include "sim/measure/catalogue/tables.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
+#include "sim/measure/client_latencies.hpp"
 #include "sim/measure/metadata_disk.hpp"
 #include "sim/measure/watched_faults.hpp"
 
@@ -74,6 +75,23 @@ Value ensemble_failover(const Measures& measures, std::size_t) {
   }
   return longest(samples);
 }
+
+/// The getters of a latency of records.
+template <std::vector<LatencyQuantiles> Data::* kRows> struct RecordLatency {
+  static const LatencyQuantiles& at(const Measures& m, std::size_t row) { return quantile_at(m.data.*kRows, row); }
+  static Value value(const Measures& m, std::size_t row) { return at(m, row).latency.count(); }
+  static Value client(const Measures& m, std::size_t row) { return at(m, row).client; }
+  static Value so_far(const Measures& m, std::size_t row) {
+    return at(m, row).outcome == cluster::WriteOutcome::kCompleted ? Value() : Value(0);
+  }
+  static Value failed(const Measures& m, std::size_t row) {
+    return at(m, row).outcome == cluster::WriteOutcome::kFailed ? Value(1) : Value();
+  }
+};
+using ProduceLatency = RecordLatency<&Data::produce_latencies>;
+using EndToEndLatency = RecordLatency<&Data::end_to_end_latencies>;
+
+Value own_row(const Measures&, std::size_t row) { return static_cast<std::int64_t>(row); }
 
 namespace metric_table {
 
@@ -289,6 +307,33 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) {
              return m.data.has(/*readers=*/false) ? Value(m.data.failed) : Value();
            }}.open_if(so_far::writing),
+    Metric{"produce_latency", "produce latency", kLatency, kClients, kNoEvent,
+           Unit::kNanoseconds, "write",
+           "time from send() to the acknowledgement of a record, including batching, queueing and retries; a record "
+           "that fails exceeds every limit",
+           "", ProduceLatency::value}
+        .open_if(ProduceLatency::so_far).never_if(ProduceLatency::failed)
+        .of_each(ClientRole::kProducers, ProduceLatency::client),
+    Metric{"end_to_end_latency", "end-to-end latency", kLatency, kClients, kNoEvent,
+           Unit::kNanoseconds, "read",
+           "time from send() until the consumers first read a record; a record that fails or is lost exceeds every "
+           "limit",
+           "", EndToEndLatency::value}
+        .open_if(EndToEndLatency::so_far).never_if(EndToEndLatency::failed)
+        .of_each(ClientRole::kConsumers, EndToEndLatency::client),
+    Metric{"failed_writes_ppm", "failed writes per million", kDiagnostic, kClients, kNoEvent,
+           Unit::kCount, "client", "records that the producers of an entry failed, per million that they wrote",
+           "kafka.producer:type=producer-metrics record-error-rate, record-send-rate",
+           [](const Measures& m, std::size_t i) { return failed_per_million(m.data, i); }}
+        .open_if(so_far::pending_writes).of_each(ClientRole::kProducers, own_row),
+    Metric{"consumer_lag", "peak consumer lag", kDiagnostic, kClients, kNoEvent,
+           Unit::kCount, "client",
+           "peak number of records that had been committed for 200 ms and that the consumers of an entry had not read",
+           "kafka.consumer:type=consumer-fetch-manager-metrics records-lag",
+           [](const Measures& m, std::size_t i) {
+             const ClientImpact& impact = m.data.impacts[i];
+             return m.data.clients[i].reads && impact.records > 0 ? Value(impact.peak_lag) : Value();
+           }}.open_if(so_far::pending_reads).of_each(ClientRole::kConsumers, own_row),
     Metric{"group_rebalances", "consumer group rebalances", kOutage, kClients, Kind::kGroupRebalance,
            Unit::kCount, "run", "times that a consumer group lost its partitions and rebalanced",
            "kafka.consumer:type=consumer-coordinator-metrics rebalance-total",

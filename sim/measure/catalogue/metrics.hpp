@@ -33,7 +33,7 @@ enum class Role : std::uint8_t {
   kLoss,        // data or requests that were lost, failed or repeated
   kOutage,      // something was unavailable
   kRecovery,    // the time or the work until the cluster is healthy again
-  kLatency,     // of metadata writes
+  kLatency,     // of metadata writes, and of records
   kDiagnostic,  // it explains the others, and is shown only on request
 };
 [[nodiscard]] std::string line(Role role);  // "outage"
@@ -48,6 +48,9 @@ enum class Derivation : std::uint8_t {
   kStage,  // one of the parts that add up to that latency
   kAlias,  // a deprecated name: data formats keep it, reports for people omit it
 };
+
+/// The clients whose records a metric measures, separately for each entry of the workload.
+enum class ClientRole : std::uint8_t { kNone, kProducers, kConsumers };
 
 struct Metric {
   using Getter = std::optional<std::int64_t> (*)(const Measures& measures, std::size_t which);
@@ -70,6 +73,9 @@ struct Metric {
   Input input = Input::kNone;
   Derivation derivation = Derivation::kNone;
   std::string_view parent{};
+  ClientRole clients = ClientRole::kNone;
+  Getter client = nullptr;  // the index of a row's clients in Data::clients, if `clients` names a role
+  Getter failed = nullptr;  // has a value if the row's record failed, so that it exceeds every limit
 
   constexpr Metric(std::string_view its_name, std::string_view its_title, Role its_role, Subject its_subject,
                    std::optional<Kind> its_event, Unit its_unit, std::string_view one_value_per,
@@ -98,6 +104,10 @@ struct Metric {
   [[nodiscard]] constexpr Metric maximised() const { return with(&Metric::more_is_better, true); }
   [[nodiscard]] constexpr Metric open_if(Getter lower_bound) const { return with(&Metric::so_far, lower_bound); }
   [[nodiscard]] constexpr Metric needs(Input needed) const { return with(&Metric::input, needed); }
+  [[nodiscard]] constexpr Metric of_each(ClientRole role_of_clients, Getter client_of_row) const {
+    return with(&Metric::clients, role_of_clients).with(&Metric::client, client_of_row);
+  }
+  [[nodiscard]] constexpr Metric never_if(Getter has_failed) const { return with(&Metric::failed, has_failed); }
   [[nodiscard]] constexpr Metric total_of(std::string_view longest) const {
     return with(&Metric::derivation, Derivation::kTotal).with(&Metric::parent, longest);
   }

@@ -175,6 +175,9 @@ std::vector<TableCard> make_tables() {
        .timeline = true},
       clients_table(),
       client_stalls_table(),
+      client_latency_table(),
+      produce_quantiles_table(),
+      end_to_end_quantiles_table(),
       {.name = "unavailable",
        .per = "stretch",
        .what = "outages of the controller, metadata operations, partition leaders, acks=all writes, "

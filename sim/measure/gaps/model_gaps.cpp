@@ -1,4 +1,4 @@
-// Topic data never touch a simulated disk or processor, so most gaps concern a broker that holds replicas.
+// Most gaps concern a broker that holds replicas.
 #include "sim/measure/gaps/model_gaps.hpp"
 
 #include <algorithm>
@@ -8,6 +8,7 @@
 
 #include "sim/measure/bottleneck_text.hpp"
 #include "sim/measure/causes/payloads.hpp"
+#include "sim/measure/gaps/severe_delay.hpp"
 #include "sim/measure/supervisor_event.hpp"
 #include "sim/measure/waves.hpp"
 
@@ -42,34 +43,38 @@ template <class... Faults> bool is_one_of(const FaultSeen& fault) {
   return (holds_alternative<Faults>(*fault.action) || ...);
 }
 
-bool delays_appends(const FaultSeen& fault, Time end) {
-  return is_one_of<cluster::StallDiskFault, cluster::SlowDiskFault>(fault) &&
-         fault.ended.value_or(end) - fault.at > kHiddenByPageCache;
+/// The fault can fill the page cache.
+bool limits_disk(const FaultSeen& fault, Time end) {
+  const auto* const slow = get_if<cluster::SlowDiskFault>(&*fault.action);
+  const bool limits =
+      slow != nullptr ? slow->disk.bandwidth_bytes_per_s > 0 : is_one_of<cluster::StallDiskFault>(fault);
+  return limits && fault.ended.value_or(end) - fault.at > kHiddenByPageCache;
 }
 
-/// The slowdown costs enough processing time in total to stall a client.
-bool delays_requests(const FaultSeen& fault, Time end) {
-  const auto* const slow = get_if<cluster::SlowCpuFault>(&*fault.action);
-  if (slow == nullptr) return false;
-  const Duration length = fault.ended.value_or(end) - fault.at;
-  return length - length / slow->percent * 100 >= kNoticed;
+bool slows_appends(const FaultSeen& fault) {
+  const auto* const slow = get_if<cluster::SlowDiskFault>(&*fault.action);
+  return slow != nullptr && delays_appends(slow->disk);
 }
 
-/// Brokers whose disk a fault delayed in a way that the page cache model does not cover.
-std::vector<NodeId> brokers_with_unmodelled_delays(const RunInputs& seen, const Episodes& episodes, Time end) {
-  std::vector<NodeId> brokers = seen.with_slow_disks;
+/// The brokers of combined nodes whose controller's disk a fault has slowed or stalled. Theirs is simulated separately.
+std::vector<NodeId> brokers_with_slowed_partner(const RunInputs& seen, Time end) {
+  std::vector<NodeId> brokers;
   for (const FaultSeen& fault : seen.faults) {
-    if (!fault.action || !delays_appends(fault, end)) continue;
+    if (!fault.action || !is_one_of<cluster::StallDiskFault, cluster::SlowDiskFault>(fault)) continue;
+    if (!limits_disk(fault, end) && !slows_appends(fault)) continue;
     for (const NodeId broker : brokers_in(seen, fault.nodes)) {
-      const bool stalled = is_one_of<cluster::StallDiskFault>(fault) && std::ranges::count(fault.nodes, broker) > 0;
-      const bool overloaded = std::ranges::any_of(episodes.of(Kind::kWritesCached), [&](const Episode& overload) {
-        return overload.node == broker && overload.at <= fault.at &&
-               overload.to.value_or(end) >= fault.ended.value_or(end);
-      });
-      if (!stalled && !overloaded) brokers.push_back(broker);
+      if (std::ranges::count(fault.nodes, broker) == 0) brokers.push_back(broker);
     }
   }
   return brokers;
+}
+
+/// The messages of replication meet the same limit, so its effect is simulated.
+bool is_simulated(const RunInputs& seen, const cluster::ReplicationOverloaded& overload) {
+  using enum cluster::Bottleneck::Kind;
+  const cluster::Bottleneck::Kind kind = overload.bottleneck.kind;
+  return seen.clients_carry_rate &&
+         (kind == kLink || kind == kReceiveBuffer || kind == kSendBuffer || kind == kPacketLoss);
 }
 
 std::vector<NodeId> brokers_with_absorbed_stalls(const Episodes& episodes, Time end, Period period) {
@@ -80,17 +85,6 @@ std::vector<NodeId> brokers_with_absorbed_stalls(const Episodes& episodes, Time 
     const auto& [since, disk, blocks] = overload.as<Overload>();
     if (disk.disk_rate == 0 && !blocks && overload.length(end) > kJournalCommitInterval)
       brokers.push_back(overload.node);
-  }
-  return brokers;
-}
-
-/// Those at either end of a link between brokers that the configuration or a fault delays severely.
-std::vector<NodeId> brokers_with_slow_links(const RunInputs& seen) {
-  std::vector<NodeId> brokers = seen.behind_slow_links;
-  for (const FaultSeen& fault : seen.faults) {
-    for (const auto& [from, to] : fault.slow_links) {
-      if (cluster::is_broker(from) && cluster::is_broker(to)) brokers.insert(brokers.end(), {from, to});
-    }
   }
   return brokers;
 }
@@ -218,23 +212,27 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
                      .text = what + cluster::names(brokers, seen.naming()) + ". " + consequence,
                      .general_text = what + "a broker. " + consequence});
   };
+  std::vector<NodeId> delayed = brokers_with_slowed_partner(seen, end);
+  delayed.insert(delayed.end(), seen.with_slow_disks.begin(), seen.with_slow_disks.end());
   if (seen.models_recovery) {
     note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end, period),
          "the file system's journal and segment rolls on ",
          "With a stalled disk they can block appends before the page cache is full.");
-    note(GapId::kDataDisk, brokers_with_unmodelled_delays(seen, episodes, end),
-         "the latency of appends to the slow disk of ",
-         "Only a stall of the broker's own disk, or a bandwidth below its inbound rate, fills the page cache.");
+    note(GapId::kDataDisk, delayed, "the latency of appends to the slow disk of ",
+         "Only a fault of the broker's own disk fills the page cache.");
   } else {
-    std::vector<NodeId> delayed = brokers_hit(seen, [&](const FaultSeen& fault) { return delays_appends(fault, end); });
-    delayed.insert(delayed.end(), seen.with_slow_disks.begin(), seen.with_slow_disks.end());
+    std::ranges::copy(brokers_hit(seen, [&](const FaultSeen& fault) { return limits_disk(fault, end); }),
+                      std::back_inserter(delayed));
     note(GapId::kDataDisk, delayed, "appends to the stalled or slow disk of ",
          "They block once the page cache is full, while the broker remains leader. To simulate that, set "
          "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache.");
   }
-  note(GapId::kSlowReplication, brokers_with_slow_links(seen), "a slow link as an outage of acks=all writes on ",
-       "Partitions count as available while their followers lag. To measure the wait, add producers and see "
-       "unavailable_writing_longest.");
+  const Episode* unsimulated_overload = nullptr;
+  for (const Episode& overload : episodes.all({Kind::kReplicationOverloaded})) {
+    if (is_simulated(seen, overload.as<cluster::ReplicationOverloaded>())) continue;
+    unsimulated_overload = &overload;
+    break;
+  }
   const auto fails_unnoticed = [&](const FaultSeen& fault) {
     const auto exited = [&](const Episode& exit) {
       return exit.payload.has_value() && exit.at >= fault.at && std::ranges::count(fault.nodes, exit.node) > 0;
@@ -244,8 +242,6 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
   };
   note(GapId::kDataDiskErrors, brokers_hit(seen, fails_unnoticed), "I/O errors of topic logs on ",
        "A real broker takes the log directory offline, and exits if it has no other.");
-  note(GapId::kRequestCpu, brokers_hit(seen, [&](const FaultSeen& fault) { return delays_requests(fault, end); }),
-       "the CPU time of Produce and Fetch on ", "A real broker with a slow CPU also serves clients slowly.");
   note(GapId::kDataCorruption,
        brokers_hit(seen, is_one_of<cluster::BitRotFault, cluster::LostWriteFault, cluster::MisdirectedWriteFault>),
        "corruption of topic logs on ", "Only the metadata log is corrupted.");
@@ -261,18 +257,14 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
     note(GapId::kReplicaCatchUp, restarted_brokers(episodes, false), "replica catch-up after the restart of ",
          "Real replicas stay out of the ISR until they have fetched the records they missed. To simulate that, set "
          "workload[].clients.rate or add \"recovery\": {}.");
-  } else if (const EpisodeList overloads = episodes.all({Kind::kReplicationOverloaded}); !overloads.empty()) {
-    const auto& overload = overloads.front().get().as<cluster::ReplicationOverloaded>();
-    note(GapId::kThroughput, {overloads.front().get().node}, "the throughput limit of ",
+  } else if (unsimulated_overload != nullptr) {
+    const auto& overload = unsimulated_overload->as<cluster::ReplicationOverloaded>();
+    note(GapId::kThroughput, {unsimulated_overload->node}, "the throughput limit of ",
          "Replication needs " + cluster::about_bytes(overload.needed) + "/s, but is limited by " +
              bottleneck_text(overload.bottleneck, seen.naming()) +
              ". Real producers would be throttled, or followers would leave the ISR.");
   }
-  if (std::ranges::count(found, GapId::kThroughput, &NotModelled::mechanism) > 0) return found;
-  note(GapId::kThroughput, seen.behind_narrow_links, "the throughput limit of the clients' links to ",
-       "The produce rate exceeds the bandwidth of a link, so real producers may be throttled, or consumers fall "
-       "behind.");
-  if (seen.small_buffer && seen.behind_narrow_links.empty()) {
+  if (seen.small_buffer && unsimulated_overload == nullptr) {
     found.push_back({.mechanism = GapId::kThroughput, .text = small_buffer_text(seen, *seen.small_buffer)});
   }
   return found;

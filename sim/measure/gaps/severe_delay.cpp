@@ -14,20 +14,24 @@ constexpr std::uint32_t kSevereLossMillionths = 215'000;
 /// Below this rate, a batch of the producer's default batch.size takes over a second.
 constexpr std::int64_t kSevereBytesPerSecond = 16'384;
 
-bool is_severe_limit(std::int64_t bytes_per_second) {
+}  // namespace
+
+bool limits_severely(std::int64_t bytes_per_second) {
   return bytes_per_second > 0 && bytes_per_second < kSevereBytesPerSecond;
 }
 
-}  // namespace
+bool delays_appends(const world::DiskProfile& disk) {
+  return disk.write.quantile(kP99) >= std::chrono::milliseconds(10);
+}
 
 bool delays_severely(const world::LinkProfile& link) {
   return link.latency.quantile(kP99) > kSevereDelay || link.loss_millionths >= kSevereLossMillionths ||
-         is_severe_limit(link.bandwidth_bytes_per_s);
+         limits_severely(link.bandwidth_bytes_per_s);
 }
 
 bool delays_severely(const world::DiskProfile& disk) {
   return disk.write.quantile(kP99) + disk.fsync.quantile(kP99) > kSevereDelay ||
-         is_severe_limit(disk.bandwidth_bytes_per_s);
+         limits_severely(disk.bandwidth_bytes_per_s);
 }
 
 bool delays_severely(const cluster::FaultAction& action) {

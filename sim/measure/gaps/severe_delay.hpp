@@ -1,4 +1,4 @@
-// Availability is derived from which processes run and which links are cut, so it does not see a link or a disk that
+// A controller's availability follows from which processes run and which links are cut, not from a link or a disk that
 // is merely slow. This decides when one is so slow that the difference can amount to an outage.
 #pragma once
 
@@ -11,5 +11,8 @@ namespace kraftsim::measure {
 /// The same for a link or a disk that is configured to be slow.
 [[nodiscard]] bool delays_severely(const world::LinkProfile& link);
 [[nodiscard]] bool delays_severely(const world::DiskProfile& disk);
+[[nodiscard]] bool limits_severely(std::int64_t bytes_per_second);
+/// Whether a broker's appends take so long that the delay of replication matters.
+[[nodiscard]] bool delays_appends(const world::DiskProfile& disk);
 
 }  // namespace kraftsim::measure

@@ -71,7 +71,7 @@ class CountChart extends Chart {
   }
 }
 
-/// The median of each interval as a line and its slowest commit as a dot. The line breaks where commits stop.
+/// The `typical` latency of each interval as a line and its highest as a dot. The line breaks where `things` stop.
 class LatencyChart extends Chart {
   fit() {
     const least = Math.max(1e3, Math.min(...this.points.map(([, median]) => median)));
@@ -92,8 +92,8 @@ class LatencyChart extends Chart {
   valueAt(ns) {
     const before = this.indexAt(ns), away = ([at]) => Math.abs(at - ns);
     const [near] = this.points.slice(Math.max(0, before), before + 2).sort((a, b) => away(a) - away(b));
-    if (away(near) > this.reach / 2) return "no commits";
-    return near[3] === 1 ? amount(near[1]) : `median ${amount(near[1])}, max ${amount(near[2])}`;
+    if (away(near) > this.reach / 2) return `no ${this.things}`;
+    return near[3] === 1 ? amount(near[1]) : `${this.typical} ${amount(near[1])}, max ${amount(near[2])}`;
   }
   plot(pen, x) {
     pen.beginPath();
@@ -112,7 +112,8 @@ class LatencyChart extends Chart {
   }
 }
 
-function chartsOf(run, {commit_latency: commits, offline, unwritable, under_replicated: replicas}, picture) {
+function chartsOf(run, series, picture) {
+  const {commit_latency: commits, offline, unwritable, under_replicated: replicas} = series;
   const end = run.ended_ns;
   const outages = run.timeline.unavailable.filter(({what}) => what === "controller")
       .map((row) => [row.from_ns, row.to_ns ?? end]);
@@ -121,8 +122,15 @@ function chartsOf(run, {commit_latency: commits, offline, unwritable, under_repl
     new LatencyChart(picture, {
       name: "commit_latency", title: "Commit latency", colour: "--series-1", outages, bucket: commits.bucket_ns,
       about: "line: median; dots: maximum" + (outages.length ? "; shaded: no active controller" : ""),
-      absent: "no metadata commits were recorded",
+      absent: "no metadata commits were recorded", typical: "median", things: "commits",
     }, commits.points, end),
+    ...[["produce_latency", "Produce latency"], ["end_to_end_latency", "End-to-end latency"]]
+        .filter(([name]) => series[name]).map(([name, title]) => new LatencyChart(picture, {
+          name, title, colour: "--series-1", outages: series[name].failed, bucket: series[name].bucket_ns,
+          about: "by time of writing; line: mean of the slowest clients; dots: maximum" +
+              (series[name].failed.length ? "; shaded: records failed" : ""),
+          absent: "no records were measured", typical: "mean", things: "records",
+        }, series[name].points, end)),
     new CountChart(picture, {
       name: "offline", title: "Offline partitions", colour: "--series-2", absent: noTopics,
       about: "no available leader",

@@ -45,6 +45,35 @@ Document commit_series(const measure::Measures& measures) {
   return {{"bucket_ns", width}, {"points", std::move(points)}};
 }
 
+/// Of each interval, the entry with the highest mean. Pending records count at their age.
+Document record_series(const measure::Data& data, bool readers) {
+  if (!data.has(readers)) return nullptr;
+  struct Point {
+    kraft::Duration mean{};
+    kraft::Duration longest{};
+    std::int64_t records = 0;
+  };
+  kraft::Duration width(1);
+  for (const measure::LatencyInterval& each : data.intervals) width = std::max(width, each.to - each.from);
+  std::map<std::int64_t, Point> buckets;
+  Document failed = Document::array();
+  for (const measure::LatencyInterval& each : data.intervals) {
+    if (data.clients[static_cast<std::size_t>(each.client)].reads != readers) continue;
+    if (each.failed > 0) failed.push_back(Document::array({kraft::nanos(each.from), kraft::nanos(each.to)}));
+    if (each.completed + each.pending == 0) continue;
+    Point& point = buckets[each.from.time_since_epoch() / width];
+    point.mean = std::max(point.mean, each.completed > 0 ? each.mean : each.longest);
+    point.longest = std::max(point.longest, each.longest);
+    point.records += each.completed + each.pending;
+  }
+  Document points = Document::array();
+  for (const auto& [bucket, point] : buckets) {
+    const kraft::Duration middle = width * bucket + width / 2;
+    points.push_back(Document::array({middle.count(), point.mean.count(), point.longest.count(), point.records}));
+  }
+  return {{"bucket_ns", width.count()}, {"points", std::move(points)}, {"failed", std::move(failed)}};
+}
+
 Document offline_series(const std::vector<measure::UnservedStretch>& stretches, kraft::Time zero) {
   std::vector<PartitionWait> waits;
   for (const measure::UnservedStretch& stretch : stretches) {
@@ -131,6 +160,8 @@ Document repeat_for_series(const scenario::Scenario& scenario, std::uint64_t see
                                                         !spec.workload.administration.empty());
   Document series{
       {"commit_latency", commit_series(result.measures)},
+      {"produce_latency", record_series(result.measures.data, /*readers=*/false)},
+      {"end_to_end_latency", record_series(result.measures.data, /*readers=*/true)},
       {"offline", nullptr},
       {"unwritable", unwritable_series(run.recorder().data_flow(), result.measures.data.clients, zero, end)},
       {"under_replicated", nullptr}};

@@ -26,6 +26,8 @@ struct Step {
 /// `run`: one of the "runs" of run_json. Returns null if the run is in progress, was cut short without a violation, or
 /// cannot be reproduced. Otherwise an object with these members, each null if the scenario does not simulate it:
 ///   "commit_latency":   {"bucket_ns", "points": [[at_ns, median_ns, max_ns, batches]]}
+///   "produce_latency", "end_to_end_latency":
+///                       {"bucket_ns", "points": [[at_ns, mean_ns, max_ns, records]], "failed": [[from_ns, to_ns]]}
 ///   "offline":          {"points": [[at_ns, count]]}
 ///   "unwritable":       {"points": [[at_ns, count]], "of": the partitions that producers use}
 ///   "under_replicated": {"points": [[at_ns, count, or null if no broker runs]], "every_ns"}

@@ -6,10 +6,14 @@
 #include <vector>
 
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/measures.hpp"
 
 namespace kraftsim::report {
 
 /// "clients: producers (Java client); consumers (librdkafka, no consumer group)". Empty if there are none.
 [[nodiscard]] std::string clients_text(const std::vector<cluster::DataClients>& clients);
+
+/// An indented line with the latency of the records of each set of producers and consumers.
+[[nodiscard]] std::string client_latencies_text(const measure::Measures& measures);
 
 }  // namespace kraftsim::report

@@ -49,6 +49,7 @@ std::string latencies_text(const measure::Measures& measures) {
                cell(1'000'000)});
   };
   for (const measure::Metric* latency : measure::latency_metrics()) {
+    if (latency->clients != measure::ClientRole::kNone) continue;  // see client_latencies_text
     for (const measure::Metric* stage : stages_of(*latency)) {
       row(stage->name, measure::Censored(stage->observed(measures)));
     }
@@ -206,6 +207,7 @@ std::string one_run_text(const scenario::Scenario& scenario, const RunResult& ru
                       2);
   }
   if (!measures.data.clients.empty()) text += paragraph(clients_text(measures.data.clients), 2);
+  text += client_latencies_text(measures);
   if (options.verbose) text += data_errors_text(measures.data);
   if (run.liveness) text += liveness_text(*run.liveness, run.measures.naming());
   if (options.verbose) text += markers_text(run.markers, 2);
