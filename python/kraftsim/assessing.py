@@ -48,7 +48,8 @@ def assess(
     - suggestions: whether to look for changes that help, which takes additional runs.
     - max_partition_outage, max_controller_outage, max_client_outage: a longer outage also fails the verdict.
       A number is seconds.
-    - fail_on_stalls, fail_on_pairs: count GC pauses and disk stalls, or pairs of failures, towards the verdict.
+    - fail_on_stalls, fail_on_pairs: count GC pauses, disk stalls, slow brokers and lossy links, or pairs of failures,
+      towards the verdict.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
     - settings: values that replace those of the given or imported scenario, by JSON pointer, as `--set` does.
     - save_scenario, anonymise: for imported files, as `out` and `anonymise` of `import_cluster`.

@@ -32,10 +32,14 @@ enum class FailureKind : std::uint8_t {
   kDiskLoss,        // a node returns with an empty disk: one with ephemeral storage, or any as the second of a pair
   kRackLoss,        // every machine of a rack loses power
   kRollingRestart,  // by the cluster's own procedure
+  kSlowBroker,      // its CPU and its writes to the page cache are slow
+  kLossyLink,       // the links of a machine lose packets
 };
 [[nodiscard]] std::string line(FailureKind kind);   // "power_loss": the JSON name
 [[nodiscard]] std::string title(FailureKind kind);  // "power loss"
 [[nodiscard]] std::vector<FailureKind> failure_kinds();
+/// The node keeps working, but badly.
+[[nodiscard]] bool is_gray(FailureKind kind);
 
 /// Limits that tighten the verdict. They apply to the worst seed of every row with `Row::gates`. An outage that lasts
 /// until the failure ends meets none of them (sim/run/failure_end.hpp).

@@ -11,7 +11,7 @@ namespace kraftsim::assess {
 namespace {
 
 bool is_node_failure(FailureKind kind) {
-  return kind != FailureKind::kRackLoss && kind != FailureKind::kRollingRestart;
+  return kind != FailureKind::kRackLoss && kind != FailureKind::kRollingRestart && !is_gray(kind);
 }
 
 std::vector<Case::Part> parts_of_kind(const Subject& subject, const Layout& layout, FailureKind kind) {
@@ -23,6 +23,7 @@ std::vector<Case::Part> parts_of_kind(const Subject& subject, const Layout& layo
   const auto is_ephemeral = [&](NodeId node) { return subject.is_erased(node); };
   std::vector<Case::Part> parts;
   for (const Domain& domain : domains) {
+    if (kind == FailureKind::kSlowBroker && std::ranges::none_of(domain.nodes, cluster::is_broker)) continue;
     if (kind != FailureKind::kDiskLoss || std::ranges::any_of(domain.nodes, is_ephemeral)) {
       parts.push_back({.kind = kind, .domain = &domain});
     }
@@ -85,14 +86,14 @@ std::vector<Case> case_with_id(const Subject& subject, const Layout& layout, con
   }
   for (const Case::Part& first : parts) {
     if (has_id({{first}})) return {Case{{first}}};
-    if (first.domain == nullptr || !id.starts_with(line(first.kind))) continue;
+    if (first.domain == nullptr || is_gray(first.kind) || !id.starts_with(line(first.kind))) continue;
     for (const Case::Part& second : parts) {
       if (!is_node_failure(second.kind) || first.domain->contains(second.domain->nodes.front())) continue;
       if (const Case pair{{first, second}}; has_id(pair)) return {pair};
     }
   }
   for (const FailureKind kind : failure_kinds()) {
-    if (kind == FailureKind::kRollingRestart) continue;
+    if (kind == FailureKind::kRollingRestart || is_gray(kind)) continue;
     const std::vector<Case> pairs = disk_loss_pairs(subject, layout, kind);
     if (const auto found = std::ranges::find_if(pairs, has_id); found != pairs.end()) return {*found};
   }
@@ -146,7 +147,8 @@ std::string Case::title() const {
     if (part.domain == nullptr) return assess::title(part.kind);
     const Domain& domain = *part.domain;
     if (domain.role == Role::kRack) return "loss of " + domain.title;
-    const std::string text = assess::title(part.kind) + " of " + domain.title;
+    const std::string what = part.kind == FailureKind::kSlowBroker ? "slowdown" : assess::title(part.kind);
+    const std::string text = what + " of " + domain.title;
     const bool names_role = domain.role == Role::kBroker || domain.role == Role::kMachine;
     return names_role ? text : fmt::format("{} ({})", text, assess::title(domain.role));
   });

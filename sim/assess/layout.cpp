@@ -11,6 +11,7 @@
 #include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/recovery_spec.hpp"
+#include "sim/cluster/sampled_partitions.hpp"
 
 namespace kraftsim::assess {
 namespace {
@@ -95,19 +96,16 @@ void read_domains(const Subject& subject, const world::World& world, Layout& lay
 void read_placements(const cluster::ClusterSpec& spec, const cluster::ControlPlane& plane, Layout& layout) {
   struct TopicPosition {
     std::size_t group = 0;
-    std::int64_t first_partition = 0;  // among those of all topics
+    std::int32_t number = 0;  // among all topics
   };
   std::map<std::string, TopicPosition> topics;
-  std::int64_t partitions = 0;
+  std::int32_t topic_number = 0;
   for (std::size_t group = 0; group < spec.topics.size(); ++group) {
     for (std::int32_t number = 0; number < spec.topics[group].count; ++number) {
-      topics[cluster::initial_topic_name(spec, group, number)] = {group, partitions};
-      partitions += spec.topics[group].partitions;
+      topics[cluster::initial_topic_name(spec, group, number)] = {group, topic_number++};
     }
   }
-  std::int32_t sampled = 0;
-  for (const cluster::DataClients& clients : spec.workload.data_clients)
-    sampled = std::max(sampled, clients.partitions);
+  const std::vector<cluster::PartitionPlace> sampled = cluster::sampled_partitions(spec);
 
   std::map<Placement, std::int64_t> counts;
   for (cluster::PartitionStatus& status : plane.partitions()) {
@@ -125,7 +123,7 @@ void read_placements(const cluster::ClusterSpec& spec, const cluster::ControlPla
               .leader = status.leader,
               .min_isr = status.min_isr,
               .bytes = group.is_implicit ? 0 : spec.recovery->partition_sizes.at(topic.group).bytes,
-              .is_sampled = topic.first_partition + status.index < sampled}];
+              .is_sampled = std::ranges::binary_search(sampled, cluster::PartitionPlace{topic.number, status.index})}];
   }
   for (const auto& [placement, count] : counts) {
     for (const NodeId broker : placement.replicas) layout.placements_of[broker].push_back(layout.placements.size());

@@ -24,13 +24,16 @@ std::string with_spaces(std::string name) {
 
 std::vector<FailureKind> failure_kinds() {
   using enum FailureKind;
-  return {kCrash, kPowerLoss, kPause, kIsolation, kDiskStall, kDiskLoss, kRackLoss, kRollingRestart};
+  return {kCrash,    kPowerLoss, kPause,          kIsolation,  kDiskStall,
+          kDiskLoss, kRackLoss,  kRollingRestart, kSlowBroker, kLossyLink};
 }
 
 std::string line(FailureKind kind) {
   return enum_entry(kind, name_table("crash", "power_loss", "pause", "isolation", "disk_stall", "disk_loss",
-                                     "rack_loss", "rolling_restart"));
+                                     "rack_loss", "rolling_restart", "slow_broker", "lossy_link"));
 }
+
+bool is_gray(FailureKind kind) { return kind == FailureKind::kSlowBroker || kind == FailureKind::kLossyLink; }
 
 std::string title(FailureKind kind) { return kind == FailureKind::kPause ? "GC pause" : with_spaces(line(kind)); }
 

@@ -33,7 +33,10 @@ struct Window {
 std::vector<Window> absence_windows(const Evidence& evidence) {
   if (!evidence.of.representative.has(FailureKind::kRollingRestart)) {
     const Time end(evidence.schedule.first_end);
-    return {{.from = end - std::max<Duration>(evidence.timing.noise, kRestartSlack), .to = end}};
+    // A gray failure causes many short outages, and one of them may happen to be the last.
+    const bool repeats = std::ranges::any_of(evidence.of.representative.parts, is_gray, &Case::Part::kind);
+    const Duration least = repeats ? evidence.timing.failure / 2 : kRestartSlack;
+    return {{.from = end - std::max(evidence.timing.noise, least), .to = end}};
   }
   std::vector<Window> windows;
   for (const measure::RollResult& roll : evidence.run.result.measures.rolls) {

@@ -1,5 +1,6 @@
-// The verdict's rules. The loss of a node or rack and the rolling restart count. A GC pause or disk stall counts only
-// if it loses data: a pause lasts as a crash does, and no Kafka configuration moves leaders off a hung disk.
+// The verdict's rules. The loss of a node or rack and the rolling restart count. A GC pause, disk stall or gray
+// failure counts only if it loses data: a pause lasts as a crash does, and no Kafka configuration moves leaders off a
+// broker that is slow or has a hung disk.
 #include "sim/assess/rows.hpp"
 
 #include <fmt/format.h>
@@ -213,7 +214,7 @@ std::string row_id(const Row& row) {
 bool counts_towards_verdict(const Outcome& outcome, const Thresholds& thresholds) {
   if (outcome.failures.empty() || (outcome.failures.size() > 1 && !thresholds.pairs)) return false;
   const FailureKind kind = outcome.failures.back().kind;
-  const bool is_stall = kind == FailureKind::kPause || kind == FailureKind::kDiskStall;
+  const bool is_stall = kind == FailureKind::kPause || kind == FailureKind::kDiskStall || is_gray(kind);
   return !is_stall || thresholds.stalls || outcome.trial.figures.loses_data();
 }
 

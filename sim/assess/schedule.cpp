@@ -20,6 +20,9 @@ using scenario::duration_value;
 /// The first node of a pair returns first, which exposes an election of its stale replicas.
 constexpr Duration kSecondReturnsLater = std::chrono::seconds(30);
 constexpr Duration kLongestCacheFill = std::chrono::seconds(30);
+constexpr int kSlowCpuPercent = 1000;
+constexpr Duration kSlowWrite = std::chrono::milliseconds(50);
+constexpr double kPacketLoss = 0.05;
 constexpr int kWaitsPerRestart = 3;  // for the gate before it, the shutdown, and the gate after it
 
 Document target_list(const Subject& subject, const std::vector<NodeId>& nodes) {
@@ -49,6 +52,11 @@ void add_faults(const Subject& subject, const Case::Part& part, Duration from, D
       return add("partition", {{"groups", groups}, {"for", length}});
     }
     case FailureKind::kDiskStall: return add("stall_disk", {{"node", nodes}, {"for", length}});
+    case FailureKind::kSlowBroker:
+      add("slow_cpu", {{"node", nodes}, {"percent", kSlowCpuPercent}, {"for", length}});
+      return add("slow_disk", {{"node", nodes}, {"write", duration_value(kSlowWrite)}, {"for", length}});
+    case FailureKind::kLossyLink:
+      return add("bad_link", {{"from", "*"}, {"to", nodes}, {"both", true}, {"loss", kPacketLoss}, {"for", length}});
     case FailureKind::kRollingRestart: return;
     case FailureKind::kPowerLoss:
     case FailureKind::kDiskLoss:

@@ -64,7 +64,9 @@ Document bad_link(Dice& dice, const Document& targets, Duration length) {
 
 Document slow_disk(Dice& dice, const Document& targets, Duration length) {
   Document fields = lasting(dice, targets, length);
-  fields["fsync"] = duration_value(dice.in_ms(milliseconds(20), milliseconds(1000)));
+  const Duration fsync = dice.in_ms(milliseconds(20), milliseconds(1000));
+  fields["fsync"] = duration_value(fsync);
+  fields["write"] = duration_value(fsync / 10);  // a broker's appends never wait for an fsync
   return fields;
 }
 
@@ -84,8 +86,8 @@ constexpr std::array kTypes{
     DomainFaultType{"bad_link", 1, OnBrokers::kAlways, bad_link},
     DomainFaultType{"dns_failure", 1, OnBrokers::kAlways, lasting},
     DomainFaultType{"stall_disk", 2, OnBrokers::kWithRecoveryModel, lasting},
-    DomainFaultType{"slow_disk", 1, OnBrokers::kNever, slow_disk},
-    DomainFaultType{"slow_cpu", 1, OnBrokers::kNever, slow_cpu},
+    DomainFaultType{"slow_disk", 1, OnBrokers::kAlways, slow_disk},
+    DomainFaultType{"slow_cpu", 1, OnBrokers::kAlways, slow_cpu},
 };
 
 }  // namespace

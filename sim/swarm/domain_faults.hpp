@@ -15,7 +15,7 @@ namespace kraftsim::scenario {
 
 struct DomainFaultType {
   /// What the effect on clients of this fault on a broker needs in order to be modelled.
-  enum class OnBrokers : std::uint8_t { kAlways, kWithRecoveryModel, kNever };
+  enum class OnBrokers : std::uint8_t { kAlways, kWithRecoveryModel };
 
   std::string_view name;  // in a scenario
   std::uint64_t weight = 1;

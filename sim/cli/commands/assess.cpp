@@ -52,7 +52,8 @@ void add_options(Options& options) {
   add_duration_option(options, "max-partition-outage", "", "also fail if a partition is unavailable for longer");
   add_duration_option(options, "max-controller-outage", "", "also fail if there is no active controller for longer");
   add_duration_option(options, "max-client-outage", "", "also fail if a client cannot write or read for longer");
-  add("fail-on-stalls", po::bool_switch(), "count GC pauses and disk stalls towards the verdict");
+  add("fail-on-stalls", po::bool_switch(),
+      "count GC pauses, disk stalls, slow brokers and lossy links towards the verdict");
   add("fail-on-pairs", po::bool_switch(), "count pairs of failures towards the verdict; requires --depth 2");
   add_coordination_option(options, "assess only this metadata mode");
   add_set_option(options);
