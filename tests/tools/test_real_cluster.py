@@ -257,7 +257,8 @@ def test_the_relay_delays_one_direction_and_keeps_the_order_of_a_link():
         for each in (*slow, fast):
             ours.send(each)
         began = time.monotonic()
-        thread = threading.Thread(target=relay.relay, args=(device.fileno(), {("10.9.1.2", "10.9.2.2"): 2}))
+        impairments = {("10.9.1.2", "10.9.2.2"): [relay.Impairment(delay=2)]}
+        thread = threading.Thread(target=relay.relay, args=(device.fileno(), impairments))
         thread.start()
         try:
             assert [ours.recv(100) for _ in range(4)] == [fast, *slow]
@@ -267,9 +268,33 @@ def test_the_relay_delays_one_direction_and_keeps_the_order_of_a_link():
             thread.join()
 
 
+def test_the_relay_loses_packets_and_drops_those_that_would_queue_for_over_a_second():
+    def packet(source, content):
+        return bytes(12) + socket.inet_aton(source) + socket.inet_aton("10.9.9.2") + content.ljust(80)
+
+    impairments = {
+        ("10.9.1.2", "10.9.9.2"): [relay.Impairment(loss=1)],
+        ("10.9.2.2", "10.9.9.2"): [relay.Impairment(bandwidth=125)],  # 0.8 s for each packet
+        ("10.9.3.2", "10.9.9.2"): [relay.Impairment(delay=2)],
+    }
+    ours, device = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+    with ours, device:
+        first, last = packet("10.9.2.2", b"first"), packet("10.9.3.2", b"last")
+        for each in (packet("10.9.1.2", b"lost"), first, packet("10.9.2.2", b"overflow"), last):
+            ours.send(each)
+        thread = threading.Thread(target=relay.relay, args=(device.fileno(), impairments))
+        thread.start()
+        try:
+            assert [ours.recv(100) for _ in range(2)] == [first, last]
+        finally:
+            ours.send(b"")
+            thread.join()
+
+
 NETWORK_CHECK = """
 import subprocess, sys, time
 from kafka_harness.network import Network, address
+from kafka_harness.relay import Impairment
 network, a, b = Network(2, with_relay=True), address(0), address(1)
 udp = "import socket; s = socket.socket(type=socket.SOCK_DGRAM); "
 listen = udp + "s.bind(('', 7)); print(flush=True)\\nwhile True: print(s.recv(99).decode(), flush=True)"
@@ -285,7 +310,7 @@ with network.impair([(a, b)], None):
     send(a, b, "dropped")
 send(a, b, "healed")
 print(receive(a), receive(b))
-with network.impair([(a, b)], 1), network.impair([(a, b)], 1):
+with network.impair([(a, b)], Impairment(1)), network.impair([(a, b)], Impairment(1)):
     began = time.monotonic()
     send(a, b, "delayed")
     print(receive(b), time.monotonic() - began >= 2)

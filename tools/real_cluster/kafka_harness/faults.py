@@ -11,10 +11,12 @@ from contextlib import ExitStack
 from signal import SIGCONT, SIGKILL, SIGSTOP, SIGTERM
 from typing import Any
 
+from .entry import byte_count
 from .network import Network
 from .node import Node, now
 from .observer import Observer
 from .probes import Json
+from .relay import Impairment
 from .scenario import Refused, seconds
 
 SCHEDULE = ("at", "between", "every", "times", "until")
@@ -74,6 +76,11 @@ def occurrences(fault: Json, duration: float) -> Iterator[tuple[float, float]]:
         if (start := at + number * seconds(fault.get("every", "0s"))) >= min(until, duration):
             return
         yield start, until - start
+
+
+def impairment_of(bad_link: Json) -> Impairment:
+    bandwidth = byte_count(bad_link.get("bandwidth", "0B/s"))
+    return Impairment(seconds(bad_link.get("latency", "0s")), bad_link.get("loss", 0), bandwidth)
 
 
 class Injector:
@@ -200,13 +207,13 @@ class Injector:
             links |= {(b, a) for a, b in links}
         if not links:
             return self._skip(kind, "no link matches the targets")
-        delay = seconds(action.get("latency", "0s")) if kind == "bad_link" else None
+        impairment = impairment_of(action) if kind == "bad_link" else None
         details: Json = {"links": sorted([a.name, b.name] for a, b in links)}
-        details |= {} if delay is None else {"latency_ms": delay * 1000}
+        details |= {} if impairment is None else {"latency_ms": impairment.delay * 1000}
         linked = {node for link in links for node in link} - set(self.clients)
         ends = [[[node for node in side if node in linked] for side in pair] for pair in pairs]
         smaller = dict.fromkeys(node for pair in ends for node in min(filter(None, pair), key=len, default=[]))
-        with self.network.impair([(a.address, b.address) for a, b in links], delay):
+        with self.network.impair([(a.address, b.address) for a, b in links], impairment):
             records = [self._record(kind, node, **details) for node in smaller]
             self.sleep(duration)
         for record in records:

@@ -7,14 +7,12 @@ import struct
 import subprocess
 import sys
 import threading
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from .relay import relay
+from .relay import Impairment, Link, relay
 
-Link = tuple[str, str]  # the addresses of the source and the destination
 TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
 RELAY_TABLE = 100
 
@@ -33,7 +31,7 @@ class Network:
     def __init__(self, hosts: int, with_relay: bool = False, mtu: int = 1500) -> None:
         self.enter: dict[str, list[str]] = {}
         self._holders = []  # a namespace lasts as long as a process is in it
-        self._delays: dict[Link, float] = defaultdict(float)
+        self._impairments: dict[Link, list[Impairment]] = {}
         self._priorities = itertools.count(1)
         for key, value in {"ip_forward": 1, "conf/all/rp_filter": 0, "conf/default/rp_filter": 0}.items():
             Path("/proc/sys/net/ipv4", key).write_text(str(value))
@@ -53,18 +51,20 @@ class Network:
             fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"relay", IFF_TUN | IFF_NO_PI))
             batch(["link set relay up txqueuelen 10000", f"route add default dev relay table {RELAY_TABLE}"])
             sys.setswitchinterval(0.0002)  # or another thread could hold up a packet for 5 ms
-            threading.Thread(target=relay, args=(device, self._delays), daemon=True).start()
+            threading.Thread(target=relay, args=(device, self._impairments), daemon=True).start()
 
     @contextmanager
-    def impair(self, links: Collection[Link], delay: float | None) -> Iterator[None]:
-        """Adds a delay in seconds, or drops packets at the router, so that the sender gets no error."""
+    def impair(self, links: Collection[Link], impairment: Impairment | None) -> Iterator[None]:
+        """Without an impairment, the router drops all packets, so that the sender gets no error."""
         priority = next(self._priorities)
-        action = (
-            f"priority {priority} blackhole" if delay is None else f"priority {priority + 16000} table {RELAY_TABLE}"
-        )
+        relayed = f"priority {priority + 16000} table {RELAY_TABLE}"
+        action = f"priority {priority} blackhole" if impairment is None else relayed
         rules = [f"from {source} to {target} iif {source} {action}" for source, target in links]
-        self._delays.update({link: self._delays[link] + (delay or 0) for link in links})
+        added = [] if impairment is None else [(link, impairment) for link in links]
+        for link, each in added:
+            self._impairments.setdefault(link, []).append(each)
         batch(f"rule add {rule}" for rule in rules)
         yield
         batch(f"rule delete {rule}" for rule in rules)
-        self._delays.update({link: self._delays[link] - (delay or 0) for link in links})
+        for link, each in added:
+            self._impairments[link].remove(each)

@@ -55,7 +55,7 @@ SUPPORTED = keys(
         start=keys("node"),
         partition=keys("groups links isolate for"),
         cut=keys("from to both for"),
-        bad_link=keys("from to both latency for"),
+        bad_link=keys("from to both latency loss bandwidth for"),
         rolling_restart=keys("node wait grace downtime timeout", gate=["in_sync", "port", "none"])
         | {"order": ["active_controller_last", "id", "reverse"]},
     ),

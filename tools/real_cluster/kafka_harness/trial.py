@@ -23,6 +23,7 @@ from .network import Network, address
 from .node import FAST_START, Node, kafka_jars, now, uuid, wait_until
 from .observer import Observer
 from .probes import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT, Json
+from .relay import Impairment
 from .sandbox import enter_sandbox
 from .scenario import Refused, seconds
 
@@ -76,7 +77,7 @@ class Trial:
         self._lasting = ExitStack()
         if latency:
             self._lasting.enter_context(
-                self.network.impair(list(itertools.permutations(self.network.enter, 2)), latency)
+                self.network.impair(list(itertools.permutations(self.network.enter, 2)), Impairment(latency))
             )
         for node in (self.host, *self.nodes, *hosts):
             node.jars, node.classes, node.enter = jars, classes, self.network.enter[node.address]
@@ -273,6 +274,7 @@ class Trial:
             "observed": {name: [_with_dates(row, end) for row in rows] for name, rows in tables.items()}
             | {f"{kind}_errors": sum(name.startswith(kind) for name in failed) for kind in ("producer", "admin")}
             | {"admin_latencies_ms": self.client.latencies("admin", self.began, end)}
+            | {"produce_latencies_ms": {e.name: e.client.latencies("producer", self.began, end) for e in self.entries}}
             | {"acknowledged_records": len(self._acknowledged(end))}
             | {"clients": {entry.name: entry.totals(self.began, end) for entry in self.entries}}
             | {"acknowledged_records_lost": None if self.lost is None else len(self.lost)},

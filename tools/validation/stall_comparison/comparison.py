@@ -3,10 +3,12 @@
 import statistics
 from typing import NamedTuple
 
-from .outcome import Json, entries
+from .outcome import PERCENTILES, Json, entries, is_gray
 
 SHORTEST_S = 2
 WIDENING = 0.1
+SHORTEST_LATENCY_S = 0.2
+LATENCY_WIDENING = 0.25
 LEAST_HITS = 0.9
 LEAST_SEEDS = 0.05  # the fraction of seeds that must have the real set of stalled partitions
 
@@ -16,10 +18,11 @@ class Rank(NamedTuple):
     is_open: bool
     p5: float
     p95: float
+    widening: float = WIDENING
 
     @property
     def is_hit(self) -> bool:
-        return self.p5 * (1 - WIDENING) <= self.real <= self.p95 * (1 + WIDENING)
+        return self.p5 * (1 - self.widening) <= self.real <= self.p95 * (1 + self.widening)
 
     def __str__(self) -> str:
         return f"{'' if self.is_hit else '!'}{self.real:.1f}{'+' * self.is_open} ({self.p5:.1f}-{self.p95:.1f})"
@@ -37,6 +40,31 @@ def ranks(trial: Json, seeds: list[Json], key: str) -> list[Rank]:
             cuts = statistics.quantiles(lengths, n=20, method="inclusive")
             found.append(Rank(length, is_open, cuts[0], cuts[-1]))
     return found
+
+
+def latencies(trial: Json, seeds: list[Json], entry: str) -> dict[str, Rank]:
+    """The percentiles of an entry's produce latency that are high enough to compare, in seconds."""
+    found = {}
+    for name in (f"p{each}" for each in PERCENTILES):
+        real = trial["produce_latency_ms"][entry][name] / 1000
+        predicted = [ms / 1000 for seed in seeds if (ms := seed["produce_latency_ms"][entry].get(name)) is not None]
+        if len(predicted) < 2:
+            raise RuntimeError(f"expected a prediction of {name} of {entry}, but its records were not acknowledged")
+        if max(real, statistics.median(predicted)) >= SHORTEST_LATENCY_S:
+            cuts = statistics.quantiles(predicted, n=20, method="inclusive")
+            found[name] = Rank(real, False, cuts[0], cuts[-1], LATENCY_WIDENING)
+    return found
+
+
+def _report_gray(scenario: Json, trial: Json, seeds: list[Json], hits: list[bool], latency_hits: list[bool]) -> None:
+    for key in trial["stalls"]:
+        compared = ranks(trial, seeds, key)
+        hits += [rank.is_hit for rank in compared]
+        print(f"    {_label(scenario, trial, key):52}", "  ".join(map(str, compared)))
+    for entry in trial["produce_latency_ms"]:
+        percentiles = latencies(trial, seeds, entry)
+        latency_hits += [rank.is_hit for rank in percentiles.values()]
+        print(f"    {entry + ' latency':52}", "  ".join(f"{name} {rank}" for name, rank in percentiles.items()))
 
 
 def stalled_set(run: Json, key: str) -> tuple[int, int]:
@@ -58,9 +86,10 @@ def _label(scenario: Json, trial: Json, key: str) -> str:
 
 
 def report(measured: dict[str, Json], predictions: dict[str, Json]) -> bool:
-    """Prints the comparison. Returns whether there are trials and they meet both criteria."""
+    """Prints the comparison. Returns whether there are trials and they meet the criteria."""
     hits: list[bool] = []
     sets: list[bool] = []
+    latency_hits: list[bool] = []
     print("Stalls in seconds, longest first: real (predicted 5th-95th percentile). ! is a miss, + is open at the end.")
     print("A set is the stalled partitions of failed + other brokers, with the fraction of seeds that have it.")
     for name, study in measured.items():
@@ -68,6 +97,9 @@ def report(measured: dict[str, Json], predictions: dict[str, Json]) -> bool:
         print(f"\n{name}" + ("" if study["trials"] else ": no trials"))
         for number, trial in enumerate(study["trials"], 1):
             print(f"  trial {number}, load average {trial['load']}")
+            if is_gray(study["scenario"]):
+                _report_gray(study["scenario"], trial, seeds, hits, latency_hits)
+                continue
             for key in trial["stalls"]:
                 compared, real_set = ranks(trial, seeds, key), stalled_set(trial, key)
                 fraction = sum(stalled_set(seed, key) == real_set for seed in seeds) / len(seeds)
@@ -81,8 +113,10 @@ def report(measured: dict[str, Json], predictions: dict[str, Json]) -> bool:
         + (f" ({sum(hits) / len(hits):.1%})" if hits else "")
     )
     print(f"Right sets of stalled partitions: {sum(sets)} of {len(sets)}")
+    if latency_hits:
+        print(f"Latency percentiles within the widened range: {sum(latency_hits)} of {len(latency_hits)}")
     if loads:
         print(
             f"Load averages of {len(loads)} trials: {min(loads)} to {max(loads)}, median {statistics.median(loads):.2f}"
         )
-    return bool(sets) and all(sets) and sum(hits) >= LEAST_HITS * len(hits)
+    return bool(loads) and all(sets) and all(sum(each) >= LEAST_HITS * len(each) for each in (hits, latency_hits))

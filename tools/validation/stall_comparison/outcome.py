@@ -5,6 +5,7 @@ from typing import Any, NamedTuple
 
 Json = dict[str, Any]
 ROLES = ("producers", "consumers")
+PERCENTILES = (50, 90, 99)  # of the produce latency
 
 
 class Stall(NamedTuple):
@@ -18,6 +19,11 @@ class Stall(NamedTuple):
 def entries(scenario: Json) -> dict[str, Json]:
     loads = [load["clients"] for load in scenario["workload"] if "clients" in load]
     return {str(load.get("name", number)): load for number, load in enumerate(loads, 1)}
+
+
+def is_gray(scenario: Json) -> bool:
+    """Whether its links are degraded or flap, so that no fixed set of partitions stalls."""
+    return any("bad_link" in fault or "every" in fault for fault in scenario["faults"])
 
 
 def outcome(scenario: Json, failed: Iterable[int], leaders: dict[int, int], stalls: Iterable[Stall]) -> Json:

@@ -1,6 +1,7 @@
 """Runs trials on real Kafka, several at a time, and reads their results."""
 
 import json
+import math
 import shutil
 import subprocess
 import sys
@@ -8,7 +9,7 @@ import time
 from collections import deque
 from pathlib import Path
 
-from .outcome import ROLES, Json, Stall, outcome
+from .outcome import PERCENTILES, ROLES, Json, Stall, outcome
 
 HARNESS = Path(__file__).resolve().parents[2] / "real_cluster/run_scenario"
 READY = "the cluster is ready"
@@ -56,6 +57,11 @@ def run(trials: list[tuple[Path, Path]], lanes: int) -> int:
     return failures
 
 
+def _percentiles(by_producer: dict[str, list[float]]) -> Json:
+    ranked = sorted(latency for latencies in by_producer.values() for latency in latencies)
+    return {f"p{each}": ranked[math.ceil(len(ranked) * each / 100) - 1] for each in PERCENTILES if ranked}
+
+
 def outcome_of_trial(scenario: Json, truth: Json) -> Json:
     observed = truth["observed"]
     brokers = [id for name, id in truth["nodes"].items() if name.startswith(("broker-", "node-"))]
@@ -72,6 +78,9 @@ def outcome_of_trial(scenario: Json, truth: Json) -> Json:
     return outcome(scenario, failed, leaders, stalls) | {
         "coordinator_hit": {entry: number.get(id) in failed for entry, id in coordinators.items()},
         "clients": observed["clients"],
+        "produce_latency_ms": {
+            entry: _percentiles(each) for entry, each in observed.get("produce_latencies_ms", {}).items()
+        },
         "load": truth["load_average"][0],
     }
 

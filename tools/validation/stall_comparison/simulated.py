@@ -9,7 +9,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from .outcome import Json, Stall, outcome
+from .outcome import PERCENTILES, Json, Stall, is_gray, outcome
 
 KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(Path(__file__).resolve().parents[3] / "build/release/sim/cli/kraftsim"))
 
@@ -49,8 +49,21 @@ def outcome_of_seed(scenario: Json, faults: list[Json], rows: list[Json]) -> Jso
     return outcome(scenario, failed, leaders, stalls)
 
 
+def _produce_latencies(clients: list[Json]) -> Json:
+    """In milliseconds. A percentile is missing if its record was not acknowledged."""
+    return {
+        row["entry"]: {f"p{each}": int(ns) / 1e6 for each in PERCENTILES if (ns := row[f"latency_p{each}_ns"])}
+        for row in clients
+        if row["role"] == "producers"
+    }
+
+
 def predict(name: str, scenario: Json, seeds: int) -> Json:
     with tempfile.TemporaryDirectory() as folder:
         (file := Path(folder, f"{name}.json")).write_text(json.dumps(scenario))
         stalls, faults = _table(file, seeds, "client_stalls"), _table(file, seeds, "faults")
-    return {"scenario": scenario, "seeds": [outcome_of_seed(scenario, faults[seed], stalls[seed]) for seed in stalls]}
+        outcomes = [outcome_of_seed(scenario, faults[seed], stalls[seed]) for seed in stalls]
+        if is_gray(scenario):
+            for each, clients in zip(outcomes, _table(file, seeds, "clients").values(), strict=True):
+                each["produce_latency_ms"] = _produce_latencies(clients)
+    return {"scenario": scenario, "seeds": outcomes}

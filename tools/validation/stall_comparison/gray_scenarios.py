@@ -1,0 +1,67 @@
+"""Scenarios with slow, lossy, narrow and flapping links, for Java and librdkafka producers in both metadata modes."""
+
+from typing import NamedTuple
+
+from .outcome import Json
+
+FAULT_AT_S = 2
+FAULT_S = 20
+
+
+class Case(NamedTuple):
+    """`duration` leaves the producers time to send their backlog, so that every record has a latency."""
+
+    name: str
+    mode: str
+    fault: Json
+    duration: int
+    rate: str | None = None
+
+
+def _bad_link(source: str, target: str, **damage: object) -> Json:
+    return {"bad_link": {"from": source, "to": target, "both": True, "for": f"{FAULT_S}s", **damage}}
+
+
+def _flapping(source: str, target: str, down: int, period: int) -> Json:
+    cut = {"from": source, "to": target, "both": True, "for": f"{down}s"}
+    return {"every": f"{period}s", "times": FAULT_S // period, "cut": cut}
+
+
+CASES = [
+    Case("slow_replication", "zookeeper", _bad_link("brokers", "broker:2", latency="300ms"), 28),
+    Case("lossy_replication", "kraft", _bad_link("brokers", "broker:3", loss=0.15), 28),
+    Case("narrow_replication", "kraft", _bad_link("brokers", "broker:1", bandwidth="1Mbit/s"), 28, "300kB/s"),
+    Case("flapping_replication", "zookeeper", _flapping("brokers", "broker:2", down=3, period=5), 34),
+    Case("slow_clients", "kraft", _bad_link("clients", "broker:2", latency="600ms"), 26),
+    Case("lossy_broker", "zookeeper", _bad_link("*", "broker:1", loss=0.05, latency="20ms"), 28),
+    Case("slow_replication_at_rate", "kraft", _bad_link("brokers", "broker:3", latency="100ms"), 28, "600kB/s"),
+    Case("lossy_clients", "zookeeper", _bad_link("clients", "brokers", loss=0.2), 32),
+]
+
+
+def _scenario(case: Case) -> Json:
+    is_kraft = case.mode == "kraft"
+    producers = {"producers": 1, "partitions": 6, "every": "100ms", "acks": "all"}
+    producers |= {"rate": case.rate} if case.rate else {}
+    return {
+        "version": 1,
+        "description": f"Java and librdkafka producers with {case.name.replace('_', ' ')}.",
+        "duration": f"{case.duration}s",
+        "warm_up": "3s",
+        "timer_phase": "random",
+        "coordination": case.mode,
+        "kafka": "4.4.0" if is_kraft else "3.9.2",
+        "profile": "loopback-cold",
+        "cluster": {
+            "uptime": "0s",
+            "controllers" if is_kraft else "zookeeper": {"count": 1},
+            "brokers": {"count": 3},
+            "topics": [{"names": ["orders"], "partitions": 6, "replication": 3, "min_insync_replicas": 2}],
+        },
+        "workload": [{"clients": {"name": each, "library": each, **producers}} for each in ("java", "librdkafka")],
+        "faults": [{"at": f"{FAULT_AT_S}s", **case.fault}],
+    }
+
+
+def generate() -> dict[str, Json]:
+    return {f"gray_{number:02}_{case.name}": _scenario(case) for number, case in enumerate(CASES, 1)}
