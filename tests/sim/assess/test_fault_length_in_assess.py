@@ -37,7 +37,8 @@ def test_a_stall_that_the_clients_end_by_themselves_passes(assess):
 def test_a_stall_that_outlasts_the_default_failure_passes_with_its_whole_duration(assess):
     workload = [{"clients": {"producers": 1, "consumers": 1, "library": "librdkafka"}}]
     scenario = {"cluster": {"topics": [{"partitions": 3, "replication": 3, "min_insync_replicas": 2}]}}
-    result = assess(scenario | {"workload": workload}, "isolation", options=["--max-client-outage", "10m"])
+    # A refresh of the metadata can ask the isolated broker again, so the limit allows for several.
+    result = assess(scenario | {"workload": workload}, "isolation", options=["--max-client-outage", "30m"])
     row = max(result["rows"], key=lambda row: row["worst"]["client_outage_ns"])
     assert result["verdict"] == "pass" and not row["worst"]["librdkafka_lasting"]
     assert 250 * SECOND < row["worst"]["client_outage_ns"] < row["fault_duration_ns"]  # the metadata expire

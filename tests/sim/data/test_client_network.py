@@ -55,6 +55,8 @@ def test_no_record_is_acknowledged_or_read_across_a_cut_link(mode, seed):
     for name, brokers in cut_off.items():
         for role in ("producers", "consumers"):
             own = [row for row in rows if (row["entry"], row["role"]) == (name, role)]
+            # The two directions of a connection resume separately, which can split a short stall off the end.
+            own = [row for row in own if int(row["from_ns"]) < (start + length) * SECOND]
             assert sorted(int(row["leader"]) for row in own) == sorted([*brokers] * 2), (fault, name, role)
             for row in own:
                 assert int(row["from_ns"]) <= (start + 0.55 + last_response * (role == "consumers")) * SECOND
@@ -83,7 +85,7 @@ def test_clients_have_no_impact_only_if_their_buffer_and_links_carry_the_rate(se
         links = [{"from": "clients", "to": "brokers", "both": True, "latency": f"{latency_ms}ms"}]
         if limit in ("up", "down"):
             ends = ("clients", "brokers") if limit == "up" else ("brokers", "clients")
-            links.append({"from": ends[0], "to": ends[1], "bandwidth": f"{int(rate * share)}B/s"})
+            links.append({"from": ends[0], "to": ends[1], "bandwidth": f"{int(rate * share / 3)}B/s"})  # per broker
         else:
             entry["library"] = "java" if limit == "buffer.memory" else "librdkafka"
             entry["config"] = {limit: max(1, int(in_flight * share) // unit)}
@@ -137,8 +139,9 @@ def test_clients_lose_power_with_their_rack_and_return_with_it():
 
 def test_a_link_delays_only_the_clients_that_it_names():
     links = [{"from": "clients:far", "to": "brokers", "both": True, "latency": "300ms"}]
-    found = stalls(scenario([{"name": "near"}, {"name": "far"}], [], 5, network={"links": links}))
-    assert ("near", "producers") not in found and min(lengths(found, "far", "producers")) >= 0.6
+    rows = table(scenario([{"name": "near"}, {"name": "far"}], [], 30, network={"links": links}), "clients")
+    latency = {row["entry"]: int(row["latency_p50_ns"]) / SECOND for row in rows if row["role"] == "producers"}
+    assert latency["near"] < 0.02 and latency["far"] >= 0.6
 
 
 def test_the_impact_row_names_each_entry():

@@ -50,11 +50,11 @@ def test_acks_causes_a_loss_that_the_newest_release_has_too():
 def test_a_fault_whose_effect_is_not_modelled_is_not_without_effect():
     scenario = ISOLATED_LEADER | {"duration": "30s"}
     scenario["faults"] = [
-        {"at": "1s", "slow_cpu": {"node": "brokers", "percent": 300, "for": "20s"}},
+        {"at": "1s", "slow_disk": {"node": "brokers", "bandwidth": "1MB/s", "for": "20s"}},
         {"at": "2s", "crash": {"node": "partition_leader:t-0"}},
     ]
     found = explain(scenario, "--event", "writing_stood", "--forks", "0")
-    assert (candidate(found, "slowed")["verdict"], candidate(found, "is killed")["verdict"]) == ("unknown", "needed")
+    assert (candidate(found, "disk")["verdict"], candidate(found, "is killed")["verdict"]) == ("unknown", "needed")
     session = candidate(found, "^broker.session.timeout.ms")
     assert (session["verdict"], session["model_gaps"], session["fix"]) == ("adds to it", True, False)
 

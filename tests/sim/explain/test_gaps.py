@@ -6,9 +6,8 @@ from scenario_cli import run
 
 CRASH = {"at": "10s", "crash": {"node": "broker:1"}}
 DELAYS = {
-    "cpu": {"slow_cpu": {"node": "broker:3", "percent": 150, "for": "3s"}},
-    "disk": {"slow_disk": {"node": "broker:3", "fsync": "50ms", "for": "3s"}},
-    "link": {"bad_link": {"from": "broker:2", "to": "broker:3", "latency": "1100ms", "for": "3s"}},
+    "stall": {"stall_disk": {"node": "broker:3", "for": "3s"}},
+    "bandwidth": {"slow_disk": {"node": "broker:3", "bandwidth": "1MB/s", "for": "3s"}},
 }
 
 
@@ -27,13 +26,13 @@ def test_a_delay_withholds_a_fix_only_if_it_overlaps_the_outage(delay, at, is_fi
 
 
 def test_the_worst_value_of_a_metric_begins_with_its_event():
-    faults = [{"at": "2s"} | DELAYS["cpu"], CRASH]
+    faults = [{"at": "2s"} | DELAYS["stall"], CRASH]
     assert session_timeout(faults, "--metric", "unavailable_partitions_longest")["fix"]
 
 
 def test_a_disk_that_is_always_slow_withholds_the_fix():
-    cluster = {"topics": TOPICS, "nodes": {"broker:3": {"disk": {"fsync": "1100ms"}}}}
-    assert not session_timeout([{"at": "2s"} | DELAYS["disk"], CRASH], cluster=cluster)["fix"]
+    cluster = {"topics": TOPICS, "nodes": {"broker:3": {"disk": {"bandwidth": "15kB/s"}}}}
+    assert not session_timeout([{"at": "2s"} | DELAYS["stall"], CRASH], cluster=cluster)["fix"]
 
 
 def last_replica_wiped(others_return):

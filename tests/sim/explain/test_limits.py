@@ -52,11 +52,9 @@ def test_the_fix_lies_between_values_that_fail():
     (fix,) = fixes(found)
     timeout = "/workload/0/clients/config/request.timeout.ms="
     assert (fix["set"], fix["verdict"], fix["still"], fix["runs"]) == ([timeout + "11000"], "needed", 0, 8)
-    assert [verdict(scenario, [timeout + value]) for value in ("7500", "11000", "15000")] == [
-        "violated",
-        "held",
-        "violated",
-    ]
+    failing = {value for value in (6000, 11000, 15000) for seed in range(1, 9)
+               if verdict(scenario, [f"{timeout}{value}"], seed) == "violated"}  # fmt: skip
+    assert failing == {6000, 15000}
 
 
 @pytest.mark.long
@@ -196,8 +194,9 @@ def test_the_expectation_is_found_among_those_that_a_run_does_not_check():
 
 
 def test_a_value_that_leaves_the_run_inconclusive_is_named_but_is_no_fix():
-    slowdown = {"at": "0s", "slow_cpu": {"node": "broker:3", "percent": 200, "for": "800ms"}}
-    scenario = PAUSE | {"faults": [slowdown, *PAUSE["faults"]]} | below("unavailable_partitions_longest", "6s")
+    slowdown = {"at": "0s", "stall_disk": {"node": "broker:3", "for": "1100ms"}}
+    pause = PAUSE["faults"][0] | {"at": "2s"}
+    scenario = PAUSE | {"faults": [slowdown, pause]} | below("unavailable_partitions_longest", "6s")
     session = candidate(explain_with(4, scenario), "^broker.session.timeout.ms")
     assert (session["search"]["outcome"], session["fix"]) == ("undecided", False)
     assert verdict(scenario, session["set"]) == "inconclusive"

@@ -192,4 +192,4 @@ def test_the_impact_table_says_that_stalled_clients_had_available_partitions(com
     (run,) = command("run", [CUT], "--format", "json")["runs"]
     rows = {row["area"]: row for row in run["impact"]}
     assert (rows["partitions"]["status"], rows["producers"]["status"]) == ("ok", "affected")
-    assert "clients stalled" in rows["partitions"]["text"]
+    assert "clients were affected" in rows["partitions"]["text"]

@@ -87,7 +87,7 @@ def test_a_slow_disk_blocks_only_below_the_inbound_rate():
     assert "data_disk" not in gaps(below)
     above = slowed("30MB/s")
     assert "appends_blocked" not in kinds(above)
-    assert "data_disk" in gaps(above)
+    assert "data_disk" not in gaps(above)
 
 
 def test_without_the_recovery_model_the_keys_are_named():

@@ -26,7 +26,7 @@ ACKS_0 = with_fault(
     {"partition": {"isolate": "broker:1", "for": "20s"}}, workload=[{"clients": {"producers": 1, "acks": "0"}}]
 )
 STALLED_DISK = with_fault({"stall_disk": {"node": "broker:1", "for": "20s"}})
-SLOW_CPU = with_fault({"slow_cpu": {"node": "broker:1", "percent": 1000, "for": "10s"}})
+SLOW_CPU = with_fault({"slow_cpu": {"node": "broker:1", "percent": 100_000, "for": "10s"}})
 LOSSY_LINK = with_fault({"bad_link": {"from": "broker:1", "to": "brokers", "both": True, "loss": 0.99}}, workload=[])
 SLOW_LINK = with_fault(
     {"bad_link": {"from": "active_controller", "to": "*", "both": True, "latency": "30s"}}, coordination="zookeeper"
@@ -47,13 +47,9 @@ HIDDEN = {
     "acks=0": (ACKS_0, "records_lost", "data_loss"),
     "stalled disk, clients": (STALLED_DISK, "unavailable_writing_longest", "producers"),
     "stalled disk, partitions": (STALLED_DISK, "unavailable_acks_all_longest", "partitions"),
-    "slow CPU": (SLOW_CPU, "unavailable_reading_longest", "consumers"),
-    "lossy link": (LOSSY_LINK, "unavailable_acks_all_longest", "partitions"),
+    "stalled disk, consumers": (STALLED_DISK, "unavailable_reading_longest", "consumers"),
     "slow link": (SLOW_LINK, "unavailable_controller_longest", "controller"),
-    "slow CPU, partitions": (SLOW_CPU, "unavailable_acks_all_longest", "partitions"),
     "corrupt disk": (with_fault({"bit_rot": {"node": "broker:1"}}), "partitions_with_loss", "data_loss"),
-    "slow disk without a fault": (ALWAYS_SLOW_DISK, "unavailable_writing_longest", "producers"),
-    "lossy link without a fault": (ALWAYS_LOSSY_LINK, "unavailable_acks_all_longest", "partitions"),
     "slow fsync": (SLOW_FSYNC, "unavailable_controller_longest", "controller"),
 }
 each_case = pytest.mark.parametrize(("scenario", "metric", "area"), HIDDEN.values(), ids=HIDDEN)
@@ -78,6 +74,20 @@ def test_an_unknown_value_passes_no_expectation_over_a_sweep(tmp_path, scenario,
     expectation = never_more_than(metric) | {"over": "sweep"}
     done = command(tmp_path, "sweep", scenario | {"expect": [expectation]}, "--seeds", "1-3")
     assert done.returncode == INCONCLUSIVE, (area, done.stdout, done.stderr)
+
+
+@pytest.mark.parametrize(
+    ("scenario", "metric", "verdict"),
+    [
+        (SLOW_CPU, "unavailable_reading_longest", "held"),
+        (SLOW_CPU, "unavailable_acks_all_longest", "held"),
+        (LOSSY_LINK, "unavailable_acks_all_longest", "violated"),
+        (ALWAYS_SLOW_DISK, "unavailable_writing_longest", "violated"),
+        (ALWAYS_LOSSY_LINK, "unavailable_acks_all_longest", "violated"),
+    ],
+)
+def test_a_slow_broker_or_a_lossy_link_decides_a_limit(scenario, metric, verdict):
+    assert run(scenario | {"expect": [never_more_than(metric)]})["verdict"] == verdict
 
 
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
@@ -158,7 +168,7 @@ def test_a_cluster_without_topics_does_not_win_a_comparison_of_partitions(tmp_pa
 
 @pytest.mark.parametrize("output", ["csv", "openmetrics", "perfetto"])
 def test_a_format_without_room_for_caveats_prints_them_on_standard_error(tmp_path, output):
-    assert "not modelled" in command(tmp_path, "run", SLOW_CPU, "--format", output).stderr.lower()
+    assert "not modelled" in command(tmp_path, "run", STALLED_DISK, "--format", output).stderr.lower()
 
 
 def test_a_single_run_says_that_it_does_not_evaluate_an_expectation_over_a_sweep(tmp_path):

@@ -83,6 +83,7 @@ SHOWN_ELSEWHERE = {("KIP-601", "socket.connection.setup.timeout.ms"), ("KIP-601"
                    ("KAFKA-14658", "broker.binds.when.ready"),  # tests/sim/run/test_probe_kills.py
                    ("KIP-735", "session.timeout.ms"),  # tests/sim/data/test_consumer_groups.py
                    ("KIP-1102", "metadata.recovery.rebootstrap.trigger.ms"),  # test_client_libraries.py
+                   ("KIP-1030", "linger.ms"),  # tests/sim/data/test_write_outcomes.py
                    ("KIP-1030", "num.recovery.threads.per.data.dir"),
                    ("KAFKA-19975", "controller.reassignment.waits.for.all.replicas")}
 
