@@ -27,8 +27,9 @@ Producers::Producers(std::int32_t client, const cluster::DataClients& these, con
       these_(these),
       config_(client_config(these)),
       size_(cluster::write_size(these)),
-      batch_records_(these.count * std::clamp<std::int64_t>(config_.batch.bytes / (size_.record_bytes + kRecordOverhead),
-                                                            1, config_.batch.records)),
+      batch_records_(these.count *
+                     std::clamp<std::int64_t>(config_.batch.bytes / (size_.record_bytes + kRecordOverhead),
+                                              1, config_.batch.records)),
       lingered_(std::min(config_.batch.linger, kShortLinger)),
       rng_(kraft::Rng::stream(seed, client, "client.batches")),
       connections_(client, config_, seed),
@@ -177,7 +178,8 @@ Time Producers::sends_at(PartitionIndex index) const {
   if (config_.is_java() && has_others_in_flight && (oldest->retries > 0 || partition.sent_to != leader)) {
     return kraft::kNever;
   }
-  const bool is_full = oldest->records == 0 || static_cast<std::int64_t>(partition.unsent) * size_.records >= batch_records_;
+  const bool is_full =
+      oldest->records == 0 || static_cast<std::int64_t>(partition.unsent) * size_.records >= batch_records_;
   const Time lingers_until = is_full ? Time{} : oldest->at + config_.batch.linger;
   return std::max(lingers_until, config_.leader_discovery && epoch > partition.tried ? Time{} : partition.retry_at);
 }

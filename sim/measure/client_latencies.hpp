@@ -1,4 +1,5 @@
 // The latencies of producers and consumers: their reduction to quantiles at the end of a run, and the queries on them.
+// A result has the same size however many records were written.
 #pragma once
 
 #include <cstddef>

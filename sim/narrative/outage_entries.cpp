@@ -153,7 +153,7 @@ std::int64_t records_within(const std::vector<cluster::DataClients>& all, const 
 }
 
 /// A period is slow, and not an outage, if many records are slow while the stalls are brief, or much shorter than
-/// the wait of the records that queue behind them.
+/// the wait of the records that queue behind them in a producer.
 void add_slow_period(Narrative& narrative, std::int32_t client, const cluster::SlowPeriod& period) {
   constexpr Duration kShortest = std::chrono::seconds(5);
   const RunInputs& seen = narrative.seen();
@@ -170,7 +170,7 @@ void add_slow_period(Narrative& narrative, std::int32_t client, const cluster::S
       longest = std::max(longest, wait.length());
     }
   }
-  const bool records_queue = period.longest >= 2 * longest;
+  const bool records_queue = !clients.reads && period.longest >= 2 * longest;
   if ((longest >= kShortest && !records_queue) || 2 * longest > whole.length()) return;
   Causes causes = causes_of_stall(narrative, client, whole);
   for (const PartitionWait& stall : stalls) merge(causes, causes_of_stall(narrative, client, stall));

@@ -4,7 +4,7 @@
 // one, a refusal by a machine without the process, silence from a machine that is gone, order, bandwidth, FIN and RST
 // after one latency, an end that stays open because it was never told, and the closing of idle connections.
 //
-// A cut swallows what would arrive while it lasts. Wherever a packet can be lost, a Transfer takes over (transfers.cpp).
+// A cut swallows what would arrive while it lasts. Where packets can be lost, a Transfer takes over (transfers.cpp).
 #include <algorithm>
 #include <utility>
 

@@ -1,4 +1,5 @@
 // Flow: the timing of one direction of one generation of a connection.
+// A new generation starts afresh, so a late message of an old one delays nothing.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,5 @@
 // Pipe: a resource that does one piece of work after another, such as a link of limited bandwidth.
+// It keeps only the time at which it is free, so its queue costs no events.
 #pragma once
 
 #include <algorithm>

@@ -104,7 +104,9 @@ def test_an_offsets_topic_between_two_classes_displaces_no_partition():
 def test_assess_reports_gray_failures_without_counting_them():
     def assess(*options):
         case = scenario([{}], [], 10)
-        result = json.loads(on_scenario("assess", case, "--only", "slow_broker,lossy_link", "--format", "json", *options))
+        result = json.loads(
+            on_scenario("assess", case, "--only", "slow_broker,lossy_link", "--format", "json", *options)
+        )
         return result["verdict"], result["modes"][0]["rows"]
 
     verdict, rows = assess()
