@@ -327,6 +327,7 @@ void World::send(Process& sender, ConnectionRef ref, Direction direction, Payloa
                   .boot = sender.boot(),
                   .departs = sender.ready_at(serving(sender, connection.channel), now_),
                   .payload = std::move(payload)};
+  connection.flow(reverse(direction)).note_reply(message.departs);
   Flow& flow = connection.flow(direction);
   if (flow.has_transfer || network_.can_drop(connection)) return write_to_transfer(std::move(message));
   Time leaves = message.departs;

@@ -31,7 +31,7 @@ Transfer::Transfer(std::uint32_t id, const Flow& flow, const ConnectionProfile& 
       receive_window_(kLargestWindow),
       least_timeout_(profile.retransmission_timeout),
       most_timeout_(profile.retransmission_timeout_max),
-      round_trip_(round_trip),
+      round_trip_(round_trip + flow.acknowledgement_wait),
       margin_(least_timeout_) {}
 
 // ---- sending ----

@@ -19,8 +19,6 @@ namespace kraftsim::world {
 
 /// The payload of a TCP segment on Ethernet, with timestamps.
 inline constexpr std::int64_t kSegmentBytes = 1448;
-/// A receiver that expects to reply waits this long for data to carry its acknowledgement.
-inline constexpr Duration kAcknowledgementDelay = std::chrono::milliseconds(40);
 
 /// Holds both the sender's and the receiver's view. Messages are received whole, once and in order. A message without
 /// a payload is the FIN. The sender acts only on acknowledgements and on its timer, never on what the receiver has.

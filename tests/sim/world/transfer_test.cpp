@@ -58,6 +58,22 @@ TEST_CASE("a request arrives after a cut at the times measured on Linux") {
   }
 }
 
+TEST_CASE("the time that a server takes for a quick reply counts towards the retransmission timeout") {
+  // Kafka's forwarded requests, which take about 30 ms, resumed after 15.3 to 15.6 s (data/kafka_loopback_more.json).
+  for (const auto& [reply, resumes] : {std::pair<Duration, Duration>{33ms, 15400ms}, {100ms, 13300ms}}) {
+    Lab lab(2, loopback());
+    for (int i = 0; i < 60; ++i) {
+      lab.world.request(n(0), n(1), text("request"));
+      lab.run(lab.world.now().time_since_epoch() + reply);
+      lab.world.respond(n(1), n(0), text("response"));
+      lab.run(lab.world.now().time_since_epoch() + 20ms);
+    }
+    lab.world.cut(n(0), n(1));
+    lab.world.request(n(0), n(1), text("stalled"));
+    check_near(wait_for(lab, n(1), 10s, n(0)), resumes);
+  }
+}
+
 TEST_CASE("the retransmission timeout grows with the round trip") {
   kraft::Rng rng(1);
   for (int i = 0; i < 30; ++i) {
