@@ -35,6 +35,11 @@ class InboundRequests {
       };
       const auto same_channel = [&](const OpenRequest& old) { return old.channel == request.channel; };
       const auto last = std::find_if(open.rbegin(), open.rend(), same_channel);
+      // A late request of a previous process can have the id of an open one, and must not get its connection.
+      if (last != open.rend() && last->generation > request.generation) {
+        open.insert(open.begin(), request);
+        return;
+      }
       if (last != open.rend() && is_earlier(*last)) std::erase_if(open, is_earlier);
     }
     open.push_back(request);

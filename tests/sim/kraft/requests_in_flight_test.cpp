@@ -23,6 +23,16 @@ TEST_CASE("an inbound request is taken once, and is forgotten when its client re
   CHECK_FALSE(requests.take(other, id, 0).has_value());
 }
 
+TEST_CASE("a late request with the id of an open one is answered on its own connection") {
+  const kraft::NodeId client(2);
+  const kraft::CorrelationId id(7);
+  InboundRequests requests;
+  requests.add(client, {.id = id, .generation = 2});
+  requests.add(client, {.id = id, .generation = 1});
+  CHECK(requests.take(client, id, 0).value().generation == 1);
+  CHECK(requests.take(client, id, 0).value().generation == 2);
+}
+
 TEST_CASE("each connection keeps the API of its latest outbound request") {
   const kraft::NodeId peer(1);
   OutboundRequests requests;
