@@ -180,6 +180,7 @@ void DataPlane::ended(world::World& world, NodeId node) {
   broker.coordinator.end();
   broker.requests.clear();
   broker.monitor.end();
+  if (broker.append_probe.due != kraft::kNever) broker.append_probe = {.due = Time{}};
   broker.has_stopped = false;
   broker.inbox.clear();
 }
@@ -275,6 +276,7 @@ void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
   world::World& world = plane.world();
   Broker& broker = brokers_.at(node);
   if (broker.has_stopped) return;
+  if (world.local_now(node) >= broker.append_probe.due) probe_append(world, node);
   if (const std::optional<RequestQueues::Request> due = broker.requests.take_due(world.local_now(node))) {
     return serve(plane, node, *due);  // which sets the timer again for whatever else is due
   }
@@ -399,7 +401,7 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
       broker.requests.finish(world.local_now(node), to, message.id,
                              world.is_served(node, to.node, to.channel, to.generation));
     }
-    if (fetched != nullptr) probe_answered(world, to.node, node, message);
+    if (fetched != nullptr) probe_answered(world, to.node, node);
     world.respond(node, to.node, traffic_.response(node, to.node, std::move(message)), to.channel, to.generation);
   }
   for (auto& [partition, isr] : fx.isrs) {

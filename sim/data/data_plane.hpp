@@ -129,18 +129,26 @@ class DataPlane {
   void reseed(const engine::Reseed& reseed);
 
  private:
+  /// Repeated appends to a slow disk, which only measure.
+  struct AppendProbe {
+    Time due = kraft::kNever;               // its next begins, or the one in progress ends
+    std::optional<Duration> in_progress{};  // the time that it takes
+    Duration last{};                        // that of the latest one that has ended
+  };
   struct Broker {
     ReplicaManager replicas;
     GroupCoordinator coordinator;
     RequestQueues requests;
     FetchMonitor monitor;
+    AppendProbe append_probe{};
     bool has_stopped = false;  // see stop_serving
     std::deque<News> inbox{};  // what the thread has not come to yet
     cluster::CrashFault next_crash{};
 
     [[nodiscard]] bool is_serving() const { return replicas.runs() && !has_stopped; }
     [[nodiscard]] Time wake_at() const {
-      return std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), monitor.wake_at()});
+      return std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), monitor.wake_at(),
+                       append_probe.due});
     }
   };
   using Client = kraft::Variant<Producers, Consumers>;
@@ -161,7 +169,8 @@ class DataPlane {
   void begin_probe(world::World& world, NodeId follower, NodeId leader);
   void end_probe_if_healthy(const world::World& world, NodeId follower, NodeId leader);
   void probe_arrived(const world::World& world, NodeId follower, NodeId leader);
-  void probe_answered(const world::World& world, NodeId follower, NodeId leader, const Message& response);
+  void probe_answered(const world::World& world, NodeId follower, NodeId leader);
+  void probe_append(const world::World& world, NodeId leader);
   void update_behind(world::World* world);
   [[nodiscard]] bool is_latest_leader(NodeId broker, PartitionIndex partition) const;
   void track_appends(NodeId broker, const Message& request, const ReplicaManager::Effects& fx);

@@ -14,10 +14,13 @@ namespace {
 /// A replicated write passes two disks and two links, so shorter delays of each cannot add up to a stall.
 constexpr Duration kHarmlessDelay = kStallThreshold / 4;
 
+bool has_slow_disk(const world::World& world, NodeId broker) {
+  return world.disk(broker).longest_append() >= kHarmlessDelay;
+}
+
 bool is_slow(const world::World& world, NodeId broker, std::int64_t bytes_per_second) {
   const Duration excess = world.at_its_pace(broker, cluster::kRequestCpu) - cluster::kRequestCpu;
-  return excess >= (bytes_per_second > 0 ? Duration(1) : cluster::kShortestServiceTime) ||
-         world.disk(broker).longest_append() >= kHarmlessDelay;
+  return excess >= (bytes_per_second > 0 ? Duration(1) : cluster::kShortestServiceTime) || has_slow_disk(world, broker);
 }
 
 bool is_impaired(const world::World& world, NodeId from, NodeId to, std::int64_t bytes_per_second) {
@@ -41,6 +44,11 @@ bool DataPlane::may_delay_replication(const world::World& world, NodeId one, Nod
 
 void DataPlane::probe_replication(world::World& world) {
   for (auto one = brokers_.begin(); one != brokers_.end(); ++one) {
+    if (Broker& broker = one->second; has_slow_disk(world, one->first) && broker.append_probe.due == kraft::kNever) {
+      has_probed_ = true;
+      broker.append_probe.due = world.local_now(one->first);
+      if (broker.is_serving()) world.set_timer({one->first, kThread}, broker.wake_at());
+    }
     for (auto other = std::next(one); other != brokers_.end(); ++other) {
       if (!may_delay_replication(world, one->first, other->first)) continue;
       begin_probe(world, one->first, other->first);
@@ -79,13 +87,30 @@ void DataPlane::probe_arrived(const world::World& world, NodeId follower, NodeId
   end_probe_if_healthy(world, follower, leader);
 }
 
-/// The wait includes the leader's append, and the follower's unless the response has records for it to append.
-void DataPlane::probe_answered(const world::World& world, NodeId follower, NodeId leader, const Message& response) {
+/// The record in the response has already waited for the leader's append.
+void DataPlane::probe_answered(const world::World& world, NodeId follower, NodeId leader) {
   Broker& leading = brokers_.at(leader);
   if (!leading.monitor.watches(follower) || leading.replicas.holds_fetch_of(follower)) return;
-  Duration appends = leading.requests.draw_append(world);
-  if (appends_of(response) == 0) appends += brokers_.at(follower).requests.draw_append(world);
-  leading.monitor.awaits(follower, world.local_now(leader) - appends);
+  leading.monitor.awaits(follower, world.local_now(leader) - leading.append_probe.last);
+}
+
+/// The monitor treats the leader's own log as that of a follower.
+void DataPlane::probe_append(const world::World& world, NodeId leader) {
+  Broker& broker = brokers_.at(leader);
+  AppendProbe& probe = broker.append_probe;
+  const Time now = world.local_now(leader);
+  if (probe.in_progress) {
+    broker.monitor.fetched(leader, facts_);
+    probe = {.due = now + kProbeWait, .last = *probe.in_progress};
+  } else if (has_slow_disk(world, leader)) {
+    broker.monitor.watch(leader);
+    broker.monitor.awaits(leader, now);
+    const Duration append = broker.requests.draw_append(world);
+    probe.in_progress = append;
+    probe.due = now + append;
+  } else {
+    probe = {};
+  }
 }
 
 }  // namespace kraftsim::data

@@ -16,7 +16,6 @@ using namespace std::chrono_literals;
 constexpr Duration kIsrRetry = 500ms;      // after a request to expand an ISR that has had no effect
 constexpr Duration kLeastFetchWait = 1ms;  // simulated time must advance, even on a network without latency
 constexpr Duration kStartupBackoff = 1s;   // the longest fetch backoff of a partition that is being created
-constexpr Duration kProbeWait = 250ms;     // of a fetch without partitions, as if a record were written so often
 
 bool contains(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
 

@@ -28,6 +28,9 @@ namespace kraftsim::data {
 using kraft::Duration;
 using kraft::Time;
 
+/// A probe behaves as if a record were written so often.
+inline constexpr Duration kProbeWait = std::chrono::milliseconds(250);
+
 /// What the metadata say of a partition.
 struct PartitionState {
   std::vector<NodeId> replicas{};

@@ -8,7 +8,9 @@
 #include "sim/world/world.hpp"
 
 namespace kraftsim::data {
+namespace {
 
+/// The logs that handling the message appends to.
 std::int64_t appends_of(const Message& message) {
   if (const auto* const produce = get_if<ProduceRequest>(&message.body)) return std::ssize(produce->records);
   if (const auto* const group = get_if<GroupRequest>(&message.body)) {
@@ -16,8 +18,11 @@ std::int64_t appends_of(const Message& message) {
   }
   const auto* const fetched = get_if<FetchResponse>(&message.body);
   if (fetched == nullptr) return 0;
+  if (fetched->partitions.empty()) return 1;  // a probe stands for a record
   return std::ranges::count_if(fetched->partitions, [](const Fetched& each) { return !each.records.empty(); });
 }
+
+}  // namespace
 
 RequestQueues::RequestQueues(NodeId broker, std::uint64_t seed)
     : broker_(broker), rng_(kraft::Rng::stream(seed, broker.value(), "broker.appends")) {}

@@ -22,9 +22,6 @@ class World;
 
 namespace kraftsim::data {
 
-/// The number of logs that handling the message appends to.
-[[nodiscard]] std::int64_t appends_of(const Message& message);
-
 /// Each connection has at most one request in service. Times are those of the broker's clock.
 class RequestQueues {
  public:

@@ -8,6 +8,7 @@
 #include "sim/explain/chain.hpp"
 #include "sim/explain/effect.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
+#include "sim/run/expect.hpp"
 
 namespace kraftsim::scenario {
 namespace measurement {
@@ -90,6 +91,11 @@ Measurement of_metric(const Effect& effect, const Scenario& scenario, const Meas
       if (const auto sample = metric.sample(measures, i)) samples.push_back(*sample);
       const std::optional<Duration> served = failover.at(cluster::Phase::kBrokersServed);
       result.until = std::max(result.until, served ? failover.fault_at + *served : measures.end);
+    }
+  } else if (effect.limit && metric.client != nullptr) {
+    samples = scenario::samples_for(effect.limit->expected, measures);
+    for (measure::Sample& sample : samples) {  // a record that failed counts as one that waited for the whole run
+      if (metric.failed != nullptr) sample.value = std::min(sample.value, measures.end.time_since_epoch().count());
     }
   } else {
     samples = metric.observed(measures);

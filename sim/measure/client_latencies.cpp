@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/keys/client_keys.hpp"
 #include "sim/cluster/recovery_costs.hpp"
 
 namespace kraftsim::measure {
@@ -21,30 +22,49 @@ struct RankedBucket {
   WriteOutcome outcome{};
 };
 
-std::vector<RankedBucket> in_order_of_rank(const cluster::WriteStatistics& statistics) {
+/// Where every record takes long, some are always in flight at the end of a run. They say nothing new unless the oldest
+/// has waited much longer than usual.
+bool has_overdue_records(const cluster::WriteStatistics& statistics, Duration linger) {
+  const cluster::LatencyHistogram& completed = statistics.latencies(WriteOutcome::kCompleted);
+  const auto& pending = statistics.latencies(WriteOutcome::kPending).buckets();
+  if (pending.empty() || completed.records() == 0) return !pending.empty();
+  auto median = completed.buckets().begin();
+  for (std::int64_t below = median->second.records; 2 * below < completed.records(); below += median->second.records) {
+    ++median;
+  }
+  const Duration usual =
+      std::min(median->second.longest * 3 / 2 + linger, completed.buckets().rbegin()->second.longest);
+  return pending.rbegin()->second.longest > usual;
+}
+
+/// A record that a full buffer held back would have queued behind all others, so its latency is a lower bound.
+std::vector<RankedBucket> in_order_of_rank(const cluster::WriteStatistics& statistics, const ClientImpact& impact) {
   std::vector<RankedBucket> buckets;
   const auto add = [&](WriteOutcome outcome, Duration at_least) {
     for (const auto& [index, bucket] : statistics.latencies(outcome).buckets()) {
       buckets.push_back({.latency = std::max(bucket.longest, at_least), .records = bucket.records, .outcome = outcome});
     }
   };
+  const auto longest = [&] { return buckets.empty() ? Duration{} : buckets.back().latency; };
   add(WriteOutcome::kCompleted, {});
-  add(WriteOutcome::kPending, {});
+  if (impact.pending > 0) add(WriteOutcome::kPending, {});
   std::ranges::stable_sort(buckets, {}, &RankedBucket::latency);
   // However few records are pending, the maximum is not known.
-  if (statistics.latencies(WriteOutcome::kPending).records() > 0) buckets.back().outcome = WriteOutcome::kPending;
-  add(WriteOutcome::kFailed, buckets.empty() ? Duration{} : buckets.back().latency);
+  if (impact.pending > 0) buckets.back().outcome = WriteOutcome::kPending;
+  if (impact.blocked > 0) buckets.push_back({longest(), impact.blocked, WriteOutcome::kPending});
+  add(WriteOutcome::kFailed, longest());
   return buckets;
 }
 
-void add_quantiles(const cluster::WriteStatistics& statistics, std::int32_t client, std::int64_t records,
+void add_quantiles(const cluster::WriteStatistics& statistics, std::int32_t client, const ClientImpact& impact,
                    std::vector<LatencyQuantiles>& all) {
   const auto first = static_cast<std::int32_t>(quantile_rows(all));
   std::int64_t ranked = 0;
   std::int32_t rows = 0;
-  for (const RankedBucket& bucket : in_order_of_rank(statistics)) {
+  for (const RankedBucket& bucket : in_order_of_rank(statistics, impact)) {
     ranked += bucket.records;
-    const auto reached = static_cast<std::int32_t>(cluster::scaled(ranked, kLatencyQuantiles, records));
+    const auto reached =
+        static_cast<std::int32_t>(cluster::scaled(ranked, kLatencyQuantiles, impact.records + impact.blocked));
     if (reached == rows) continue;
     rows = reached;
     all.push_back({.client = client, .end = first + rows, .latency = bucket.latency, .outcome = bucket.outcome});
@@ -76,11 +96,13 @@ void add_intervals(const cluster::WriteStatistics& statistics, std::int32_t clie
 }  // namespace
 
 void add_write_statistics(const std::vector<cluster::WriteStatistics>& statistics, Time end, Data& data) {
+  Duration linger{};
+  for (const cluster::DataClients& each : data.clients) linger = std::max(linger, keys::kLinger.duration(each.config));
   for (std::int32_t client = 0; client < std::ssize(statistics); ++client) {
     const auto index = static_cast<std::size_t>(client);
     const cluster::WriteStatistics& own = statistics[index];
     ClientImpact& impact = data.impacts.at(index);
-    impact.pending = own.latencies(WriteOutcome::kPending).records();
+    impact.pending = has_overdue_records(own, linger) ? own.latencies(WriteOutcome::kPending).records() : 0;
     impact.undelivered = own.latencies(WriteOutcome::kFailed).records();
     impact.records = own.latencies(WriteOutcome::kCompleted).records() + impact.pending + impact.undelivered;
     impact.blocked = own.blocked();
@@ -90,7 +112,7 @@ void add_write_statistics(const std::vector<cluster::WriteStatistics>& statistic
     if (!clients.reads && clients.acks == cluster::Acks::kNone) continue;  // nothing is acknowledged
     add_intervals(own, client, end, data);
     if (impact.records == 0) continue;
-    add_quantiles(own, client, impact.records, clients.reads ? data.end_to_end_latencies : data.produce_latencies);
+    add_quantiles(own, client, impact, clients.reads ? data.end_to_end_latencies : data.produce_latencies);
   }
 }
 

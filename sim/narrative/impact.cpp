@@ -264,6 +264,9 @@ Clauses client_effects(const Measures& measures, bool readers, ClientName subjec
       if (auto clause = client_outage_clause(measures, client, open)) own.push_back(*std::move(clause));
     }
     append_clauses(own, group_effects(measures, client));
+    if (index < measures.data.impacts.size() && measures.data.impacts[index].blocked > 0) {
+      own.push_back("a full buffer held back " + plural(measures.data.impacts[index].blocked, "record", "records"));
+    }
     const std::string prefix = client_subject(measures, client, subject);
     if (subject == ClientName::kStated || prefix.empty()) {
       for (const std::string& clause : own) clauses.push_back(prefix + clause);

@@ -23,7 +23,7 @@ std::string title(PartitionCondition condition) {
     case PartitionCondition::kLeaderUnavailable: return "the leader was unavailable";
     case PartitionCondition::kUnderMinIsr: return "ISR below min.insync.replicas";
     case PartitionCondition::kFollowerUnavailable:
-      return "the leader waited for a follower that was unavailable or catching up";
+      return "the leader waited for a replica that was unavailable, slow or catching up";
   }
   return {};
 }

@@ -174,12 +174,13 @@ TableCard client_latency_table() {
 
 TableCard produce_quantiles_table() {
   return quantiles_table<&Data::produce_latencies>(
-      "produce_quantiles", "write", "1,000 quantiles of the records that the producers of each entry wrote");
+      "produce_quantiles", "write quantile", "1,000 quantiles of the records that the producers of each entry wrote");
 }
 
 TableCard end_to_end_quantiles_table() {
   return quantiles_table<&Data::end_to_end_latencies>(
-      "end_to_end_quantiles", "read", "1,000 quantiles of the records that the consumers of each entry were to read");
+      "end_to_end_quantiles", "read quantile",
+      "1,000 quantiles of the records that the consumers of each entry were to read");
 }
 
 }  // namespace kraftsim::measure

@@ -308,16 +308,16 @@ constexpr std::array kMetrics{
              return m.data.has(/*readers=*/false) ? Value(m.data.failed) : Value();
            }}.open_if(so_far::writing),
     Metric{"produce_latency", "produce latency", kLatency, kClients, kNoEvent,
-           Unit::kNanoseconds, "write",
+           Unit::kNanoseconds, "write quantile",
            "time from send() to the acknowledgement of a record, including batching, queueing and retries; a record "
            "that fails exceeds every limit",
            "", ProduceLatency::value}
         .open_if(ProduceLatency::so_far).never_if(ProduceLatency::failed)
         .of_each(ClientRole::kProducers, ProduceLatency::client),
     Metric{"end_to_end_latency", "end-to-end latency", kLatency, kClients, kNoEvent,
-           Unit::kNanoseconds, "read",
-           "time from send() until the consumers first read a record; a record that fails or is lost exceeds every "
-           "limit",
+           Unit::kNanoseconds, "read quantile",
+           "time from send() until the consumers first read a record; a record that is never appended, or is lost, "
+           "exceeds every limit",
            "", EndToEndLatency::value}
         .open_if(EndToEndLatency::so_far).never_if(EndToEndLatency::failed)
         .of_each(ClientRole::kConsumers, EndToEndLatency::client),

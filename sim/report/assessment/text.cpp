@@ -120,7 +120,10 @@ std::string outages_text(const ModeAssessment& mode) {
   Table table({kLeft, kRight, kRight, kRight, kRight});
   table.row({"longest outage after", "partition", "controller", "Java client", "librdkafka"});
   for (const assess::FailureKind kind : assess::failure_kinds()) {
-    const Row worst = worst_counted(mode, kind);
+    Row worst = worst_counted(mode, kind);
+    if (worst.title.empty() && (is_gray(kind) || std::ranges::none_of(mode.rows, &Row::gates))) {
+      worst = worst_uncounted(mode, kind);
+    }
     const auto cells = figure_cells(worst);
     if (worst.title.empty()) continue;
     table.row({worst.title, cells[2], cells[3], outage_cell(worst.worst.java_lasting, worst.worst.java_outage),

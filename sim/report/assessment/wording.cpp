@@ -284,6 +284,16 @@ Row worst_counted(const assess::ModeAssessment& mode, std::optional<assess::Fail
   return worst;
 }
 
+Row worst_uncounted(const assess::ModeAssessment& mode, assess::FailureKind kind) {
+  Row worst;
+  for (const Row& row : mode.rows) {
+    if (row.failures.size() > 1 || row.failures.front().kind != kind) continue;
+    worst.title = title(kind) + " (not counted)";
+    worst.worst = assess::worst_figures({worst.worst, row.worst});
+  }
+  return worst;
+}
+
 std::string mode_title(const assess::ModeAssessment& mode) {
   return mode.mode == cluster::Coordination::kKraft ? "KRaft mode" : "ZooKeeper mode";
 }

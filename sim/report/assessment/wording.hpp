@@ -65,6 +65,8 @@ struct Detail {
 /// A row with the worst figures of those that count towards the verdict and begin with `kind`, if it is given. Its
 /// title is empty if there are none.
 [[nodiscard]] assess::Row worst_counted(const assess::ModeAssessment& mode, std::optional<assess::FailureKind> kind);
+/// The same for the single failures of a kind of which no row counts.
+[[nodiscard]] assess::Row worst_uncounted(const assess::ModeAssessment& mode, assess::FailureKind kind);
 /// The assumptions and caveats of all modes that can affect the verdict.
 [[nodiscard]] std::vector<std::string> main_assumptions(const AssessmentReport& report);
 /// The outcome and its main figures: "lasting outage: 12 partitions".

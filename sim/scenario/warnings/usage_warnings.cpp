@@ -69,6 +69,7 @@ void warn_of_alert(const ObjectView& expected, const Scenario& scenario, Problem
 
 void warn_of_broker_disks(const ObjectView& fault, Problems& problems) {
   for (const char* type : {"slow_disk", "stall_disk"}) {
+    if (fault.has("slow_disk") && !fault.object("slow_disk").has("bandwidth")) return;
     for (const ObjectView::Item& node : fault.object(type).items("node")) {
       using Named = cluster::Target::Kind;
       const cluster::Target target = *cluster::parse_target(node.value->text);

@@ -62,6 +62,14 @@ def test_the_outages_on_a_slow_link_do_not_add_up():
     assert found == pytest.approx([1.95] * len(found), abs=0.1)
 
 
+@pytest.mark.parametrize("replication", [1, 3])
+def test_a_slow_append_is_an_outage_from_the_start_of_its_fault(replication):
+    fault = {"at": "5s", "slow_disk": {"node": "broker:1", "write": "3s", "for": "1s"}}
+    outages = run(scenario([], [fault], 20, replication))["availability"]["outages"]
+    assert min(outage["from_ns"] for outage in outages) == pytest.approx(5 * SECOND, rel=0.001)
+    assert max(outage["longest_ns"] for outage in outages) == pytest.approx(3 * SECOND, rel=0.1)
+
+
 def test_a_configured_link_counts_as_a_fault_does():
     expect = [{"metric": DERIVED, "max": {"below": "500ms"}}]
     for latency, verdict in (("20ms", "held"), ("400ms", "violated")):
@@ -112,4 +120,5 @@ def test_assess_reports_gray_failures_without_counting_them():
     verdict, rows = assess()
     assert verdict == "pass" and not any(row["gates"] for row in rows)
     assert {row["id"].split("/")[0] for row in rows} == {"slow_broker", "lossy_link"}
+    assert "slow broker (not counted)" in on_scenario("assess", scenario([{}], [], 10), "--only", "slow_broker")
     assert assess("--fail-on-stalls", "--max-partition-outage", "200ms")[0] == "fail"

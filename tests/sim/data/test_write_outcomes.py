@@ -167,6 +167,27 @@ def test_records_that_still_wait_at_the_end_are_lower_bounds(metric):
     assert [held("p50", "1s"), held("p99", "1s"), held("p99", "1m")] == [True, False, None]
 
 
+@pytest.mark.parametrize("entry, latency", [({}, "120ms"), ({"config": {"linger.ms": 1000}}, "1ms")])
+def test_records_that_are_in_flight_as_usual_do_not_withhold_a_result(entry, latency):
+    expect = [{"metric": "produce_latency", "max": {"below": "1m"}}, {"metric": "failed_writes_ppm", "most": 0}]
+    assert run(scenario([entry], [], 60, network={"latency": latency}, expect=expect))["verdict"] == "held"
+
+
+def test_records_that_a_full_buffer_holds_back_count_against_a_limit():
+    expect = [{"metric": "produce_latency", "p50": {"below": "20ms"}}]
+    faults = [bad_link("clients", "brokers", "40s", bandwidth="100kB/s")]
+    result = run(scenario([{"consumers": 0, "rate": "10MB/s"}], faults, 60, expect=expect))
+    assert result["verdict"] == "violated"
+    assert any("a full buffer held back" in row["text"] for row in result["impact"])
+
+
+def test_explain_measures_only_the_entry_whose_limit_failed():
+    expect = [{"metric": "produce_latency", "clients": "java", "p99": {"below": "500ms"}}]
+    case = scenario(LIBRARIES, [bad_link(latency="60ms", length="15s")], 20, expect=expect)
+    found = json.loads(on_scenario("explain", case, "--reruns", "4", "--forks", "0", "--format", "json"))
+    assert found["effect"]["size"] == run(case)["expect"][0]["observed_ns"]
+
+
 def test_the_lag_of_consumers_is_what_was_committed_while_they_could_not_read():
     writers, readers = {"consumers": 0, "rate": "600kB/s"}, {"name": "readers", "producers": 0}
     cut = {"at": "5s", "partition": {"isolate": "clients:readers", "for": "10s"}}

@@ -202,7 +202,7 @@ CASES = {
     "metadata.max.age.ms": (1000, "broker pause"),
     "fetch.max.wait.ms": (5000, "broker restart"),
     "retry.backoff.max.ms": (100, "broker crash"),
-    "retries": (0, "broker restart"),
+    "retries": (0, "broker restart", "broker pause"),
     "metadata.recovery.strategy": (("none", "rebootstrap"), "known brokers lost"),
     "metadata.recovery.rebootstrap.trigger.ms": (2000, "known brokers silent"),
     ("socket.connection.setup.timeout.ms", "clients"): (1500, "clients reconnect"),
