@@ -1,5 +1,6 @@
 """Compares real stalls with predicted ones. Placement differs between runs, so partitions are matched by rank."""
 
+import math
 import statistics
 from typing import NamedTuple
 
@@ -48,9 +49,9 @@ def latencies(trial: Json, seeds: list[Json], entry: str) -> dict[str, Rank]:
     for name in (f"p{each}" for each in PERCENTILES):
         real = trial["produce_latency_ms"][entry][name] / 1000
         predicted = [ms / 1000 for seed in seeds if (ms := seed["produce_latency_ms"][entry].get(name)) is not None]
-        if len(predicted) < 2:
-            raise RuntimeError(f"expected a prediction of {name} of {entry}, but its records were not acknowledged")
-        if max(real, statistics.median(predicted)) >= SHORTEST_LATENCY_S:
+        if len(predicted) < 2:  # the simulated records at that rank were never acknowledged, which is a miss
+            found[name] = Rank(real, False, math.inf, math.inf)
+        elif max(real, statistics.median(predicted)) >= SHORTEST_LATENCY_S:
             cuts = statistics.quantiles(predicted, n=20, method="inclusive")
             found[name] = Rank(real, False, cuts[0], cuts[-1], LATENCY_WIDENING)
     return found

@@ -1,5 +1,6 @@
 """Scenarios with slow, lossy, narrow and flapping links, for Java and librdkafka producers in both metadata modes."""
 
+import random
 from typing import NamedTuple
 
 from .outcome import Json
@@ -63,5 +64,24 @@ def _scenario(case: Case) -> Json:
     }
 
 
-def generate() -> dict[str, Json]:
-    return {f"gray_{number:02}_{case.name}": _scenario(case) for number, case in enumerate(CASES, 1)}
+def _generated_case(number: int) -> Case:
+    """The kinds of fault and the modes take turns, and the rest is random."""
+    rng = random.Random(number)
+    kind = ("slow", "lossy", "narrow", "flapping")[number % 4]
+    source, target = rng.choice(["brokers", "brokers", "clients", "*"]), f"broker:{rng.randint(1, 3)}"
+    down = rng.choice([1, 2, 4])
+    fault = {
+        "slow": _bad_link(source, target, latency=f"{rng.randint(50, 500)}ms"),
+        "lossy": _bad_link(source, target, loss=rng.randint(3, 15) / 100),
+        "narrow": _bad_link(source, target, bandwidth=f"{rng.randint(500, 1400)}kbit/s"),
+        "flapping": _flapping(source, target, down, period=rng.choice([5, 10])),
+    }[kind]
+    rate = "300kB/s" if kind == "narrow" else None
+    return Case(f"{kind}_link", ("kraft", "zookeeper")[(number + number // 4) % 2], fault, 30, rate)
+
+
+SETS = {"gray": CASES, "gray_generated": [_generated_case(number) for number in range(12)]}
+
+
+def generate(name: str) -> dict[str, Json]:
+    return {f"{name}_{number:02}_{case.name}": _scenario(case) for number, case in enumerate(SETS[name], 1)}
