@@ -3,9 +3,8 @@
 import json
 import re
 
-import pytest
-
 import kraftsim
+import pytest
 
 pytest.importorskip("matplotlib")
 
