@@ -62,10 +62,12 @@ void Producers::tick(ClientStep& step) {
 }
 
 /// The Java sender notices an overdue request only when it wakes up: for a record, a response, or after a whole
-/// request.timeout.ms (NetworkClient.poll). An application that is blocked no longer wakes it.
+/// request.timeout.ms (NetworkClient.poll). A rate wakes it between the sampled writes too, unless the application is
+/// blocked.
 Time Producers::timeouts_checked_at() const {
   const Time deadline = connections_.next_deadline();
-  return config_.is_java() ? std::max(deadline, last_woken_ + config_.response_timeout) : deadline;
+  const bool sleeps = config_.is_java() && (these_.rate == 0 || blocked_since_);
+  return sleeps ? std::max(deadline, last_woken_ + config_.response_timeout) : deadline;
 }
 
 void Producers::check_timeouts(ClientStep& step) {

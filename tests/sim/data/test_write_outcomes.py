@@ -142,6 +142,19 @@ def test_counts_of_records_follow_the_rate_and_not_the_interval():
         assert found["failed_writes_ppm"] == pytest.approx(1e6 * found["failed_records"] / found["records"], abs=1)
 
 
+@pytest.mark.parametrize("seed", range(6))
+def test_at_a_fixed_rate_the_stall_after_a_request_timeout_does_not_depend_on_the_interval(seed):
+    config = {"request.timeout.ms": 20 * random.Random(seed).randint(250, 395)}
+
+    def longest(every):
+        entry = {"consumers": 0, "rate": "120kB/s", "partitions": 3, "every": every, "config": config}
+        case = scenario([entry], [{"at": "2s", "crash": {"node": "broker:1", "machine": True}}], 30)
+        [runs] = samples(case, 5, "unavailable_writing_longest")
+        return sum(value for [value] in runs) / len(runs)
+
+    assert [longest("250ms"), longest("1s")] == pytest.approx([longest("20ms")] * 2, rel=0.15)
+
+
 def test_a_failed_record_exceeds_every_limit():
     entry = {"name": "shop", "config": {"retries": 0}}
     expect = [
