@@ -324,7 +324,7 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
               return true;
             }
             if (brokers_.at(c.node).has_stopped) return true;
-            if (!brokers_.at(c.peer).is_serving()) end_probe_if_healthy(world, c.node, c.peer);
+            if (!is_serving(world, c.peer)) end_probe_if_healthy(world, c.node, c.peer);
             ReplicaManager::Effects fx;
             brokers_.at(c.node).replicas.connection_lost(world.local_now(c.node), c.peer, fx);
             carry_out(world, c.node, std::move(fx));

@@ -145,7 +145,6 @@ class DataPlane {
     std::deque<News> inbox{};  // what the thread has not come to yet
     cluster::CrashFault next_crash{};
 
-    [[nodiscard]] bool is_serving() const { return replicas.runs() && !has_stopped; }
     [[nodiscard]] Time wake_at() const {
       return std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), monitor.wake_at(),
                        append_probe.due});
@@ -165,6 +164,7 @@ class DataPlane {
   /// Runs one step of the clients on this host.
   template <class Act> void at_client(world::World& world, NodeId host, Act act);
   void partition_created(world::World& world, PartitionIndex partition);
+  [[nodiscard]] bool is_serving(const world::World& world, NodeId broker) const;
   [[nodiscard]] bool may_delay_replication(const world::World& world, NodeId one, NodeId other) const;
   void begin_probe(world::World& world, NodeId follower, NodeId leader);
   void end_probe_if_healthy(const world::World& world, NodeId follower, NodeId leader);

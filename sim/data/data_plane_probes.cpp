@@ -35,7 +35,13 @@ bool is_impaired(const world::World& world, NodeId from, NodeId to, std::int64_t
 
 }  // namespace
 
-/// It may be true in vain, because only the simulated fetches decide whether there is an outage.
+/// A process that has crashed at this instant is down before `ended` is called.
+bool DataPlane::is_serving(const world::World& world, NodeId broker) const {
+  const Broker& its = brokers_.at(broker);
+  return world.process(broker) != world::ProcessState::kDown && its.replicas.runs() && !its.has_stopped;
+}
+
+/// A false positive costs only time, because the simulated fetches decide whether there is an outage.
 bool DataPlane::may_delay_replication(const world::World& world, NodeId one, NodeId other) const {
   const std::int64_t rate = traffic_.bytes_per_second() / std::ssize(brokers_);
   return is_slow(world, one, rate) || is_slow(world, other, rate) || is_impaired(world, one, other, rate) ||
@@ -47,7 +53,7 @@ void DataPlane::probe_replication(world::World& world) {
     if (Broker& broker = one->second; has_slow_disk(world, one->first) && broker.append_probe.due == kraft::kNever) {
       has_probed_ = true;
       broker.append_probe.due = world.local_now(one->first);
-      if (broker.is_serving()) world.set_timer({one->first, kThread}, broker.wake_at());
+      if (is_serving(world, one->first)) world.set_timer({one->first, kThread}, broker.wake_at());
     }
     for (auto other = std::next(one); other != brokers_.end(); ++other) {
       if (!may_delay_replication(world, one->first, other->first)) continue;
@@ -64,9 +70,9 @@ void DataPlane::begin_probe(world::World& world, NodeId follower, NodeId leader)
   leading.monitor.watch(follower);
   Broker& following = brokers_.at(follower);
   following.replicas.begin_probe(world.local_now(follower), leader);
-  if (!following.is_serving()) return;
+  if (!is_serving(world, follower)) return;
   world.set_timer({follower, kThread}, following.wake_at());
-  if (!leading.is_serving()) return;
+  if (!is_serving(world, leader)) return;
   world.assume_connected(follower, leader, cluster::channel::kReplicaFetch);
   if (!leading.replicas.holds_fetch_of(follower)) leading.monitor.awaits(follower, world.local_now(leader));
   world.set_timer({leader, kThread}, leading.wake_at());

@@ -83,6 +83,12 @@ def test_a_follower_that_rejoins_the_isr_is_not_awaited_on_its_old_connection():
     assert outages and all(outage["to_ns"] < 15 * SECOND for outage in outages)
 
 
+@pytest.mark.parametrize("fault", [{"cut": LINK}, {"slow_disk": {"node": "broker:1", "write": "1s", "for": "1s"}}])
+def test_a_broker_can_crash_at_the_instant_at_which_it_is_impaired(fault):
+    faults = [{"at": "1s", "crash": {"node": "broker:1", "restart_after": "1s"}}, {"at": "1s"} | fault]
+    assert run(scenario([], faults, 5))["verdict"] == "held"
+
+
 def test_probing_ends_with_the_impairment():
     def events(faults, seconds):
         return run(scenario([], faults, seconds))["events"]
