@@ -18,7 +18,7 @@ import pytest
 TOOLS = Path(__file__).resolve().parents[2] / "tools/real_cluster"
 sys.path.insert(0, str(TOOLS))
 sys.path.insert(0, str(TOOLS.parent / "validation"))
-from kafka_harness import entry, faults, layout, relay, scenario  # noqa: E402
+from kafka_harness import cache, disk, entry, faults, layout, relay, scenario  # noqa: E402
 from kafka_harness.client import Client, Operation  # noqa: E402
 from stall_comparison import comparison, real, scenarios, simulated  # noqa: E402
 
@@ -289,6 +289,26 @@ def test_the_relay_loses_packets_and_drops_those_that_would_queue_for_over_a_sec
         finally:
             ours.send(b"")
             thread.join()
+
+
+def test_a_slow_disk_delays_only_the_files_of_its_directory_while_it_lasts(tmp_path):
+    (data := tmp_path / "data").mkdir()
+    slow = disk.Disk(cache.slow_disk_library(), data)
+    program = "import sys\nfor name in sys.stdin: open(name.strip(), 'wb', 0).write(b'x'); print(flush=True)"
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True, "bufsize": 1}
+    with subprocess.Popen([sys.executable, "-c", program], env=os.environ | slow.environment, **pipes) as writer:
+
+        def write(file):
+            began = time.monotonic()
+            print(file, file=writer.stdin)
+            assert writer.stdout.readline() == "\n"
+            return time.monotonic() - began
+
+        with slow.slowed(3600, 0):
+            write(tmp_path / "data.log")
+        write(data / "log")
+        with slow.slowed(0.2, 0), slow.slowed(0.3, 0):
+            assert write(data / "log") >= 0.5
 
 
 NETWORK_CHECK = """

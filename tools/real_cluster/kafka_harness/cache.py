@@ -47,6 +47,12 @@ def java_classes(jars: str) -> Path:
     return _build(folder, lambda result: ["javac", "-proc:none", "-cp", f"{jars}/*", "-d", result, *sources])
 
 
+def slow_disk_library() -> Path:
+    source, name = HERE / "slow_disk.c", "slow_disk.so"
+    folder = _folder("slow-disk", source.read_text())
+    return _build(folder, lambda result: ["cc", "-shared", "-fPIC", "-O2", "-o", result / name, source, "-ldl"]) / name
+
+
 def librdkafka_packages() -> Path:
     """A folder for PYTHONPATH. May download, so it must be called before the sandbox is entered."""
 

@@ -139,6 +139,8 @@ class Injector:
         nodes = [node for node in self.select(listed(action["node"])) if node in self.nodes]
         if kind == "rolling_restart":
             return self._roll(nodes, action)
+        if kind == "slow_disk" and nodes:
+            return self._slow_down(nodes, action, duration)
         if not (nodes := [node for node in nodes if node.is_running() != (kind == "start")]):
             return self._skip(kind, "no node matches the target")
         with ThreadPoolExecutor(len(nodes)) as pool:
@@ -185,6 +187,16 @@ class Injector:
                 return
             self.start(node)
         record["until"] = now()
+
+    def _slow_down(self, nodes: list[Node], action: Json, duration: float) -> None:
+        with ExitStack() as stack:
+            for node in nodes:
+                assert node.disk
+                stack.enter_context(node.disk.slowed(*(seconds(action.get(key, "0s")) for key in ("write", "fsync"))))
+            records = [self._record("slow_disk", node) for node in nodes]
+            self.sleep(duration)
+        for record in records:
+            record["until"] = now()
 
     def _impair(self, kind: str, action: Json, duration: float) -> None:
         stated = sides_of(action)

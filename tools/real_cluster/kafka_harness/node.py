@@ -14,6 +14,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
 
+from .disk import Disk
+
 HERE = Path(__file__).resolve().parent
 FAST_START = ("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData")
 
@@ -53,6 +55,7 @@ class Node:
     targets: set[str] = field(default_factory=set)  # the scenario targets that always include it
     process: subprocess.Popen[bytes] | None = None
     classes: Path | None = None  # the harness's compiled programs
+    disk: Disk | None = None  # if a fault may slow it down
     is_paused: bool = False
     _starting: threading.Lock = field(default_factory=threading.Lock)
 
@@ -98,8 +101,9 @@ class Node:
             if not self.is_running():
                 self.is_paused = False
                 command = self.java(main, self._configure(), logs=self.name)
+                env = os.environ | (self.disk.environment if self.disk else {})
                 with (self.directory / self.name / "console.out").open("a") as out:
-                    self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+                    self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out, stderr=out, env=env)
 
     def send(self, number: signal.Signals) -> None:
         if self.process:

@@ -53,6 +53,7 @@ SUPPORTED = keys(
         stop=keys("node restart_after"),
         restart=keys("node restart_after"),
         start=keys("node"),
+        slow_disk=keys("node write fsync for"),
         partition=keys("groups links isolate for"),
         cut=keys("from to both for"),
         bad_link=keys("from to both latency loss bandwidth for"),

@@ -17,6 +17,7 @@ from typing import Any
 
 from . import cache, faults, probes
 from .client import Client, Operation
+from .disk import Disk
 from .entry import OFFSETS_TOPIC, entries_of, offsets_partition
 from .layout import nodes_of
 from .network import Network, address
@@ -70,6 +71,9 @@ class Trial:
         classes = cache.java_classes(jars)
         self._packages = None if all(entry.is_java for entry in self.entries) else cache.librdkafka_packages()
         self._archive = cache.ClassArchive(jars, self.directory / "data") if share_classes else None
+        if any("slow_disk" in fault for fault in scenario["faults"]):
+            for node in self.nodes:
+                node.disk = Disk(cache.slow_disk_library(), node.data)
         enter_sandbox()
         latency = seconds(scenario.get("network", {}).get("latency", "0s"))
         delays = bool(latency) or any("bad_link" in fault for fault in scenario["faults"])

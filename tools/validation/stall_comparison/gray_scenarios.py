@@ -1,4 +1,4 @@
-"""Scenarios with slow, lossy, narrow and flapping links, for Java and librdkafka producers in both metadata modes."""
+"""Scenarios with impaired links and slow brokers, for Java and librdkafka producers in both metadata modes."""
 
 import random
 from typing import NamedTuple
@@ -17,6 +17,7 @@ class Case(NamedTuple):
     fault: Json
     duration: int
     rate: str | None = None
+    producers: int = 1
 
 
 def _bad_link(source: str, target: str, **damage: object) -> Json:
@@ -42,7 +43,7 @@ CASES = [
 
 def _scenario(case: Case) -> Json:
     is_kraft = case.mode == "kraft"
-    producers = {"producers": 1, "partitions": 6, "every": "100ms", "acks": "all"}
+    producers = {"producers": case.producers, "partitions": 6, "every": "100ms", "acks": "all"}
     producers |= {"rate": case.rate} if case.rate else {}
     return {
         "version": 1,
@@ -64,23 +65,33 @@ def _scenario(case: Case) -> Json:
     }
 
 
-def _generated_case(number: int) -> Case:
+def _generated_case(number: int, kinds: tuple[str, ...]) -> Case:
     """The kinds of fault and the modes take turns, and the rest is random."""
     rng = random.Random(number)
-    kind = ("slow", "lossy", "narrow", "flapping")[number % 4]
+    kind = kinds[number % len(kinds)]
     source, target = rng.choice(["brokers", "brokers", "clients", "*"]), f"broker:{rng.randint(1, 3)}"
     down = rng.choice([1, 2, 4])
     fault = {
-        "slow": _bad_link(source, target, latency=f"{rng.randint(50, 500)}ms"),
-        "lossy": _bad_link(source, target, loss=rng.randint(3, 15) / 100),
-        "narrow": _bad_link(source, target, bandwidth=f"{rng.randint(500, 1400)}kbit/s"),
-        "flapping": _flapping(source, target, down, period=rng.choice([5, 10])),
+        "slow_link": _bad_link(source, target, latency=f"{rng.randint(50, 500)}ms"),
+        "lossy_link": _bad_link(source, target, loss=rng.randint(3, 15) / 100),
+        "narrow_link": _bad_link(source, target, bandwidth=f"{rng.randint(500, 1400)}kbit/s"),
+        "flapping_link": _flapping(source, target, down, period=rng.choice([5, 10])),
+        "slow_broker": {"slow_disk": {"node": target, "write": f"{rng.randint(30, 400)}ms", "for": f"{FAULT_S}s"}},
     }[kind]
-    rate = "300kB/s" if kind == "narrow" else None
-    return Case(f"{kind}_link", ("kraft", "zookeeper")[(number + number // 4) % 2], fault, 30, rate)
+    rate = "300kB/s" if kind == "narrow_link" else None
+    return Case(kind, ("kraft", "zookeeper")[(number + number // 4) % 2], fault, 30, rate)
 
 
-SETS = {"gray": CASES, "gray_generated": [_generated_case(number) for number in range(12)]}
+LINKS = ("slow_link", "lossy_link", "narrow_link", "flapping_link")
+SETS = {
+    "gray": CASES,
+    "gray_generated": [_generated_case(number, LINKS) for number in range(12)],
+    "gray_brokers": [
+        _generated_case(number, ("slow_broker",))._replace(producers=1 if number < 16 else 4)
+        for number in range(12, 18)
+    ],
+    "gray_held_out": [_generated_case(number, (*LINKS, "slow_broker")) for number in range(101, 109)],
+}
 
 
 def generate(name: str) -> dict[str, Json]:

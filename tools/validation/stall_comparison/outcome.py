@@ -22,8 +22,8 @@ def entries(scenario: Json) -> dict[str, Json]:
 
 
 def is_gray(scenario: Json) -> bool:
-    """Whether its links are degraded or flap, so that no fixed set of partitions stalls."""
-    return any("bad_link" in fault or "every" in fault for fault in scenario["faults"])
+    """Whether a link or a disk is degraded, or a link flaps, so that no fixed set of partitions stalls."""
+    return any(fault.keys() & {"bad_link", "slow_disk", "every"} for fault in scenario["faults"])
 
 
 def outcome(scenario: Json, failed: Iterable[int], leaders: dict[int, int], stalls: Iterable[Stall]) -> Json:

@@ -16,7 +16,7 @@ READY = "the cluster is ready"
 
 
 class Running:
-    def __init__(self, scenario: Path, folder: Path) -> None:
+    def __init__(self, scenario: Path, folder: Path, counts_losses: bool) -> None:
         shutil.rmtree(folder, ignore_errors=True)  # of an interrupted or failed trial
         folder.parent.mkdir(parents=True, exist_ok=True)
         self.name, self.output, self.began = (
@@ -24,7 +24,8 @@ class Running:
             folder.with_suffix(".out"),
             time.monotonic(),
         )
-        command = [sys.executable, str(HARNESS), str(scenario), str(folder), "--no-repair", "--share-classes"]
+        command = [sys.executable, str(HARNESS), str(scenario), str(folder), "--share-classes"]
+        command += [] if counts_losses else ["--no-repair"]
         with self.output.open("w") as out:
             self.process = subprocess.Popen(command, stdout=out, stderr=out, start_new_session=True)
         self.is_ready = False
@@ -33,13 +34,13 @@ class Running:
         print(f"{time.strftime('%T')} {self.name}: {text} after {time.monotonic() - self.began:.0f} s", file=sys.stderr)
 
 
-def run(trials: list[tuple[Path, Path]], lanes: int) -> int:
+def run(trials: list[tuple[Path, Path]], lanes: int, counts_losses: bool = False) -> int:
     """Takes the scenario file and the folder of each trial. One starts up at a time. Returns the number of failures."""
     waiting, running, failures = deque(trials), list[Running](), 0
     try:
         while waiting or running:
             if waiting and len(running) < lanes and all(trial.is_ready for trial in running):
-                running.append(Running(*waiting.popleft()))
+                running.append(Running(*waiting.popleft(), counts_losses))
             time.sleep(0.2)
             for trial in running[:]:
                 if not trial.is_ready and READY in trial.output.read_text():
