@@ -33,6 +33,7 @@ ROWS: dict[str, tuple[Workload, int]] = {
     "kraft_failover": (sweep("scenarios/crash_leader_60s_r3.json"), 6),
     "kraft_writes": (sweep("scenarios/write_load_3_5.json", overrides={"/duration": "15s"}), 1),
     "zookeeper": (sweep("scenarios/demo.json", "zookeeper"), 1),
+    "clients": (sweep("scenarios/clients_broker_killed.json"), 1),
     "swarm_kraft": (swarm("kraft"), 8),
     "swarm_zookeeper": (swarm("zookeeper"), 2),
     "many_partitions": (sweep("bench/growth.json", overrides={"/cluster/topics/0/count": 50, "/duration": "60s"}), 1),

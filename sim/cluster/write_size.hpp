@@ -33,6 +33,7 @@ inline constexpr std::int64_t kSmallRecordBytes = 100;
 inline constexpr Duration kRequestCpu = std::chrono::microseconds(100);
 inline constexpr std::int64_t kBytesPerRequestCpu = 16'384;
 inline constexpr std::int64_t kRequestThreads = 3;  // num.network.threads
+inline constexpr std::int64_t kHandlerThreads = 8;  // num.io.threads
 /// A shorter time on a broker's CPU or disk counts as a part of the latency of its links.
 inline constexpr Duration kShortestServiceTime = std::chrono::milliseconds(1);
 

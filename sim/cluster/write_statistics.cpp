@@ -35,7 +35,10 @@ std::string line(WriteOutcome outcome) {
 
 void LatencyHistogram::add(kraft::Duration latency, std::int64_t records) {
   ENSURE(latency >= kraft::Duration{} && records > 0);
-  Bucket& bucket = buckets_[bucket_of(latency)];
+  if (const std::int32_t key = bucket_of(latency); buckets_.empty() || buckets_.nth(latest_)->first != key) {
+    latest_ = buckets_.index_of(buckets_.try_emplace(key).first);
+  }
+  Bucket& bucket = buckets_.nth(latest_)->second;
   bucket.records += records;
   bucket.longest = std::max(bucket.longest, latency);
   records_ += records;
@@ -62,7 +65,7 @@ WriteInterval& WriteStatistics::interval_at(kraft::Time time) {
   return intervals_[index];
 }
 
-void WriteStatistics::add(WriteOutcome outcome, const Records& records, kraft::Time now) {
+[[gnu::flatten]] void WriteStatistics::add(WriteOutcome outcome, const Records& records, kraft::Time now) {
   if (records.written < from_ || records.count == 0) return;
   const kraft::Duration latency = now - records.written;
   WriteInterval& interval = interval_at(records.written);

@@ -4,9 +4,10 @@
 
 #include <chrono>
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
+
+#include <boost/container/flat_map.hpp>
 
 #include "core/base/time.hpp"
 
@@ -20,13 +21,16 @@ class LatencyHistogram {
     kraft::Duration longest{};  // it represents the bucket, so a quantile is never understated
   };
 
+  using Buckets = boost::container::flat_map<std::int32_t, Bucket>;
+
   void add(kraft::Duration latency, std::int64_t records);
   [[nodiscard]] std::int64_t records() const { return records_; }
   /// In ascending order of latency. None is empty.
-  [[nodiscard]] const std::map<std::int32_t, Bucket>& buckets() const { return buckets_; }
+  [[nodiscard]] const Buckets& buckets() const { return buckets_; }
 
  private:
-  std::map<std::int32_t, Bucket> buckets_;
+  Buckets buckets_;
+  std::size_t latest_ = 0;  // the position of the bucket that was used last, which the next records often share
   std::int64_t records_ = 0;
 };
 

@@ -17,7 +17,13 @@ bool ClientMetadata::hear(PartitionIndex partition, const Leadership& leadership
   Leadership& known = partitions_.at(static_cast<std::size_t>(partition.value()));
   if (leadership.epoch < known.epoch || leadership == known) return false;
   known = leadership;
+  ++version_;
   return true;
+}
+
+void ClientMetadata::forget_leaders() {
+  for (Leadership& known : partitions_) known.leader = kNobody;
+  ++version_;
 }
 
 bool ClientMetadata::take_hint(PartitionIndex partition, Error error, const Leadership& leadership) {
@@ -39,7 +45,7 @@ void ClientMetadata::refresh(ClientStep& step, ClientConnections& connections) {
   }
   if (step.now < next_request()) return;
   if (brokers_.before_request(step.now) && config_.is_java()) {  // NetworkClient.handleRebootstrap
-    for (Leadership& known : partitions_) known.leader = kNobody;
+    forget_leaders();
     connections.abandon_attempts(step);
   }
   const std::optional<NodeId> broker = connections.any_broker(step, brokers_.all());
@@ -103,7 +109,7 @@ void ClientMetadata::failed(ClientStep& step, NodeId broker, Disconnect why) {
 
 void ClientMetadata::restart() {
   brokers_.forget();
-  for (Leadership& known : partitions_) known.leader = kNobody;
+  forget_leaders();
   wanted_ = true;
   asked_.reset();
   awaits_connection_ = false;

@@ -26,6 +26,8 @@ class ClientMetadata {
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const {
     return partitions_.at(static_cast<std::size_t>(partition.value()));
   }
+  /// Rises whenever a leadership changes.
+  [[nodiscard]] std::int64_t version() const { return version_; }
   /// Takes the current leader from an error response that can carry one (KIP-951). True if it is news.
   bool take_hint(PartitionIndex partition, Error error, const Leadership& leadership);
 
@@ -49,12 +51,14 @@ class ClientMetadata {
 
  private:
   bool hear(PartitionIndex partition, const Leadership& leadership);
+  void forget_leaders();
   [[nodiscard]] Time next_request() const { return wanted_ ? due_ : std::max(due_, expires_at_); }
 
   std::int32_t client_;
   ClientConfig config_;
   cluster::KnownBrokers brokers_;
   std::vector<Leadership> partitions_;  // by index
+  std::int64_t version_ = 0;
   bool wanted_ = true;
   std::optional<NodeId> asked_;
   bool awaits_connection_ = false;  // a request is due, and is sent when any connection is ready

@@ -100,34 +100,44 @@ void Consumers::poll(ClientStep& step) {
   group_->advance(context);
 }
 
+void Consumers::group_by_leader() {
+  grouped_version_ = metadata_.version();
+  leaderless_.clear();
+  for (Fetch& fetch : fetches_) fetch.led.clear();
+  for (std::int32_t i = 0; i < std::ssize(partitions_); ++i) {
+    const NodeId leader = metadata_.leadership(PartitionIndex(i)).leader;
+    (leader == kNobody ? leaderless_ : fetch_at(leader).led).emplace_back(i);
+  }
+}
+
 void Consumers::fetch(ClientStep& step) {
   if (group_ && !group_->is_assigned()) return;
-  bool has_requests = false;
-  for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    const PartitionIndex index(static_cast<std::int32_t>(i));
-    const auto& [leader, epoch] = metadata_.leadership(index);
-    if (leader == kNobody) {
-      metadata_.want();
-      if (partitions_[i].known) reasons_.leaderless(index, step);
-      continue;
-    }
-    Fetch& next = fetch_at(leader);
-    if (next.state != Fetch::State::kNone || partitions_[i].retry_at > step.now) continue;
-    if (next.not_before > step.now) {
-      fetch_due_ = std::min(fetch_due_, next.not_before);
-      next.wanted_since = std::min(next.wanted_since, step.now);
-    } else if (!next.asked.empty() || connections_.connect(step, {leader})) {
-      const LeaderEpoch sent = sends_epochs_ ? epoch : LeaderEpoch(-1);
-      next.asked.push_back({.partition = index, .leader_epoch = sent, .offset = positions_[i]});
-      has_requests = true;
-    } else {
-      metadata_.leader_unreachable(step.now);
-    }
+  if (grouped_version_ != metadata_.version()) group_by_leader();
+  for (const PartitionIndex index : leaderless_) {
+    metadata_.want();
+    if (partitions_[static_cast<std::size_t>(index.value())].known) reasons_.leaderless(index, step);
   }
-  if (!has_requests) return;
   for (Fetch& next : fetches_) {
-    if (next.state == Fetch::State::kNone && !next.asked.empty()) send_fetch(step, next);
+    if (next.state == Fetch::State::kNone) fetch_from(step, next);
   }
+}
+
+void Consumers::fetch_from(ClientStep& step, Fetch& fetch) {
+  for (const PartitionIndex index : fetch.led) {
+    const auto i = static_cast<std::size_t>(index.value());
+    if (partitions_[i].retry_at > step.now) continue;
+    if (fetch.not_before > step.now) {
+      fetch_due_ = std::min(fetch_due_, fetch.not_before);
+      fetch.wanted_since = std::min(fetch.wanted_since, step.now);
+      return;
+    }
+    if (fetch.asked.empty() && !connections_.connect(step, {fetch.broker})) {
+      return metadata_.leader_unreachable(step.now);
+    }
+    const LeaderEpoch sent = sends_epochs_ ? metadata_.leadership(index).epoch : LeaderEpoch(-1);
+    fetch.asked.push_back({.partition = index, .leader_epoch = sent, .offset = positions_[i]});
+  }
+  if (!fetch.asked.empty()) send_fetch(step, fetch);
 }
 
 void Consumers::send_fetch(ClientStep& step, Fetch& fetch) {

@@ -54,6 +54,7 @@ class Consumers {
       kUnread,  // the response waits for the application's next poll
     } state = State::kNone;
     std::int64_t id = 0;
+    std::vector<PartitionIndex> led{};  // by this broker, as of `grouped_version_`
     std::vector<FetchFrom> asked{};  // empty in the state kNone, except while a request is assembled
     FetchResponse response{};
     Time not_before{};  // of the next one; see kFetchInterval
@@ -77,7 +78,9 @@ class Consumers {
   void report_stall(ClientStep& step, std::size_t index);
   void advance(ClientStep& step);
   void poll(ClientStep& step);
+  void group_by_leader();
   void fetch(ClientStep& step);
+  void fetch_from(ClientStep& step, Fetch& fetch);
   void send_fetch(ClientStep& step, Fetch& fetch);
   /// Returns whether the response had records for the application.
   bool read(ClientStep& step, const Fetch& fetch, const FetchResponse& response);
@@ -94,6 +97,8 @@ class Consumers {
   std::vector<Partition> partitions_;  // by index
   std::vector<Offset> positions_;      // by index
   std::vector<Fetch> fetches_;         // by broker
+  std::vector<PartitionIndex> leaderless_;
+  std::int64_t grouped_version_ = -1;  // of the metadata
   Time fetch_due_ = kraft::kNever;     // the earliest `not_before` for which a partition waits
   Time next_look_{};
 };

@@ -50,6 +50,7 @@ DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
                             .coordinator = group_coordinator(broker, release),
                             .requests = RequestQueues(broker.id, seed),
                             .monitor = FetchMonitor(broker.id)});
+    ENSURE_EQ(position_of(broker.id) + 1, brokers_.size());
   }
   if (places_.empty()) return;
   const std::vector<NodeId> brokers = cluster::ids_of(spec.brokers);
@@ -187,10 +188,10 @@ void DataPlane::ended(world::World& world, NodeId node) {
 
 void DataPlane::lose(world::World& world, NodeId broker, const std::vector<PartitionIndex>& partitions) {
   ReplicaManager::Effects fx;
-  ReplicaManager& replicas = brokers_.at(broker).replicas;
+  ReplicaManager& replicas = at(broker).replicas;
   for (const PartitionIndex partition : partitions) replicas.lose(world.local_now(broker), partition, fx);
   GroupCoordinator::Context context = coordinator_context(world, broker, fx);
-  brokers_.at(broker).coordinator.follow_leaderships(context);
+  at(broker).coordinator.follow_leaderships(context);
   carry_out(world, broker, std::move(fx));
 }
 
@@ -199,16 +200,16 @@ void DataPlane::lose(world::World& world, NodeId broker, const std::vector<Parti
 void DataPlane::learn(world::World& world, NodeId broker, world::ThreadNumber from, News news) {
   if (news.empty() || world.process(broker) == world::ProcessState::kDown) return;
   if (world.take_over({broker, kThread}, from)) return apply(world, broker, news);
-  brokers_.at(broker).inbox.push_back(std::move(news));
+  at(broker).inbox.push_back(std::move(news));
 }
 
 void DataPlane::apply(world::World& world, NodeId broker, const News& news) {
-  if (brokers_.at(broker).has_stopped) return;
+  if (at(broker).has_stopped) return;
   ReplicaManager::Effects fx;
-  ReplicaManager& replicas = brokers_.at(broker).replicas;
+  ReplicaManager& replicas = at(broker).replicas;
   for (const auto& [partition, state] : news) replicas.learn(world.local_now(broker), partition, state, fx);
   GroupCoordinator::Context context = coordinator_context(world, broker, fx);
-  brokers_.at(broker).coordinator.follow_leaderships(context);
+  at(broker).coordinator.follow_leaderships(context);
   carry_out(world, broker, std::move(fx));
 }
 
@@ -219,7 +220,7 @@ GroupCoordinator::Context DataPlane::coordinator_context(world::World& world, No
   return {.now = world.local_now(broker),
           .specs = groups_,
           .store = group_store_,
-          .replicas = brokers_.at(broker).replicas,
+          .replicas = at(broker).replicas,
           .fx = fx};
 }
 
@@ -234,7 +235,7 @@ void DataPlane::confirm_appends(world::World& world, const Message& request, con
 
 /// A follower has only one request in flight, so its connection needs no queue.
 void DataPlane::arrived_at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived) {
-  Broker& broker = brokers_.at(arrived.node);
+  Broker& broker = at(arrived.node);
   if (broker.has_stopped) return;
   const RequestQueues::Request request{
       .from = {.node = arrived.from, .channel = arrived.channel, .generation = arrived.generation},
@@ -246,13 +247,16 @@ void DataPlane::arrived_at_broker(cluster::ControlPlane& plane, const world::Arr
 
 void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQueues::Request& request) {
   world::World& world = plane.world();
-  Broker& broker = brokers_.at(node);
+  Broker& broker = at(node);
   const Message& message = request.message();
-  if (!broker.requests.charge(world, request)) {
+  if (!broker.requests.charge(world, request, broker.replicas)) {
     if (holds_alternative<FetchResponse>(message.body)) broker.replicas.stop_fetch_timer(request.from.node, message.id);
     return world.set_timer({node, kThread}, broker.wake_at());
   }
-  if (holds_alternative<FetchRequest>(message.body)) probe_arrived(world, request.from.node, node);
+  if (request.from.channel == cluster::channel::kReplicaFetch && holds_alternative<FetchRequest>(message.body)) {
+    probe_arrived(world, request.from.node, node);
+    traffic_.fetch_arrived(world.now(), node, request.from.node);
+  }
   ReplicaManager::Effects fx;
   GroupCoordinator::Context context = coordinator_context(world, node, fx);
   if (holds_alternative<MetadataRequest>(message.body)) {
@@ -274,7 +278,7 @@ void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQu
 
 void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
   world::World& world = plane.world();
-  Broker& broker = brokers_.at(node);
+  Broker& broker = at(node);
   if (broker.has_stopped) return;
   if (world.local_now(node) >= broker.append_probe.due) probe_append(world, node);
   if (const std::optional<RequestQueues::Request> due = broker.requests.take_due(world.local_now(node))) {
@@ -323,10 +327,10 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
               });
               return true;
             }
-            if (brokers_.at(c.node).has_stopped) return true;
+            if (at(c.node).has_stopped) return true;
             if (!is_serving(world, c.peer)) end_probe_if_healthy(world, c.node, c.peer);
             ReplicaManager::Effects fx;
-            brokers_.at(c.node).replicas.connection_lost(world.local_now(c.node), c.peer, fx);
+            at(c.node).replicas.connection_lost(world.local_now(c.node), c.peer, fx);
             carry_out(world, c.node, std::move(fx));
             return true;
           },
@@ -341,7 +345,7 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
           },
           [&](const world::HandedOver& h) {
             if (h.thread != kThread) return false;
-            std::deque<News>& inbox = brokers_.at(h.node).inbox;
+            std::deque<News>& inbox = at(h.node).inbox;
             if (inbox.empty()) return true;  // of a process that is about to end
             const News news = std::move(inbox.front());
             inbox.pop_front();
@@ -368,7 +372,7 @@ void DataPlane::lost(const Ledger::Lost& lost, PartitionIndex partition, bool re
 
 void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effects&& fx) {
   if (fx.writes_records && world.refuses_write(node)) return world.die_of_disk(node);
-  Broker& broker = brokers_.at(node);
+  Broker& broker = at(node);
   const ReplicaManager& replicas = broker.replicas;
   if (!groups_.empty()) {
     GroupCoordinator::Context context = coordinator_context(world, node, fx);
@@ -393,6 +397,7 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
   for (cluster::Reason& reason : fx.reasons) reasons_.emplace_back(node, std::move(reason));
   for (const NodeId silent : fx.hang_ups) world.disconnect(node, silent, cluster::channel::kReplicaFetch);
   for (auto& [to, message] : fx.requests) {
+    traffic_.fetch_sent(world.now(), to, node);
     world.request(node, to, world::PayloadRef(new Payload(std::move(message))), cluster::channel::kReplicaFetch);
   }
   for (auto& [to, message] : fx.answers) {
@@ -402,7 +407,8 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
                              world.is_served(node, to.node, to.channel, to.generation));
     }
     if (fetched != nullptr) probe_answered(world, to.node, node);
-    world.respond(node, to.node, traffic_.response(node, to.node, std::move(message)), to.channel, to.generation);
+    world.respond(node, to.node, traffic_.response(world.now(), node, to.node, std::move(message)), to.channel,
+                  to.generation);
   }
   for (auto& [partition, isr] : fx.isrs) {
     WantedIsr& wanted = isrs_.emplace_back(WantedIsr{.leader = node, .partition = partition, .isr = std::move(isr)});

@@ -18,6 +18,7 @@
 #include <boost/container/flat_map.hpp>
 
 #include "core/base/boxed.hpp"
+#include "core/base/check.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/faults/fault_process.hpp"
 #include "sim/cluster/observation.hpp"
@@ -64,7 +65,7 @@ class DataPlane {
   /// Those that clients use, by index.
   [[nodiscard]] const std::vector<Place>& partitions() const { return places_; }
   [[nodiscard]] std::optional<PartitionIndex> find(const Place& place) const;
-  [[nodiscard]] const ReplicaManager& replicas(NodeId broker) const { return brokers_.at(broker).replicas; }
+  [[nodiscard]] const ReplicaManager& replicas(NodeId broker) const { return at(broker).replicas; }
   /// The partition_leader target that a group_coordinator target stands for.
   [[nodiscard]] cluster::Target coordinator_target(const cluster::Target& group) const;
 
@@ -152,6 +153,14 @@ class DataPlane {
   };
   using Client = kraft::Variant<Producers, Consumers>;
 
+  /// Brokers have consecutive ids.
+  [[nodiscard]] std::size_t position_of(NodeId broker) const {
+    const auto position = static_cast<std::size_t>(broker.value() - cluster::kFirstBroker);
+    ENSURE_LT(position, brokers_.size());
+    return position;
+  }
+  [[nodiscard]] Broker& at(NodeId broker) { return brokers_.nth(position_of(broker))->second; }
+  [[nodiscard]] const Broker& at(NodeId broker) const { return brokers_.nth(position_of(broker))->second; }
   void add_recovery_model(const cluster::ClusterSpec& spec);
   void apply(world::World& world, NodeId broker, const News& news);
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);

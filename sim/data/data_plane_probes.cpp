@@ -37,7 +37,7 @@ bool is_impaired(const world::World& world, NodeId from, NodeId to, std::int64_t
 
 /// A process that has crashed at this instant is down before `ended` is called.
 bool DataPlane::is_serving(const world::World& world, NodeId broker) const {
-  const Broker& its = brokers_.at(broker);
+  const Broker& its = at(broker);
   return world.process(broker) != world::ProcessState::kDown && its.replicas.runs() && !its.has_stopped;
 }
 
@@ -64,11 +64,11 @@ void DataPlane::probe_replication(world::World& world) {
 }
 
 void DataPlane::begin_probe(world::World& world, NodeId follower, NodeId leader) {
-  Broker& leading = brokers_.at(leader);
+  Broker& leading = at(leader);
   if (leading.monitor.watches(follower)) return;
   has_probed_ = true;
   leading.monitor.watch(follower);
-  Broker& following = brokers_.at(follower);
+  Broker& following = at(follower);
   following.replicas.begin_probe(world.local_now(follower), leader);
   if (!is_serving(world, follower)) return;
   world.set_timer({follower, kThread}, following.wake_at());
@@ -79,15 +79,15 @@ void DataPlane::begin_probe(world::World& world, NodeId follower, NodeId leader)
 }
 
 void DataPlane::end_probe_if_healthy(const world::World& world, NodeId follower, NodeId leader) {
-  FetchMonitor& monitor = brokers_.at(leader).monitor;
+  FetchMonitor& monitor = at(leader).monitor;
   if (!monitor.watches(follower) || may_delay_replication(world, follower, leader)) return;
   monitor.fetched(follower, facts_);
   monitor.forget(follower);
-  brokers_.at(follower).replicas.end_probe(leader);
+  at(follower).replicas.end_probe(leader);
 }
 
 void DataPlane::probe_arrived(const world::World& world, NodeId follower, NodeId leader) {
-  FetchMonitor& monitor = brokers_.at(leader).monitor;
+  FetchMonitor& monitor = at(leader).monitor;
   if (!monitor.watches(follower)) return;
   monitor.fetched(follower, facts_);
   end_probe_if_healthy(world, follower, leader);
@@ -95,14 +95,14 @@ void DataPlane::probe_arrived(const world::World& world, NodeId follower, NodeId
 
 /// The record in the response has already waited for the leader's append.
 void DataPlane::probe_answered(const world::World& world, NodeId follower, NodeId leader) {
-  Broker& leading = brokers_.at(leader);
+  Broker& leading = at(leader);
   if (!leading.monitor.watches(follower) || leading.replicas.holds_fetch_of(follower)) return;
   leading.monitor.awaits(follower, world.local_now(leader) - leading.append_probe.last);
 }
 
 /// The monitor treats the leader's own log as that of a follower.
 void DataPlane::probe_append(const world::World& world, NodeId leader) {
-  Broker& broker = brokers_.at(leader);
+  Broker& broker = at(leader);
   AppendProbe& probe = broker.append_probe;
   const Time now = world.local_now(leader);
   if (probe.in_progress) {

@@ -131,10 +131,12 @@ bool GroupCoordinator::write(Context& context, Group& group, Write pending, bool
 void GroupCoordinator::complete_writes(Context& context) {
   if (writes_.empty()) return;
   std::vector<Message> results;
-  std::erase_if(context.fx.answers, [&](const auto& answer) {
+  auto& answers = context.fx.answers;
+  const auto own = std::ranges::remove_if(answers, [&](const auto& answer) {
     if (answer.first.node == self_) results.push_back(answer.second);
     return answer.first.node == self_;
   });
+  answers.erase(own.begin(), own.end());
   for (const Message& result : results) {
     const Write pending = std::move(writes_.extract(result.id).mapped());
     const Error error = coordinator_error(get<ProduceResponse>(result.body).partitions.front().error);

@@ -51,6 +51,7 @@ struct ProduceRequest {
   Acks acks{};
   std::vector<std::pair<PartitionIndex, std::int64_t>> records{};  // how many
   kraft::Duration timeout{};                                       // of the wait for the ISR
+  std::int32_t producers = 1;                                      // that each send such a request
 };
 struct Produced {
   PartitionIndex partition{};

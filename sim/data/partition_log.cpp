@@ -24,6 +24,7 @@ void PartitionLog::truncate(Offset to) {
 }
 
 EpochEnd PartitionLog::end_of(LeaderEpoch epoch) const {
+  if (!epochs_.empty() && epochs_.back().epoch <= epoch) return {.epoch = epochs_.back().epoch, .end = end_};
   const auto next = std::ranges::upper_bound(epochs_, epoch, {}, &Start::epoch);
   const Offset end = next == epochs_.end() ? end_ : next->offset;
   if (next == epochs_.begin()) return {.epoch = LeaderEpoch(-1), .end = Offset(0)};
@@ -32,6 +33,7 @@ EpochEnd PartitionLog::end_of(LeaderEpoch epoch) const {
 
 Runs PartitionLog::read(Offset from, Offset to) const {
   Runs runs;
+  if (from >= to) return runs;
   for (std::size_t i = 0; i < epochs_.size(); ++i) {
     const Offset begins = std::max(from, epochs_[i].offset);
     const Offset ends = std::min(to, i + 1 < epochs_.size() ? epochs_[i + 1].offset : end_);

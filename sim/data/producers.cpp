@@ -11,6 +11,7 @@ namespace {
 /// outage would seem to last until the next write, however distant.
 constexpr Duration kProbeInterval = std::chrono::milliseconds(500);
 constexpr Duration kShortLinger = std::chrono::milliseconds(5);
+constexpr std::uint32_t kSenderWinsPercent = 25;        // estimated from real trials on two cores
 constexpr std::int64_t kRecordOverhead = 9;             // in a batch, without key and headers
 constexpr std::int64_t kSocketBufferBytes = 4 << 20;    // Linux's default net.ipv4.tcp_wmem maximum
 constexpr std::int64_t kMergedBatchBytes = 1 << 20;     // that one request carries of a backlog, if batches are quick
@@ -30,8 +31,9 @@ Producers::Producers(std::int32_t client, const cluster::DataClients& these, con
       batch_records_(these.count *
                      std::clamp<std::int64_t>(config_.batch.bytes / (size_.record_bytes + kRecordOverhead),
                                               1, config_.batch.records)),
-      lingered_(std::min(config_.batch.linger, kShortLinger)),
+      lingered_(these.every > config_.batch.linger ? std::min(config_.batch.linger, kShortLinger) : Duration{}),
       rng_(kraft::Rng::stream(seed, client, "client.batches")),
+      tail_rng_(kraft::Rng::stream(seed, client, "client.tail")),
       connections_(client, config_, seed),
       metadata_(client, config_, brokers, static_cast<std::size_t>(these.partitions)),
       reasons_(client, these),
@@ -208,6 +210,12 @@ void Producers::send(ClientStep& step) {
 }
 
 void Producers::drain(ClientStep& step, NodeId leader, std::vector<PartitionIndex>& ready) {
+  // Without linger.ms, the first record wakes up the Java sender, which can overtake the application's other writes.
+  const bool races = config_.is_java() && config_.batch.linger == Duration{} && next_write_ == step.now + these_.every;
+  if (races && !pipeline(leader).can_merge(2) && rng_.chance(kSenderWinsPercent, 100)) {
+    send_request(step, leader, std::span(ready).first(1 + rng_.below(ready.size())));
+    std::erase_if(ready, [&](PartitionIndex index) { return sends_at(index) > step.now; });
+  }
   while (!ready.empty()) {
     if (config_.is_java() || pipeline(leader).can_merge(std::ssize(ready))) {
       send_request(step, leader, ready);
@@ -268,7 +276,8 @@ void Producers::send_request(ClientStep& step, NodeId leader, std::span<const Pa
     // rd_kafka_ProduceRequest also limits the wait to the remaining time of the first record.
     if (!config_.is_java()) deadline = std::min(deadline, oldest + config_.delivery_timeout);
   }
-  ProduceRequest request{.acks = these_.acks, .records = sent.records, .timeout = config_.ack_timeout};
+  ProduceRequest request{
+      .acks = these_.acks, .records = sent.records, .timeout = config_.ack_timeout, .producers = these_.count};
   const world::Stream stream{.bytes = these_.rate > 0 ? sent.bytes : 0, .spread = these_.every};
   if (these_.acks != Acks::kNone) {
     pipeline(leader).sent(step.now, sent.bytes);
@@ -357,9 +366,13 @@ std::int64_t Producers::draw_unreplicated(PartitionIndex index, NodeId leader, T
   if (partition.acknowledged_by != leader || !was_writing) return 0;
   const Duration per_record = std::max(Duration(1), these_.every * these_.count / size_.records);  // of one producer
   const std::int64_t records = std::min(batch_records_ / these_.count, config_.batch.linger / per_record + 1);
-  const BatchStream batches{.interval = std::max(Duration(1), per_record * records / these_.count), .records = records};
+  const BatchStream batches{.producers = these_.count, .interval = per_record * records, .records = records};
+  // The partitions of one request share the outcome.
+  const kraft::Rng rng = kraft::Rng::stream(
+      kraft::Rng(tail_rng_).next() + static_cast<std::uint64_t>(partition.acknowledged_at.time_since_epoch().count()),
+      client_, "client.tail");
   // The sampled writes themselves wait for a longer cycle.
-  return draw_unreplicated_records(batches, std::min(fetch_cycle, these_.every), rng_);
+  return draw_unreplicated_records(batches, std::min(fetch_cycle, these_.every), rng);
 }
 
 void Producers::add_pending(WriteTracker& tracker, Time now) const {

@@ -56,6 +56,7 @@ class Producers {
   void reseed(const engine::Reseed& reseed) {
     connections_.reseed(reseed);
     reseed.apply(rng_);
+    reseed.apply(tail_rng_);
   }
 
  private:
@@ -117,6 +118,7 @@ class Producers {
   /// A write is dated this much earlier, so that a short linger.ms counts towards its latency without costing a timer.
   Duration lingered_;
   kraft::Rng rng_;
+  kraft::Rng tail_rng_;  // is only copied, so that a draw can be repeated
   ClientConnections connections_;
   ClientMetadata metadata_;
   ClientReasons reasons_;

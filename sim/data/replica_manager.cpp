@@ -181,6 +181,16 @@ void ReplicaManager::replace_idle_fetcher(const Partition& added, Effects& fx) {
 
 // ---- a leader ----
 
+std::int64_t ReplicaManager::partitions_led() const {
+  return std::ranges::count(partitions_, self_, [](const Partition& partition) { return partition.state.now.leader; });
+}
+
+bool ReplicaManager::reports_progress(NodeId follower, const FetchFrom& fetch) const {
+  const std::map<NodeId, Follower>& followers = at(fetch.partition).followers;
+  const auto found = followers.find(follower);
+  return found != followers.end() && found->second.end < fetch.offset;
+}
+
 std::size_t ReplicaManager::min_insync(const Partition& partition) const {
   const PartitionState& state = partition.state;
   return static_cast<std::size_t>(config_.effective_min_isr(state.min_insync, state.replicas.size()));
@@ -209,6 +219,7 @@ void ReplicaManager::advance(Time now, Partition& partition) {
   if (committed > before) advanced_.emplace_back(static_cast<std::int32_t>(&partition - partitions_.data()));
 }
 
+[[gnu::flatten]]
 void ReplicaManager::produce(Time now, const Caller& from, const Message& message, const ProduceRequest& request,
                              Effects& fx) {
   DelayedProduce delayed{.from = from,
@@ -244,7 +255,7 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
 
 /// DelayedProduce: an answer goes when all partitions of its request are settled, so that one partition whose follower
 /// is dead holds back the others.
-bool ReplicaManager::serve_produce(Time now, DelayedProduce& delayed, Effects& fx) const {
+[[gnu::flatten]] bool ReplicaManager::serve_produce(Time now, DelayedProduce& delayed, Effects& fx) const {
   const auto settle = [&](DelayedProduce::Part& part) {
     const Partition& partition = at(part.partition);
     if (!leads(part.partition)) {
@@ -313,7 +324,7 @@ Error ReplicaManager::mistake_in(const FetchFrom& fetch) const {
 }
 
 /// Partition.updateFollowerFetchState and maybeExpandIsr: what a follower asks for, it does not have yet.
-void ReplicaManager::note_fetch(Time now, NodeId from, const FetchFrom& fetch, Effects& fx) {
+[[gnu::flatten]] void ReplicaManager::note_fetch(Time now, NodeId from, const FetchFrom& fetch, Effects& fx) {
   if (is_behind(fetch.partition, from)) return;
   Partition& partition = at(fetch.partition);
   const auto found = partition.followers.find(from);
@@ -390,7 +401,7 @@ void ReplicaManager::serve_fetches(Time now, Effects& fx) {
   std::erase_if(fetches_, [&](DelayedFetch& delayed) { return serve_fetch(now, delayed, fx); });
 }
 
-bool ReplicaManager::serve_fetch(Time now, DelayedFetch& delayed, Effects& fx) const {
+[[gnu::flatten]] bool ReplicaManager::serve_fetch(Time now, DelayedFetch& delayed, Effects& fx) const {
   const auto& request = get<FetchRequest>(delayed.request.body);
   const bool follower = request.follower != kNobody;
   const auto is_news = [&](const FetchFrom& fetch) { return has_news(fetch, follower); };
@@ -439,14 +450,15 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
                  [](const GroupResponse&) {},
              },
              message.body);
-  // The requests that already wait need a second look only if a leader's log or high watermark has changed.
+  // Waiting followers need a second look only if a log has grown, and clients only if a high watermark has advanced.
   const bool has_advanced = advanced_.size() > advanced_before;
+  const bool has_grown = holds_alternative<ProduceRequest>(message.body);
+  const DelayedFetch* const added = holds_alternative<FetchRequest>(message.body) ? &fetches_.back() : nullptr;
   if (has_advanced) serve_produces(now, fx);
-  if (has_advanced || holds_alternative<ProduceRequest>(message.body)) {
-    serve_fetches(now, fx);
-  } else if (holds_alternative<FetchRequest>(message.body) && serve_fetch(now, fetches_.back(), fx)) {
-    fetches_.pop_back();
-  }
+  std::erase_if(fetches_, [&](DelayedFetch& delayed) {
+    const bool is_follower = cluster::is_broker(delayed.from.node);
+    return (&delayed == added || (is_follower ? has_grown : has_advanced)) && serve_fetch(now, delayed, fx);
+  });
 }
 
 // ---- a follower ----
@@ -465,11 +477,10 @@ void ReplicaManager::fetch(Time now, NodeId leader, Effects& fx) {
   if (fetcher.id != 0 || (now < fetcher.due && fetcher.due != kraft::kNever)) return;
   FetchRequest request{.follower = self_, .partitions = {}, .max_wait = fetch_wait()};
   request.partitions.reserve(fetcher.asked.capacity());
-  for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    const Partition& partition = partitions_[i];
-    const PartitionIndex index(static_cast<std::int32_t>(i));
-    if (partition.state.now.leader != leader || !follows(partition) || delayed_.contains(index)) continue;
-    if (is_behind(index, self_)) continue;
+  for (const Partition& partition : partitions_) {
+    if (partition.state.now.leader != leader || !follows(partition)) continue;
+    const PartitionIndex index(static_cast<std::int32_t>(&partition - partitions_.data()));
+    if (delayed_.contains(index) || is_behind(index, self_)) continue;
     request.partitions.push_back({.partition = index,
                                   .leader_epoch = partition.state.now.epoch,
                                   .offset = partition.log.end(),
@@ -520,6 +531,7 @@ void ReplicaManager::report_timeout(NodeId leader, const Fetcher& fetcher, Effec
   }
 }
 
+[[gnu::flatten]]
 void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, const FetchResponse& response,
                              Effects& fx) {
   Fetcher& fetcher = fetchers_[leader];

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <boost/container/flat_map.hpp>
+#include <boost/container/small_vector.hpp>
 
 #include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
@@ -44,8 +45,8 @@ struct PartitionState {
 class ReplicaManager {
  public:
   struct Effects {
-    std::vector<std::pair<NodeId, Message>> requests{};  // to leaders
-    std::vector<std::pair<Caller, Message>> answers{};
+    boost::container::small_vector<std::pair<NodeId, Message>, 1> requests{};  // to leaders
+    boost::container::small_vector<std::pair<Caller, Message>, 4> answers{};
     std::vector<NodeId> hang_ups{};                      // leaders that have been silent for too long
     /// The broker, which leads the partition, wants it to have this ISR.
     std::vector<std::pair<PartitionIndex, std::vector<NodeId>>> isrs{};
@@ -97,6 +98,9 @@ class ReplicaManager {
   /// The partitions whose high watermark it has advanced as their leader, since `forget_advanced`.
   [[nodiscard]] const std::vector<PartitionIndex>& advanced() const { return advanced_; }
   void forget_advanced() { advanced_.clear(); }
+  [[nodiscard]] std::int64_t partitions_led() const;
+  /// The fetch shows that this follower has more of the log than the leader knew.
+  [[nodiscard]] bool reports_progress(NodeId follower, const FetchFrom& fetch) const;
   /// When it last fetched the partition successfully.
   [[nodiscard]] Time fetched_at(PartitionIndex partition) const { return at(partition).fetched_at; }
   /// By the broker's own metadata.

@@ -1,25 +1,25 @@
 // A profile's link latencies include the time that a healthy broker takes, so only the excess of a slow one is charged.
-// Requests of different connections wait for the disk independently, as they do in the request handler threads.
+// Appends to different logs wait for the disk independently, as they do in the request handler threads.
 #include "sim/data/request_queues.hpp"
 
 #include <algorithm>
 
 #include "sim/cluster/write_size.hpp"
+#include "sim/data/replica_manager.hpp"
 #include "sim/world/world.hpp"
 
 namespace kraftsim::data {
 namespace {
 
-/// The logs that handling the message appends to.
-std::int64_t appends_of(const Message& message) {
-  if (const auto* const produce = get_if<ProduceRequest>(&message.body)) return std::ssize(produce->records);
+/// The parts of the message that may each wait for a log.
+std::size_t parts_of(const Message& message) {
+  if (const auto* const produce = get_if<ProduceRequest>(&message.body)) return produce->records.size();
+  if (const auto* const fetch = get_if<FetchRequest>(&message.body)) return fetch->partitions.size();
   if (const auto* const group = get_if<GroupRequest>(&message.body)) {
     return group->api == GroupRequest::Api::kOffsetCommit ? 1 : 0;
   }
   const auto* const fetched = get_if<FetchResponse>(&message.body);
-  if (fetched == nullptr) return 0;
-  if (fetched->partitions.empty()) return 1;  // a probe stands for a record
-  return std::ranges::count_if(fetched->partitions, [](const Fetched& each) { return !each.records.empty(); });
+  return fetched == nullptr ? 0 : std::max<std::size_t>(1, fetched->partitions.size());  // a probe stands for a record
 }
 
 }  // namespace
@@ -56,20 +56,34 @@ void RequestQueues::finish(kraft::Time now, const Caller& from, std::int64_t id,
   connection.in_service = due_.back().request.message().id;
 }
 
-kraft::Duration RequestQueues::service_time(const world::World& world, const Request& request) {
+kraft::Duration RequestQueues::cpu_time(const world::World& world, const Request& request) {
   using cluster::kRequestCpu;
-  kraft::Duration time{};
-  if (const kraft::Duration slowed = world.at_its_pace(broker_, kRequestCpu); slowed > kRequestCpu) {
-    const world::Stream size = request.payload->stream();
-    const kraft::Duration work =
-        slowed + kraft::Duration(cluster::scaled(slowed.count(), size.bytes, cluster::kBytesPerRequestCpu));
-    const kraft::Duration queued = cpu_.add(world.now(), work / cluster::kRequestThreads, size.spread) - world.now();
-    time = std::max(slowed - kRequestCpu, queued);
+  const kraft::Duration slowed = world.at_its_pace(broker_, kRequestCpu);
+  if (slowed <= kRequestCpu) return {};
+  const world::Stream size = request.payload->stream();
+  const kraft::Duration work =
+      slowed + kraft::Duration(cluster::scaled(slowed.count(), size.bytes, cluster::kBytesPerRequestCpu));
+  const kraft::Duration queued = cpu_.add(world.now(), work / cluster::kRequestThreads, size.spread) - world.now();
+  return std::max(slowed - kRequestCpu, queued);
+}
+
+/// Each of the producers that a request stands for appends its own batch, and finds its share of the others at the log.
+/// A follower's fetch needs the log's lock to advance the high watermark (UnifiedLog.maybeIncrementHighWatermark).
+kraft::Duration RequestQueues::log_time(const world::World& world, kraft::Time begins, const Message& message,
+                                        std::size_t part, const ReplicaManager& replicas) {
+  if (const auto* const produce = get_if<ProduceRequest>(&message.body)) {
+    const std::int64_t parallel = std::clamp<std::int64_t>(replicas.partitions_led(), 1, cluster::kHandlerThreads);
+    const kraft::Duration work = draw_append(world) * (parallel + produce->producers - 1) / parallel;
+    return logs_[produce->records[part].first].add(begins, work) - begins;
   }
-  if (has_slow_appends(world)) {
-    for (std::int64_t left = appends_of(request.message()); left > 0; --left) time += draw_append(world);
+  if (const auto* const fetch = get_if<FetchRequest>(&message.body)) {
+    const FetchFrom& from = fetch->partitions[part];
+    if (!replicas.reports_progress(fetch->follower, from)) return {};
+    return logs_[from.partition].would_finish(begins, {}, {}) - begins;
   }
-  return time;
+  const auto* const fetched = get_if<FetchResponse>(&message.body);
+  const bool is_empty = fetched != nullptr && !fetched->partitions.empty() && fetched->partitions[part].records.empty();
+  return is_empty ? kraft::Duration{} : draw_append(world);
 }
 
 bool RequestQueues::has_slow_appends(const world::World& world) const {
@@ -80,12 +94,18 @@ kraft::Duration RequestQueues::draw_append(const world::World& world) {
   return has_slow_appends(world) ? world.disk(broker_).append(rng_) : kraft::Duration{};
 }
 
-bool RequestQueues::charge(const world::World& world, const Request& request) {
-  if (request.is_charged) return true;
-  const kraft::Duration time = service_time(world, request);
+bool RequestQueues::charge(const world::World& world, const Request& request, const ReplicaManager& replicas) {
+  kraft::Duration time = request.has_had_cpu ? kraft::Duration{} : cpu_time(world, request);
+  std::size_t part = request.next_part;
+  if (has_slow_appends(world)) {
+    for (; time < cluster::kShortestServiceTime && part < parts_of(request.message()); ++part) {
+      time += log_time(world, world.now() + time, request.message(), part, replicas);
+    }
+  }
   if (time < cluster::kShortestServiceTime) return true;
-  due_.push_back({.at = world.local_now(broker_) + time, .request = request});
-  due_.back().request.is_charged = true;
+  due_.push_back(
+      {.at = world.local_now(broker_) + time,
+       .request = {.from = request.from, .payload = request.payload, .has_had_cpu = true, .next_part = part}});
   return false;
 }
 
@@ -105,6 +125,7 @@ void RequestQueues::clear() {
   connections_.clear();
   due_.clear();
   cpu_ = {};
+  logs_.clear();
 }
 
 }  // namespace kraftsim::data

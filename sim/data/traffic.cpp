@@ -51,10 +51,27 @@ std::vector<std::int64_t> Traffic::fetch_limits() const {
   return limits;
 }
 
-world::PayloadRef Traffic::response(NodeId from, NodeId to, Message&& message) const {
+void Traffic::fetch_sent(kraft::Time now, NodeId leader, NodeId follower) {
+  if (!partitions_.empty()) cycles_[{leader, follower}].last_step = now;
+}
+
+void Traffic::fetch_arrived(kraft::Time now, NodeId leader, NodeId follower) {
+  if (partitions_.empty()) return;
+  FetchCycle& cycle = cycles_[{leader, follower}];
+  cycle.slack = std::max(kraft::Duration{}, cycle.slack - (now - cycle.last_step));
+  cycle.last_step = now;
+}
+
+world::PayloadRef Traffic::response(kraft::Time now, NodeId from, NodeId to, Message&& message) {
   const auto* const fetched = partitions_.empty() ? nullptr : get_if<FetchResponse>(&message.body);
-  if (fetched == nullptr || fetched->partitions.empty()) return kraft::share<Payload>(std::move(message));
+  if (fetched == nullptr) return kraft::share<Payload>(std::move(message));
   world::Stream stream{.bytes = header_bytes(message), .spread = spread_, .thread_latency = thread_latency_};
+  if (const auto found = cycles_.find({from, to}); found != cycles_.end()) {
+    FetchCycle& cycle = found->second;
+    cycle.slack = std::min(spread_, cycle.slack + (now - cycle.last_step));
+    stream.spread = cycle.slack;
+  }
+  if (fetched->partitions.empty()) return kraft::share<Payload>(std::move(message));
   for (const Fetched& each : fetched->partitions) {
     std::int64_t records = -each.copied;
     for (const Run& run : each.records) records += run.records;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include <boost/container/flat_map.hpp>
@@ -24,16 +25,25 @@ class Traffic {
   [[nodiscard]] std::int64_t bytes_per_second() const { return bytes_per_second_; }
   /// The most records of each partition in one Fetch response; empty if there is no limit.
   [[nodiscard]] std::vector<std::int64_t> fetch_limits() const;
+  void fetch_sent(kraft::Time now, NodeId leader, NodeId follower);
+  void fetch_arrived(kraft::Time now, NodeId leader, NodeId follower);
   /// A broker's response. That to a follower is limited by the socket buffers of both.
-  [[nodiscard]] world::PayloadRef response(NodeId from, NodeId to, Message&& message) const;
+  [[nodiscard]] world::PayloadRef response(kraft::Time now, NodeId from, NodeId to, Message&& message);
 
  private:
   struct Partition {
     std::int64_t record_bytes = 0;
     std::int64_t bytes_per_second = 0;
   };
+  /// Records that a sampled write stands for can have used a follower's link only while its fetch waited at the leader.
+  /// The link is also idle while the next request is on its way, but that time is lost to real replication too.
+  struct FetchCycle {
+    kraft::Time last_step{};  // the departure or arrival of a request
+    kraft::Duration slack{};  // the waits less the requests' travel times; from 0 to `spread_`
+  };
 
   std::vector<Partition> partitions_;
+  boost::container::flat_map<std::pair<NodeId, NodeId>, FetchCycle> cycles_;  // by leader and follower
   std::int64_t bytes_per_second_ = 0;
   kraft::Duration spread_{};  // the longest interval of producers with a rate
   kraft::Duration thread_latency_{};

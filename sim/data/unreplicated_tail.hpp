@@ -1,11 +1,12 @@
 // The records that a leader acknowledges with acks=1 between two sampled writes, and that no follower fetches in time.
 //
-// A sampled write always finds a Fetch request waiting, so it leaves for the followers with its acknowledgement. At a
+// A sampled write usually finds a Fetch request waiting, so it leaves for the followers with its acknowledgement. At a
 // steady rate, batches also arrive while the previous Fetch response is still on its way. They are acknowledged at once
 // and wait for the next request, so they are lost if the leader is replaced at that moment.
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 
 #include "core/base/rng.hpp"
@@ -13,19 +14,26 @@
 
 namespace kraftsim::data {
 
-/// The real batches that the producers of an entry together send to one partition. Both members are positive.
+/// The real batches that the producers of an entry send to one partition. All members are positive. Each producer
+/// sends at regular intervals, independently of the others.
 struct BatchStream {
-  kraft::Duration interval{};
-  std::int64_t records = 0;  // in each
+  std::int64_t producers = 0;
+  kraft::Duration interval{};  // of one producer
+  std::int64_t records = 0;    // in each batch
 };
+
+/// A leader sends the acknowledgement first, and completes a waiting Fetch request about this much later. Assumed.
+inline constexpr kraft::Duration kFetchCompletionDelay = std::chrono::microseconds(100);
 
 /// Draws their number at a random moment. `fetch_cycle` is the time from a Fetch response to the next request.
 [[nodiscard]] inline std::int64_t draw_unreplicated_records(const BatchStream& batches, kraft::Duration fetch_cycle,
-                                                            kraft::Rng& rng) {
-  const bool follower_is_busy = rng.between({}, batches.interval) < fetch_cycle;
+                                                            kraft::Rng rng) {
+  const bool others_keep_busy = rng.between({}, batches.interval) < fetch_cycle * (batches.producers - 1);
+  const bool follower_is_busy = others_keep_busy || fetch_cycle > batches.interval;
   const kraft::Duration since_response = rng.between({}, fetch_cycle);
-  const kraft::Duration phase = rng.between({}, batches.interval);
-  return follower_is_busy ? (since_response + phase) / batches.interval * batches.records : 0;
+  const kraft::Duration exposed = kFetchCompletionDelay + (follower_is_busy ? since_response : kraft::Duration{});
+  const kraft::Duration spacing = std::max(kraft::Duration(1), batches.interval / batches.producers);
+  return (exposed + rng.between({}, spacing)) / spacing * batches.records;
 }
 
 }  // namespace kraftsim::data

@@ -74,7 +74,7 @@ def test_librdkafka_queues_a_request_for_each_batch_while_java_merges_them():
 
 def test_the_batch_size_limits_the_rate_on_a_slow_link():
     def p90(batch_size):
-        entry = {"consumers": 0, "rate": "1200kB/s", "config": {"batch.size": batch_size}}
+        entry = {"consumers": 0, "rate": "900kB/s", "config": {"batch.size": batch_size}}
         return clients(scenario([entry], [bad_link(latency="80ms")], 40))["1", "producers"]["latency_p90_ns"]
 
     assert p90(16384) > 5 * SECOND and p90(500_000) < 2 * SECOND
@@ -109,7 +109,7 @@ def test_a_slow_fsync_does_not_delay_appends():
 @pytest.mark.parametrize("kind", ["latency", "loss", "bandwidth", "disk", "cpu"])
 def test_a_fault_from_time_0_equals_the_same_value_in_the_configuration(kind):
     link = {"from": "brokers", "to": "broker:1", "both": True}
-    faulty = scenario([{"consumers": 0, "rate": "60kB/s"}], [], 60, network={"latency": "100us"})
+    faulty = scenario([{"consumers": 0, "rate": "30kB/s"}], [], 60, network={"latency": "100us"})
     configured = json.loads(json.dumps(faulty))
     if kind == "disk":
         faulty["faults"] = [{"at": "0s", "slow_disk": {"node": "broker:1", "write": "20ms", "for": "60s"}}]
@@ -118,7 +118,8 @@ def test_a_fault_from_time_0_equals_the_same_value_in_the_configuration(kind):
         faulty["faults"] = [{"at": "0s", "slow_cpu": {"node": "broker:1", "percent": 5000, "for": "60s"}}]
         configured["cluster"]["machines"] = [{"nodes": ["broker:1"], "percent": 5000}]
     else:
-        value = {kind: {"latency": "30ms", "loss": 0.1, "bandwidth": "18kB/s"}[kind]}
+        # Near saturation, the backlog of the warm-up would last, and only the configuration applies then.
+        value = {kind: {"latency": "30ms", "loss": 0.1, "bandwidth": "25kB/s"}[kind]}
         faulty["faults"] = [{"at": "0s", "bad_link": link | value}]
         configured["network"]["links"] = [link | value]
 
@@ -218,6 +219,18 @@ def test_a_leader_that_crashes_under_load_loses_acks_1_records_at_any_interval(e
         return sum(lost > 0 for [lost] in runs)
 
     assert losing("1") >= 15 and losing("all") == 0
+
+
+def test_producers_take_turns_at_a_slow_log():
+    def longest(*entries):
+        slow = {"at": "0s", "slow_disk": {"node": "brokers", "write": "40ms", "for": "1m"}}
+        alike = {"consumers": 0, "acks": "1", "partitions": 1, "every": "1s"}
+        found = clients(scenario([alike | entry for entry in entries], [slow], 20))
+        return max(row["latency_max_ns"] for row in found.values()) / MS
+
+    assert longest({}) == pytest.approx(46, abs=4)
+    assert longest({}, {}, {}) == pytest.approx(126, abs=6)
+    assert longest({"producers": 5}) > 110
 
 
 def test_a_cut_of_the_acknowledgements_stalls_acks_0_producers():
