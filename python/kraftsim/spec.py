@@ -974,8 +974,10 @@ class Recovery(SpecObject):
       Defaults to 100MB.
     - produce_rate: Total produce rate, used if no clients have a `rate`. Defaults to 1MB/s per broker.
     - process_start: Time from the start of a JVM until Kafka or ZooKeeper runs. Applies to every restarted node.
-    - page_cache: Page cache of each broker. It absorbs appends to a stalled disk, and holds the recent records that
+    - page_cache: Page cache of each broker. It absorbs appends to a slow disk, and holds the recent records that
       followers fetch.
+    - file_system: File system of the brokers' log directories. It decides when appends to a stalled disk block.
+      Default: "ext4".
     - disk_bandwidth: Sequential throughput of each log directory. A broker's `disk.bandwidth` takes precedence.
     - network_bandwidth: Bandwidth of each broker's network interface, per direction. The bandwidth of each link
       also applies.
@@ -995,6 +997,7 @@ class Recovery(SpecObject):
     produce_rate: str | None = None
     process_start: Duration | None = None
     page_cache: str | None = None
+    file_system: Literal["ext4", "xfs"] | None = None
     disk_bandwidth: str | None = None
     network_bandwidth: str | None = None
     disk_concurrency: int | None = None
@@ -1698,8 +1701,8 @@ class SlowDisk(Fault):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class StallDisk(Fault):
-    """Stalls a disk: no write or fsync completes. With the recovery model, a broker's appends block once its page
-    cache is full.
+    """Stalls a disk: no write or fsync completes. A broker's appends block within 5 s on ext4, and on XFS once its
+    page cache is full.
 
     - node: The target nodes.
     - for_: Duration of the fault.

@@ -75,7 +75,7 @@ void add_faults(const Subject& subject, const Case::Part& part, Duration from, D
 }
 
 /// Nothing happens while the page cache of a stalled broker fills, which can take hours, so the run shrinks the cache.
-/// Returns the time that it then takes.
+/// Returns the longest time until appends block.
 Duration shorten_cache_fill(const Subject& subject, const Layout& layout, const Case& of, Schedule& schedule) {
   const cluster::RecoverySpec& recovery = *subject.spec().recovery;
   std::int64_t slowest = 0;
@@ -87,6 +87,7 @@ Duration shorten_cache_fill(const Subject& subject, const Layout& layout, const 
     }
   }
   if (slowest == 0) return {};
+  if (recovery.file_system == cluster::FileSystem::kExt4) return cluster::kJournalCommitInterval;
   const std::int64_t fill_seconds = recovery.page_cache / slowest;
   const std::int64_t limit_seconds = kLongestCacheFill / std::chrono::seconds(1);
   if (fill_seconds < limit_seconds) return kLongestCacheFill;

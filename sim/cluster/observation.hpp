@@ -293,9 +293,10 @@ struct DiskOverloaded {
   std::int64_t page_cache = 0;
   std::int64_t inbound_rate = 0;
   std::int64_t disk_rate = 0;  // 0: the disk is stalled
-  Duration full_after{};       // until the page cache is full at these rates
+  Duration blocks_after{};     // until appends block at these rates
+  bool by_journal = false;     // because of ext4's next journal commit, before the page cache is full
 };
-/// The page cache of a broker with an overloaded disk is full, so its appends block; or they have resumed.
+/// The appends of a broker with an overloaded disk block, or they have resumed.
 struct AppendsBlocked {
   bool blocked = false;
   std::int64_t led = 0;  // partitions that the broker leads at that moment

@@ -82,9 +82,10 @@ std::vector<std::string> describe_assumptions(const ClusterSpec& spec) {
     fastest = std::max(fastest, recovery.disk_bandwidth_of(broker));
   }
   return {describe_sizes(spec),
-          fmt::format("Process start {}, disk {}{}/s, network {}/s, page cache {}.", about(recovery.process_start),
+          fmt::format("Process start {}, disk {}{}/s, network {}/s, page cache {}{}.", about(recovery.process_start),
                       slowest == fastest ? "" : about_bytes(slowest) + "/s to ", about_bytes(fastest),
-                      about_bytes(recovery.network_bandwidth), about_bytes(recovery.page_cache)),
+                      about_bytes(recovery.network_bandwidth), about_bytes(recovery.page_cache),
+                      recovery.file_system == FileSystem::kXfs ? " on XFS" : ""),
           fmt::format("A thread loads a log in {}, recovers one in {} plus its segments at {}/s, and fetches {}/s.",
                       about(recovery.log_load), about(recovery.log_recovery), about_bytes(recovery.recovery_rate),
                       about_bytes(recovery.fetcher_rate))};

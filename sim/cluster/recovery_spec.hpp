@@ -26,6 +26,11 @@ struct PartitionSize {
   friend bool operator==(const PartitionSize&, const PartitionSize&) = default;
 };
 
+/// Of the brokers' log directories. On ext4, appends to a stalled disk block at the next commit of the journal. On XFS
+/// they continue until the page cache is full.
+enum class FileSystem : std::uint8_t { kExt4, kXfs };
+inline constexpr Duration kJournalCommitInterval = std::chrono::seconds(5);  // ext4's mount option `commit`
+
 /// Sizes are in bytes, and rates in bytes per second. All rates except `produce_rate` are positive.
 struct RecoverySpec {
   // ---- data ----
@@ -41,6 +46,7 @@ struct RecoverySpec {
   std::int64_t disk_bandwidth = 400 * kMegabyte;      // of each log directory; see `disk_bandwidth_of`
   std::int64_t network_bandwidth = 1250 * kMegabyte;  // of each broker's interface, in each direction
   std::int32_t disk_concurrency = 16;                 // recovery threads that one log directory can keep busy
+  FileSystem file_system = FileSystem::kExt4;         // also without the recovery model
 
   /// The part of a link's one-way latency that is spent in JVM threads, and so is not in TCP's round trip.
   Duration thread_latency{};

@@ -69,7 +69,7 @@ struct KindDescriptor {
   ROW(kStartLimitReached, "start_limit_reached", "start limit reached", 2, kAnything, kAlways)                  \
   ROW(kNameFailure, "name_failure", "connection failure caused by DNS", 2, kAnything)                           \
   ROW(kWritesCached, "writes_cached", "appends absorbed by the page cache", 2, kNothing)                        \
-  ROW(kAppendsBlocked, "appends_blocked", "appends blocked by a full page cache", 4, kAnything)                 \
+  ROW(kAppendsBlocked, "appends_blocked", "appends blocked by the disk", 4, kAnything)                          \
   ROW(kDiskFull, "disk_full", "metadata disk full", 4, kAnything, kRepeats)                                     \
   ROW(kCondition, "condition", "condition of a fault", 2, kNothing)                                             \
   ROW(kRoll, "rolling_restart", "rolling restart step", 0, kNothing)                                            \

@@ -42,7 +42,7 @@ std::vector<std::string> departure_effects(const Measures& measures) {
 std::vector<std::string> blocked_append_effects(const Measures& measures) {
   const Tally sum = tally(measures.events, Kind::kAppendsBlocked);
   if (!sum) return {};
-  return {"a full page cache blocked appends on " + nodes_text(measures, sum) + " " + longest_text(measures, sum)};
+  return {"the disk blocked appends on " + nodes_text(measures, sum) + " " + longest_text(measures, sum)};
 }
 
 std::vector<std::string> supervision_effects(const Measures& measures) {

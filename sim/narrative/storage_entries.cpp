@@ -10,7 +10,8 @@ namespace {
 
 using cluster::about_bytes;
 
-std::string overload_rates_text(const cluster::DiskOverloaded& what) {
+std::string overload_settings_text(const cluster::DiskOverloaded& what) {
+  if (what.by_journal) return "recovery.file_system: ext4";
   return fmt::format("recovery.page_cache: {}, receiving {}/s{}", about_bytes(what.page_cache),
                      about_bytes(what.inbound_rate),
                      what.disk_rate > 0 ? ", writing " + about_bytes(what.disk_rate) + "/s" : "");
@@ -31,15 +32,16 @@ void add_absorbed_overload(Narrative& narrative, const Episode& overload) {
   if (blocks || overload.length(narrative.facts().end) < std::chrono::seconds(1)) return;
   narrative.show_interval(
       overload, fmt::format("the page cache of {} absorbs its appends {}; they would block within {} ({})",
-                            narrative.name(overload.node), narrative.lasting(overload), about(disk.full_after),
-                            overload_rates_text(disk)));
+                            narrative.name(overload.node), narrative.lasting(overload), about(disk.blocks_after),
+                            overload_settings_text(disk)));
 }
 
 void add_blocked_appends(Narrative& narrative, const Episode& blocked) {
   const auto& [since, disk, blocks] = blocked.as<Overload>();
   std::string text =
-      fmt::format("appends on {} block {}: its page cache is full after {} ({})", narrative.name(blocked.node),
-                  narrative.lasting(blocked), about(blocked.at - since), overload_rates_text(disk));
+      fmt::format("appends on {} block {}: {} after {} ({})", narrative.name(blocked.node), narrative.lasting(blocked),
+                  disk.by_journal ? "the journal's commit waits for the disk" : "its page cache is full",
+                  about(blocked.at - since), overload_settings_text(disk));
   text += why_still_leader(narrative, blocked.count);
   if (disk.disk_rate > 0) {
     text += fmt::format("; this is the worst case, as Kafka would still accept {} % of the writes",

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "core/base/rng.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/data/data_plane.hpp"
 #include "sim/run/due.hpp"
@@ -34,6 +35,11 @@ kraft::Duration time_to_dirty(std::int64_t bytes, std::int64_t rate) {
   return world::transfer_time(bytes, rate) + kraft::Duration(1);
 }
 
+kraft::Time next_journal_commit(kraft::Time now, kraft::Duration phase) {
+  using cluster::kJournalCommitInterval;
+  return now + kJournalCommitInterval - (now.time_since_epoch() + phase) % kJournalCommitInterval;
+}
+
 }  // namespace
 
 void PageCaches::begin(const cluster::ClusterSpec& spec, const cluster::ControlPlane& plane) {
@@ -48,6 +54,14 @@ void PageCaches::begin(const cluster::ClusterSpec& spec, const cluster::ControlP
       if (cache != caches_.end()) cache->second.inbound_rate += spec.recovery->partition_rate();
     }
   }
+}
+
+void PageCaches::stalled(const cluster::ClusterSpec& spec, kraft::NodeId node, std::uint64_t seed) {
+  if (!cluster::is_broker(node) || (spec.topics.empty() && spec.workload.create_topics.empty())) return;
+  if (spec.recovery && spec.recovery->file_system != cluster::FileSystem::kExt4) return;
+  std::optional<kraft::Duration>& phase = caches_[node].journal_phase;
+  if (!phase)
+    phase = kraft::Rng::stream(seed, node.value(), "disk.journal").between({}, cluster::kJournalCommitInterval);
 }
 
 void PageCaches::update(cluster::ControlPlane& plane, std::vector<cluster::Observation>& observations) {
@@ -71,10 +85,10 @@ kraft::Time PageCaches::update(cluster::ControlPlane& plane, kraft::NodeId broke
 
   const std::optional<std::int64_t> limit = limited_disk_rate(world, broker);
   const std::int64_t disk_rate = std::min(cache.disk_rate, limit.value_or(cache.disk_rate));
-  const bool overloaded = limit && disk_rate < cache.inbound_rate;
+  const bool fills = limit && disk_rate < cache.inbound_rate;
   const bool receives = world.process(broker) == world::ProcessState::kUp;
   std::int64_t growth = (receives ? cache.inbound_rate : 0) - disk_rate;
-  if (!overloaded) growth = std::min<std::int64_t>(growth, 0);
+  if (!fills) growth = std::min<std::int64_t>(growth, 0);
   if (growth != cache.growth || !world.has_power(broker)) {
     cache.since = now;
     cache.dirty_bytes = dirty;
@@ -85,16 +99,22 @@ kraft::Time PageCaches::update(cluster::ControlPlane& plane, kraft::NodeId broke
     observations.push_back({.at = now, .event = world.current_event(), .node = broker, .fact = std::move(fact)});
   };
   const std::int64_t room = capacity_ - dirty;
-  if (overloaded != cache.overloaded) {
-    cache.overloaded = overloaded;
+  const bool awaits_commit = limit == 0 && cache.journal_phase && world.has_power(broker);
+  const bool stall_begins = awaits_commit && cache.commit_at == kraft::kNever;
+  if (stall_begins) cache.commit_at = next_journal_commit(now, *cache.journal_phase);
+  if (!awaits_commit) cache.commit_at = kraft::kNever;
+  const bool overloaded = fills || awaits_commit;
+  if (std::exchange(cache.overloaded, overloaded) != overloaded || (stall_begins && !world.appends_blocked(broker))) {
+    const kraft::Time full_at = fills ? now + time_to_dirty(room, cache.inbound_rate - disk_rate) : kraft::kNever;
     observe(cluster::DiskOverloaded{
         .overloaded = overloaded,
         .page_cache = capacity_,
         .inbound_rate = cache.inbound_rate,
         .disk_rate = disk_rate,
-        .full_after = overloaded ? time_to_dirty(room, cache.inbound_rate - disk_rate) : kraft::Duration{}});
+        .blocks_after = overloaded ? std::min(full_at, cache.commit_at) - now : kraft::Duration{},
+        .by_journal = cache.commit_at < full_at});
   }
-  if (const bool blocked = overloaded && room == 0; blocked != world.appends_blocked(broker)) {
+  if (const bool blocked = (fills && room == 0) || now >= cache.commit_at; blocked != world.appends_blocked(broker)) {
     blocked ? world.block_appends({broker, data::DataPlane::kThread}) : world.resume_appends(broker);
     const auto led = std::ranges::count(plane.partitions(), std::optional(broker), &cluster::PartitionStatus::leader);
     observe(cluster::AppendsBlocked{.blocked = blocked, .led = led});
@@ -102,6 +122,7 @@ kraft::Time PageCaches::update(cluster::ControlPlane& plane, kraft::NodeId broke
   if (!overloaded) return kraft::kNever;
   kraft::Time next = now + (kPageCachePoll - now.time_since_epoch() % kPageCachePoll);
   if (room > 0 && growth > 0) next = std::min(next, cache.since + time_to_dirty(capacity_ - cache.dirty_bytes, growth));
+  if (cache.commit_at > now) next = std::min(next, cache.commit_at);
   const kraft::Time stall_ends = world.disk(broker).stalled_until();
   return stall_ends > now ? std::min(next, stall_ends) : next;
 }

@@ -1,8 +1,8 @@
 // PageCaches: the dirty pages of brokers whose disk is stalled, or slower than the data that they receive.
 //
-// Kafka does not fsync topic logs, so appends succeed until the page cache is full. Then they block, and with them the
-// request handlers and replica fetchers. Heartbeats and the ZooKeeper session need no disk, so the broker stays leader.
-// Part of the recovery model: without it nothing is tracked.
+// Kafka does not fsync topic logs, so appends succeed until the page cache is full, or until ext4 commits its journal
+// to a stalled disk. Then they block, and with them the request handlers and replica fetchers. Heartbeats and the
+// ZooKeeper session need no disk, so the broker stays leader. Dirty pages are counted only with the recovery model.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +18,8 @@ class PageCaches {
  public:
   /// Finds each broker's inbound rate. To be called while only the initial topics exist.
   void begin(const cluster::ClusterSpec& spec, const cluster::ControlPlane& plane);
+  /// To be called when the node's disk stalls. `seed` decides the times of its journal commits.
+  void stalled(const cluster::ClusterSpec& spec, kraft::NodeId node, std::uint64_t seed);
   /// To be called whenever a fault may have changed a disk, and when Due::kPageCache expires.
   void update(cluster::ControlPlane& plane, std::vector<cluster::Observation>& observations);
 
@@ -30,6 +32,8 @@ class PageCaches {
     std::int64_t dirty_bytes = 0;   // at that time
     std::int64_t growth = 0;        // negative while dirty pages are written back
     bool overloaded = false;
+    std::optional<kraft::Duration> journal_phase{};  // on ext4, once the disk has stalled
+    kraft::Time commit_at = kraft::kNever;           // the first commit since the present stall began
   };
 
   [[nodiscard]] kraft::Time update(cluster::ControlPlane& plane, kraft::NodeId broker, Cache& cache,

@@ -348,6 +348,9 @@ void Run::due(Due what, std::size_t value) {
       if (const cluster::Injected* injected = strokes_.strike(value, *plane_, recorder_)) {
         note_links(injected->cuts);
         if (cluster::degrades_until_healed(injected->action)) plane_->probe_replication();
+        if (holds_alternative<cluster::StallDiskFault>(injected->action)) {
+          for (const kraft::NodeId node : injected->nodes) page_caches_.stalled(*spec_, node, stream_seed_);
+        }
         supervisor_.fault_injected(*injected, plane_->world());
       }
       break;

@@ -29,8 +29,13 @@ std::vector<Field> hardware_fields() {
        .kind = Kind::kSize,
        .min = 1,
        .max = kLargestSize,
-       .what = "Page cache of each broker. It absorbs appends to a stalled disk, and holds the recent records that "
+       .what = "Page cache of each broker. It absorbs appends to a slow disk, and holds the recent records that "
                "followers fetch."},
+      {.name = "file_system",
+       .kind = Kind::kChoice,
+       .choices = {"ext4", "xfs"},
+       .fallback = "ext4",
+       .what = "File system of the brokers' log directories. It decides when appends to a stalled disk block."},
       {.name = "disk_bandwidth",
        .kind = Kind::kRate,
        .what = "Sequential throughput of each log directory. A broker's `disk.bandwidth` takes precedence."},
@@ -87,6 +92,9 @@ void read_hardware(const ObjectView& view, cluster::RecoverySpec& spec, Problems
   read_rate("recovery_rate", spec.recovery_rate);
   read_rate("fetcher_rate", spec.fetcher_rate);
   spec.page_cache = view.size("page_cache").value_or(spec.page_cache);
+  if (view.has("file_system")) {
+    spec.file_system = view.text("file_system") == "xfs" ? cluster::FileSystem::kXfs : cluster::FileSystem::kExt4;
+  }
   if (view.has("disk_concurrency")) spec.disk_concurrency = view.count("disk_concurrency");
 }
 

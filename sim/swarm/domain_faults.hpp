@@ -14,7 +14,8 @@
 namespace kraftsim::scenario {
 
 struct DomainFaultType {
-  /// What the effect on clients of this fault on a broker needs in order to be modelled.
+  /// When the fault is placed on brokers. No setting makes a cluster survive a stalled data disk, so that one is only
+  /// for scenarios that describe their brokers' storage.
   enum class OnBrokers : std::uint8_t { kAlways, kWithRecoveryModel };
 
   std::string_view name;  // in a scenario

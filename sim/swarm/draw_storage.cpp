@@ -11,7 +11,9 @@ namespace {
 
 /// The page cache is small, so that it fills within a few timeouts.
 void draw_hung_data_disks(Dice& dice, const GeneratedScenario& scenario) {
-  scenario.document["recovery"]["page_cache"] = dice.weighted<const char*>({{"100kB", 1}, {"2MB", 2}, {"20MB", 1}});
+  const std::string_view page_cache = dice.weighted<const char*>({{"100kB", 1}, {"2MB", 2}, {"20MB", 1}});
+  scenario.document["recovery"]["page_cache"] = page_cache;
+  scenario.document["recovery"]["file_system"] = page_cache == "2MB" ? "xfs" : "ext4";
   DrawnFaults faults(scenario.document, scenario.horizon);
   for (std::int64_t left = dice.one_to(2); left > 0; --left) {
     const kraft::Duration at = dice.in_ms(kraft::Duration(0), scenario.horizon);

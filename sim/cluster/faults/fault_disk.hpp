@@ -56,8 +56,8 @@ struct StallDiskFault {
   Span length{};
 
   static constexpr FaultCard kCard{.name = "stall_disk",
-                                   .what = "Stalls a disk: no write or fsync completes. With the recovery model, a "
-                                           "broker's appends block once its page cache is full.",
+                                   .what = "Stalls a disk: no write or fsync completes. A broker's appends block "
+                                           "within 5 s on ext4, and on XFS once its page cache is full.",
                                    .example = R"({"node": "controller:1", "for": "10s"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);

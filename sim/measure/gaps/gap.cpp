@@ -18,10 +18,10 @@ constexpr Subjects kAvailability{kController, kFailovers, kBrokers, kPartitions,
 
 constexpr std::array kRows{
     Gap{kDataDisk, "data_disk", kData,
-        "without the recovery model, a broker's disk is stalled or limited in bandwidth for over a second; or only the "
-        "controller's disk of a combined node is slow"},
+        "without the recovery model, a broker's disk is limited in bandwidth for over a second; a broker exits while "
+        "its disk is stalled; or a disk fault names only the controller of a combined node"},
     Gap{kFileSystemStall, "file_system_stall", kData,
-        "the page cache absorbs the appends to a stalled disk for over 5 s"},
+        "on XFS, the page cache absorbs the appends to a stalled disk for over 5 s"},
     Gap{kThroughput, "throughput", kData,
         "the produce rate exceeds a producer's buffer, or the capacity of a broker's disk, interface or fetchers"},
     Gap{kDataDiskErrors, "data_disk_errors", kAvailability, "a broker keeps running with fail_disk"},

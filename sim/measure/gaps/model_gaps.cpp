@@ -78,13 +78,25 @@ bool is_simulated(const RunInputs& seen, const cluster::ReplicationOverloaded& o
 }
 
 std::vector<NodeId> brokers_with_absorbed_stalls(const Episodes& episodes, Time end, Period period) {
-  constexpr Duration kJournalCommitInterval = std::chrono::seconds(5);  // of ext4
+  constexpr Duration kShortStall = std::chrono::seconds(5);  // which rarely meets a segment roll
   std::vector<NodeId> brokers;
   for (const Episode& overload : episodes.of(Kind::kWritesCached)) {
     if (overload.at >= period.to || overload.to.value_or(end) < period.from) continue;
     const auto& [since, disk, blocks] = overload.as<Overload>();
-    if (disk.disk_rate == 0 && !blocks && overload.length(end) > kJournalCommitInterval)
-      brokers.push_back(overload.node);
+    if (disk.disk_rate == 0 && !blocks && overload.length(end) > kShortStall) brokers.push_back(overload.node);
+  }
+  return brokers;
+}
+
+std::vector<NodeId> brokers_stopped_during_stall(const RunInputs& seen, const Episodes& episodes) {
+  std::vector<NodeId> brokers;
+  for (const Episode& down : episodes.of(Kind::kProcessDown)) {
+    const auto stalls_then = [&](const FaultSeen& fault) {
+      return fault.action && is_one_of<cluster::StallDiskFault>(fault) && fault.at <= down.at &&
+             down.at < fault.ended.value_or(kraft::kNever) && std::ranges::count(fault.nodes, down.node) > 0;
+    };
+    if (!cluster::is_broker(down.node) || down.as<ExitType>() != ExitType::kClean) continue;
+    if (std::ranges::any_of(seen.faults, stalls_then)) brokers.push_back(down.node);
   }
   return brokers;
 }
@@ -212,18 +224,22 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
                      .text = what + cluster::names(brokers, seen.naming()) + ". " + consequence,
                      .general_text = what + "a broker. " + consequence});
   };
-  std::vector<NodeId> delayed = brokers_with_slowed_partner(seen, end);
-  delayed.insert(delayed.end(), seen.with_slow_disks.begin(), seen.with_slow_disks.end());
+  note(GapId::kDataDisk, brokers_with_slowed_partner(seen, end), "the effect of its controller's disk fault on ",
+       "A combined node's roles have separate simulated disks. To impair both, name the broker in the fault too.");
+  note(GapId::kDataDisk, brokers_stopped_during_stall(seen, episodes),
+       "the flush to a stalled disk at the shutdown of ", "A real broker does not exit until its logs are flushed.");
+  std::vector<NodeId> limited = seen.with_slow_disks;
   if (seen.models_recovery) {
-    note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end, period),
-         "the file system's journal and segment rolls on ",
+    note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end, period), "segment rolls on ",
          "With a stalled disk they can block appends before the page cache is full.");
-    note(GapId::kDataDisk, delayed, "the latency of appends to the slow disk of ",
+    note(GapId::kDataDisk, limited, "the latency of appends to the slow disk of ",
          "Only a fault of the broker's own disk fills the page cache.");
   } else {
-    std::ranges::copy(brokers_hit(seen, [&](const FaultSeen& fault) { return limits_disk(fault, end); }),
-                      std::back_inserter(delayed));
-    note(GapId::kDataDisk, delayed, "appends to the stalled or slow disk of ",
+    for (const FaultSeen& fault : seen.faults) {
+      if (!fault.action || !is_one_of<cluster::SlowDiskFault>(fault) || !limits_disk(fault, end)) continue;
+      std::ranges::copy_if(fault.nodes, std::back_inserter(limited), cluster::is_broker);
+    }
+    note(GapId::kDataDisk, limited, "appends to the slow disk of ",
          "They block once the page cache is full, while the broker remains leader. To simulate that, set "
          "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache.");
   }

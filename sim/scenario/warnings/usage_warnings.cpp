@@ -68,18 +68,16 @@ void warn_of_alert(const ObjectView& expected, const Scenario& scenario, Problem
 }
 
 void warn_of_broker_disks(const ObjectView& fault, Problems& problems) {
-  for (const char* type : {"slow_disk", "stall_disk"}) {
-    if (fault.has("slow_disk") && !fault.object("slow_disk").has("bandwidth")) return;
-    for (const ObjectView::Item& node : fault.object(type).items("node")) {
-      using Named = cluster::Target::Kind;
-      const cluster::Target target = *cluster::parse_target(node.value->text);
-      if (target.kind != Named::kBroker && target.kind != Named::kAllBrokers && !selects_one_broker(target)) continue;
-      problems.add(node.value->place, node.pointer,
-                   "the effect on producers and consumers is not modelled without a byte rate: set "
-                   "workload[].clients.rate or recovery.produce_rate. A real broker blocks appends once its page cache "
-                   "(recovery.page_cache) is full");
-      break;
-    }
+  if (!fault.object("slow_disk").has("bandwidth")) return;
+  for (const ObjectView::Item& node : fault.object("slow_disk").items("node")) {
+    using Named = cluster::Target::Kind;
+    const cluster::Target target = *cluster::parse_target(node.value->text);
+    if (target.kind != Named::kBroker && target.kind != Named::kAllBrokers && !selects_one_broker(target)) continue;
+    problems.add(node.value->place, node.pointer,
+                 "the effect on producers and consumers is not modelled without a byte rate: set "
+                 "workload[].clients.rate or recovery.produce_rate. A real broker blocks appends once its page cache "
+                 "(recovery.page_cache) is full");
+    return;
   }
 }
 

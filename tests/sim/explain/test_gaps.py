@@ -5,10 +5,7 @@ from explanations import TOPICS, candidate, explain, set_options
 from scenario_cli import run
 
 CRASH = {"at": "10s", "crash": {"node": "broker:1"}}
-DELAYS = {
-    "stall": {"stall_disk": {"node": "broker:3", "for": "3s"}},
-    "bandwidth": {"slow_disk": {"node": "broker:3", "bandwidth": "1MB/s", "for": "3s"}},
-}
+SLOW_DISK = {"slow_disk": {"node": "broker:3", "bandwidth": "1MB/s", "for": "3s"}}
 
 
 def session_timeout(faults, *options, **keys):
@@ -18,21 +15,20 @@ def session_timeout(faults, *options, **keys):
     return candidate(found, "^broker.session.timeout.ms")
 
 
-@pytest.mark.parametrize("delay", DELAYS)
 @pytest.mark.parametrize(("at", "is_fix"), [("2s", True), ("8s", False), ("12s", False), ("25s", True)])
-def test_a_delay_withholds_a_fix_only_if_it_overlaps_the_outage(delay, at, is_fix):
-    session = session_timeout([{"at": at} | DELAYS[delay], CRASH])
+def test_a_delay_withholds_a_fix_only_if_it_overlaps_the_outage(at, is_fix):
+    session = session_timeout([{"at": at} | SLOW_DISK, CRASH])
     assert (session["verdict"], session["fix"], session["model_gaps"]) == ("adds to it", is_fix, not is_fix)
 
 
 def test_the_worst_value_of_a_metric_begins_with_its_event():
-    faults = [{"at": "2s"} | DELAYS["stall"], CRASH]
+    faults = [{"at": "2s"} | SLOW_DISK, CRASH]
     assert session_timeout(faults, "--metric", "unavailable_partitions_longest")["fix"]
 
 
 def test_a_disk_that_is_always_slow_withholds_the_fix():
     cluster = {"topics": TOPICS, "nodes": {"broker:3": {"disk": {"bandwidth": "15kB/s"}}}}
-    assert not session_timeout([{"at": "2s"} | DELAYS["stall"], CRASH], cluster=cluster)["fix"]
+    assert not session_timeout([{"at": "2s"} | SLOW_DISK, CRASH], cluster=cluster)["fix"]
 
 
 def last_replica_wiped(others_return):

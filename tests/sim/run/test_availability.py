@@ -7,13 +7,13 @@ both_modes = pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 SECOND = 1e9
 
 
-def availability(mode, faults, replication=3, min_isr=2, duration="60s", config=None):
+def availability(mode, faults, replication=3, min_isr=2, duration="60s", config=None, **members):
     topics = [{"count": 5, "partitions": 6, "replication": replication, "min_insync_replicas": min_isr}]
     cluster = {"topics": topics}
     if config:
         cluster["controllers" if mode == "kraft" else "brokers"] = {"config": config}
     scenario = {"duration": duration, "coordination": mode, "availability": True, "cluster": cluster, "faults": faults}
-    return run(scenario)["availability"]
+    return run(scenario | members)["availability"]
 
 
 def partitions(groups, **match):
@@ -135,7 +135,7 @@ def test_an_outage_that_an_unsimulated_isr_shrink_would_end_is_a_lower_bound(mod
 def test_a_fenced_leader_serves_until_it_learns_of_the_fencing():
     faults = [{"at": "1s", "stall_disk": {"node": "broker:2", "for": "30s"}}]
     faults.append({"at": "2s", "pause": {"node": "active_controller", "for": "30s"}})
-    result = availability("kraft", faults, replication=1, min_isr=1, duration="20s")
+    result = availability("kraft", faults, replication=1, min_isr=1, duration="20s", recovery={"file_system": "xfs"})
     assert result["controller_view"] == {"offline": 10, "still_served": 10}
 
 

@@ -1,4 +1,4 @@
-"""A broker's page cache absorbs a stalled disk until it is full. Then appends block, and the broker still leads."""
+"""Appends to a stalled disk block at ext4's next commit, or when the page cache is full. The broker still leads."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def cluster(faults: list[dict], mode: str = "kraft", **members) -> dict:
         "coordination": mode,
         "cluster": {"topics": [{"count": 4, "partitions": 6, "replication": 3, "min_insync_replicas": 2}]},
         "workload": [{"clients": {"producers": 1, "consumers": 1, "partitions": 6, "every": "500ms"}}],
-        "recovery": {"page_cache": "240MB", "produce_rate": "24MB/s"},
+        "recovery": {"page_cache": "240MB", "produce_rate": "24MB/s", "file_system": "xfs"},
         "faults": faults,
     } | members
 
@@ -63,6 +63,39 @@ def test_a_short_stall_is_absorbed():
     assert list(gaps(result)) == ["file_system_stall"]
 
 
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+@pytest.mark.parametrize("recovery", [{"produce_rate": "1MB/s"}, None])
+def test_ext4_blocks_appends_at_its_next_commit(mode, recovery):
+    stall = {"at": "5s", "stall_disk": {"node": "broker:2", "for": "12s"}}
+    scenario = {key: value for key, value in cluster([stall], mode, duration="25s", recovery=recovery).items() if value}
+    delays = []
+    for seed in range(1, 13):
+        result = run(scenario, "--seed", str(seed))
+        [blocked] = entries(result, "appends_blocked")
+        assert blocked["at_ns"] + blocked["duration_ns"] == 17 * SECOND
+        assert "recovery.file_system: ext4" in blocked["text"] and not gaps(result)
+        longest = max(entry["duration_ns"] for entry in entries(result, "writing_stood"))
+        assert longest == pytest.approx(blocked["duration_ns"], abs=0.6 * SECOND)
+        delays.append(blocked["at_ns"] / SECOND - 5)
+    assert 0 < min(delays) < 1.5 and 3.5 < max(delays) <= 5
+
+
+def test_a_shutdown_that_ignores_the_stall_is_a_gap():
+    def result(stop_at):
+        stall = {"at": "1s", "stall_disk": {"node": "broker:2", "for": "10s"}}
+        faults = [stall, {"at": stop_at, "stop": {"node": "broker:2"}}]
+        return run(cluster(faults, "zookeeper", duration="20s", recovery={}))
+
+    assert "the flush to a stalled disk" in gaps(result("7s"))["data_disk"]
+    assert not gaps(result("12s"))
+
+
+def test_a_slow_disk_that_stalls_blocks_for_the_journal():
+    slow = {"at": "1s", "slow_disk": {"node": "broker:2", "bandwidth": "23MB/s", "for": "20s"}}
+    result = run(cluster([slow, STALL], duration="15s"), "--set", "/recovery/file_system=ext4")
+    assert "the journal's commit" in entries(result, "appends_blocked")[0]["text"]
+
+
 def test_dirty_pages_carry_over_to_the_next_stall():
     """The disk writes back 24 MB/s more than the broker receives, so 1 s of rest makes room for 1 s of writes."""
     stalls = [{"at": at, "stall_disk": {"node": "broker:2", "for": "8s"}} for at in ("5s", "14s")]
@@ -91,8 +124,9 @@ def test_a_slow_disk_blocks_only_below_the_inbound_rate():
 
 
 def test_without_the_recovery_model_the_keys_are_named():
-    scenario = cluster([STALL], duration="10s")
-    assert "/faults/0/stall_disk/node" not in warnings(scenario)
+    slow = {"at": "5s", "slow_disk": {"node": "broker:2", "bandwidth": "1MB/s", "for": "70s"}}
+    scenario = cluster([slow], duration="10s")
+    assert "/faults/0/slow_disk/node" not in warnings(scenario)
     del scenario["recovery"]
     assert "recovery.page_cache" in gaps(run(scenario))["data_disk"]
-    assert "recovery.produce_rate" in warnings(scenario)["/faults/0/stall_disk/node"]
+    assert "recovery.produce_rate" in warnings(scenario)["/faults/0/slow_disk/node"]

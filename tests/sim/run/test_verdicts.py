@@ -122,8 +122,8 @@ def test_lost_records_lead_the_summary():
 
 
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
-def test_a_stalled_broker_disk_is_not_modelled(mode):
-    scenario = small_cluster([{"at": "10s", "stall_disk": {"node": "broker:2", "for": "30s"}}])
+def test_the_bandwidth_of_a_broker_disk_is_not_modelled_without_a_rate(mode):
+    scenario = small_cluster([{"at": "10s", "slow_disk": {"node": "broker:2", "bandwidth": "1MB/s", "for": "30s"}}])
     result = run(scenario | {"coordination": mode, "expect": below("unavailable_writing_longest", "1s")})
     assert result["summary"] == "the effect on producers and consumers is not modelled"
     assert impact(result)["producers"] == impact(result)["consumers"] == "not_simulated"
