@@ -73,7 +73,7 @@ bool NaiveOutages::serves(const world::World& world, NodeId broker) const {
     return other == broker || (!world.is_cut(broker, other) && !world.is_cut(other, broker));
   };
   return world.process(broker) == world::ProcessState::kUp && !restarting_.contains(broker) &&
-         linked(cluster::kClientNode);
+         !world.appends_blocked(broker) && linked(cluster::kClientNode);
 }
 
 void NaiveOutages::look(const scenario::Run& run) {

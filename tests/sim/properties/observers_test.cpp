@@ -94,7 +94,7 @@ void check_stalls_are_explained(const measure::Measures& measures) {
   }
 }
 
-/// Overlapping waits of a partition are joined: an old batch was acknowledged, but later records went on waiting.
+/// Waits of a partition without a gap are joined: an old batch was acknowledged, but later records went on waiting.
 std::vector<measure::PartitionWait> producer_waits(const scenario::Run& run, const measure::Measures& measures) {
   std::vector<measure::PartitionWait> waits;
   const Time end = measures.end + run.began()->time_since_epoch();
@@ -102,7 +102,7 @@ std::vector<measure::PartitionWait> producer_waits(const scenario::Run& run, con
     if (measures.data.clients.at(static_cast<std::size_t>(stall.client)).reads) continue;
     for (const measure::PartitionWait& wait : stall.waits) {
       const auto earlier = std::ranges::find_if(waits, [&](const measure::PartitionWait& other) {
-        return other.partition == wait.partition && wait.from < other.to;
+        return other.partition == wait.partition && wait.from <= other.to;
       });
       if (earlier == waits.end()) {
         waits.push_back(wait);
@@ -158,8 +158,9 @@ Document with_faults(Coordination mode, int brokers, int replication, const char
 }
 
 /// Checks runs up to the first one in which a broker serves a partition that the controller lists as offline.
-bool reaches_stale_leader(Coordination mode, int brokers, int replication, const char* faults) {
-  const Document document = with_faults(mode, brokers, replication, faults);
+bool reaches_stale_leader(Coordination mode, int brokers, int replication, const char* faults, bool on_xfs = false) {
+  Document document = with_faults(mode, brokers, replication, faults);
+  if (on_xfs) document["recovery"]["file_system"] = "xfs";
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     if (check_observers(document, mode, seed).availability->served_while_offline > 0) return true;
   }
@@ -175,11 +176,12 @@ TEST_CASE("the observers agree on outages and on lost records") {
 }
 
 TEST_CASE("the observers agree when a broker's metadata differ from the controller's") {
-  // A controlled shutdown with a stalled metadata disk.
+  // A controlled shutdown with a stalled metadata disk, while the page cache absorbs the appends.
   CHECK(reaches_stale_leader(Coordination::kKraft, 3, 1, R"([
     {"at": "5s", "stall_disk": {"node": "broker:1", "for": "27s"}},
     {"at": "19s", "crash": {"node": "coordinator:leader", "restart_after": "23s", "machine": true}},
-    {"at": "20s", "stop": {"node": "broker:1", "restart_after": "26s"}}])"));
+    {"at": "20s", "stop": {"node": "broker:1", "restart_after": "26s"}}])",
+                             /*on_xfs=*/true));
   // All ZooKeeper-mode brokers are fenced.
   CHECK(reaches_stale_leader(Coordination::kMigration, 3, 2, R"([
     {"at": "28782ms", "crash": {"node": "coordinator:leader", "restart_after": "9889ms", "machine": true}}])"));

@@ -99,7 +99,7 @@ SITUATIONS = {
     ),
     "late heartbeats": (
         [fault(1, "slow_cpu", "active_controller", 30, percent=100000)],
-        setting("broker.heartbeat.interval.ms", 2, "controllers") | {"/workload/1/create_topics/every": "100ms"},
+        setting("broker.heartbeat.interval.ms", 2, "controllers") | {"/workload/1/create_topics/every": "50ms"},
     ),
     "ensemble restarts": ([fault(at, "crash", "zookeeper:leader", 2) for at in range(1, 25, 4)], {}),
     "ensemble without DNS": ([fault(1, "crash", "coordinators", 5), fault(2, "dns_failure", "coordinators", 12)], {}),
