@@ -1,10 +1,12 @@
-"""Locates an installed engine, fetches the Java tools, and runs swarms for both measurements."""
+"""Locates an installed engine, fetches the Java tools, and runs swarms for the measurements."""
 
 from __future__ import annotations
 
 import argparse
 import json
 import os
+import re
+import shlex
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
@@ -25,6 +27,7 @@ class Engine:
     program: Path
     cache: Path
     release: str
+    name: str  # the value of --engine
 
     @property
     def directory(self) -> Path:
@@ -53,12 +56,42 @@ class Engine:
         if (done := self.call("engine", "install", self.release)).returncode != 0:
             raise MeasurementError(done.stderr)
 
-    def swarm(self, seeds: str, *options: object, **environment: str) -> tuple[int, dict[str, Any], str]:
+    def swarm(
+        self, seeds: str, *options: object, out: Path = WORK, **environment: str
+    ) -> tuple[int, dict[str, Any], str]:
         """The exit code, the JSON result, which is empty if the engine did not start, and the error output."""
-        fixed = ("--engine", "kafka", "--kafka", self.release, "--allow-known-bugs", "--no-shrink", "--quiet")
-        output = ("--format", "json", "--out", WORK / "failures")
+        fixed = ("--engine", self.name, "--kafka", self.release, "--allow-known-bugs", "--no-shrink", "--quiet")
+        output = ("--format", "json", "--out", out / "failures")
         done = self.call("swarm", "--seeds", seeds, *fixed, *output, *options, **environment)
         return done.returncode, json.loads(done.stdout or "{}"), done.stderr
+
+    def swarm_with(self, directory: Path, seeds: str) -> tuple[int, dict[str, Any], str]:
+        """Runs a swarm whose JVM finds the classes in `directory` before Kafka's own, and saves failures there."""
+        jars = (jar for jar in self.jars if not re.match("log4j-(?!api-)", jar.name))  # as kraftsim selects them
+        class_path = os.pathsep.join(map(str, [directory, self.host / "classes", *jars]))
+        java = ["java", f"@{self.host}/source/jvm.options", "-cp", class_path, "org.kraftsim.engine.Main"]
+        directory.mkdir(parents=True, exist_ok=True)
+        launcher = directory / "launch"
+        launcher.write_text(f"#!/bin/sh\nexec {shlex.join(java)}\n")
+        launcher.chmod(0o755)
+        variables = {"KRAFTSIM_ENGINE_COMMAND": str(launcher), "KRAFTSIM_ENGINE_TIMEOUT": "30"}
+        return self.swarm(seeds, "--jobs", 1, "--stop-at-first", out=directory, **variables)
+
+    def control(self, directory: Path, seeds: str) -> dict[str, Any]:
+        """The result of `swarm_with` for a directory without classes. The swarm must pass."""
+        status, result, errors = self.swarm_with(directory, seeds)
+        if status != 0:
+            reason = f"see {directory / 'failures'}" if status == 1 else errors.strip()
+            raise MeasurementError(f"expected seeds {seeds} to pass without a mutant, got exit code {status}: {reason}")
+        return result
+
+
+def first_failure(result: dict[str, Any]) -> dict[str, Any]:
+    """The first failure of a failed swarm that is not a known bug."""
+    failures: list[dict[str, Any]] = [each for each in result.get("failures", []) if not each["known_bug"]]
+    if not failures:
+        raise MeasurementError("expected the failed swarm to report a failure other than a known bug, got none")
+    return failures[0]
 
 
 def add_engine_arguments(parser: argparse.ArgumentParser) -> None:
@@ -68,8 +101,8 @@ def add_engine_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--cache", type=Path, default=cache, help="the engine cache of that program")
 
 
-def engine_of(arguments: argparse.Namespace) -> Engine:
-    engine = Engine(arguments.program.resolve(), arguments.cache.resolve(), arguments.kafka)
+def engine_of(arguments: argparse.Namespace, name: str = "kafka") -> Engine:
+    engine = Engine(arguments.program.resolve(), arguments.cache.resolve(), arguments.kafka, name)
     engine.install()
     return engine
 
