@@ -5,6 +5,8 @@
 // - variants/NAME/condition names a class ("a.B"), a method ("a.B#m") or a method with its number of parameters
 //   ("a.B#m/2"). The sources in variants/NAME/present are compiled if the jars contain it, else those in absent.
 // - relocations.txt lists classes that have moved to another package. Imports of them are redirected.
+//
+// replication/ has the same layout, and is compiled afterwards. If that fails, only the engine kafka-full is unavailable.
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -91,8 +93,18 @@ public final class Build {
     for (String name : REQUIRED_CLASSES) {
       if (!hasClass(name)) throw new BuildException("expected the jars of Kafka 3.9 or later, but none has " + name);
     }
+    compile(compiler, sourceDir, outDir);
+    if (!hasClass("kafka.server.KafkaApis")) return;
+    try {
+      compile(compiler, sourceDir.resolve("replication"), outDir);
+    } catch (BuildException e) {
+      Files.writeString(outDir.resolve("replication-errors.txt"), e.getMessage());
+    }
+  }
+
+  private void compile(JavaCompiler compiler, Path root, Path outDir) throws IOException, BuildException {
     List<JavaFileObject> sources = new ArrayList<>();
-    for (Path directory : sourceDirectories()) {
+    for (Path directory : sourceDirectories(root)) {
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.filter(f -> f.toString().endsWith(".java")).sorted().toList()) sources.add(load(file));
       }
@@ -100,7 +112,7 @@ public final class Build {
     Files.createDirectories(outDir);
     // The excluded warnings concern the contents of the jars. Inline string concatenation shortens the start.
     List<String> options = List.of("--release", "17", "-proc:none", "-implicit:none", "-XDstringConcat=inline",
-        "-Xlint:all,-path,-classfile", "-sourcepath", "", "-cp", String.join(File.pathSeparator, jars), "-d",
+        "-Xlint:all,-path,-classfile", "-sourcepath", "", "-cp", outDir + File.pathSeparator + String.join(File.pathSeparator, jars), "-d",
         outDir.toString());
     StringWriter diagnostics = new StringWriter();
     if (!compiler.getTask(diagnostics, null, null, options, null, sources).call()) {
@@ -109,9 +121,9 @@ public final class Build {
     System.err.print(diagnostics);
   }
 
-  private List<Path> sourceDirectories() throws IOException, BuildException {
-    List<Path> directories = new ArrayList<>(List.of(sourceDir.resolve("src")));
-    try (Stream<Path> variants = Files.list(sourceDir.resolve("variants"))) {
+  private List<Path> sourceDirectories(Path root) throws IOException, BuildException {
+    List<Path> directories = new ArrayList<>(List.of(root.resolve("src")));
+    try (Stream<Path> variants = Files.list(root.resolve("variants"))) {
       for (Path variant : variants.filter(Files::isDirectory).sorted().toList()) {
         String condition = Files.readString(variant.resolve("condition")).trim();
         Path selected = variant.resolve(holds(condition) ? "present" : "absent");

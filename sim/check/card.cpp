@@ -10,6 +10,8 @@
 #include "sim/check/liveness/liveness.hpp"
 #include "sim/check/metadata/linearizability.hpp"
 #include "sim/check/migration/checker.hpp"
+#include "sim/check/engine_findings.hpp"
+#include "sim/check/replication/replication_checker.hpp"
 
 namespace kraftsim::check {
 
@@ -25,6 +27,8 @@ std::vector<Card> promises() {
   add(migration_invariants());
   add(std::array{ClientHistory::kAcknowledged, ClientHistory::kLinearizable, DataPromises::kOneLeader,
                  DataPromises::kAcknowledged, DataPromises::kRead});
+  add(engine_invariants());
+  add(replication_invariants());
   add(liveness_demands());
   return cards;
 }

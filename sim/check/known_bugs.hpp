@@ -50,6 +50,11 @@ enum class KnownBugId : std::uint8_t {
   kFencedLeaderElected,
   kUpdateVoterBusyLoop,
   kRegistrationNotRetried,
+  kSuccessWithErrorMessage,
+  kEligibleLeaderCountedAsUnclean,
+  kAddedLeaderCountedAsUnclean,
+  kPolicyFailureDeposesController,
+  kFollowerStuckAfterDeletion,
 };
 
 enum class BugEvidence : std::uint8_t {

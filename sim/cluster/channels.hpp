@@ -33,7 +33,8 @@ inline constexpr Channel kJavaClient = 16;
 inline constexpr Channel kJavaCoordinator = 17;  // a consumer has a second connection to its group coordinator
 inline constexpr Channel kLibrdkafkaClient = 18;
 inline constexpr Channel kLibrdkafkaCoordinator = 19;
-static_assert(kLibrdkafkaCoordinator + 1 == world::kChannels);
+inline constexpr Channel kKafkaFetcher = 20;  // of Kafka's own fetchers; kReplicaFetch then carries only probes
+static_assert(kKafkaFetcher + 1 == world::kChannels);
 
 [[nodiscard]] constexpr bool is_kraft(Channel channel) { return channel < kSession; }
 [[nodiscard]] constexpr bool is_data(Channel channel) { return channel >= kReplicaFetch; }

@@ -31,6 +31,7 @@ world::ChannelPolicy policy_of(world::Channel of) {
     case channel::kControllerToBroker:
     case channel::kControlledShutdown:
     case channel::kCatchUp:
+    case channel::kKafkaFetcher:
     case channel::kReplicaFetch:  // NetworkClient.close after each failure forgets the earlier attempts
       return {.negotiates = false};
     case channel::kLibrdkafkaClient:

@@ -169,6 +169,10 @@ std::string initial_topic_name(const ClusterSpec& spec, std::size_t kind, std::i
   return "t" + std::to_string(kind) + "-" + std::to_string(number);
 }
 
+bool Workload::uses_schemas() const {
+  return std::ranges::count(administration, AdministrationLoad::Requests::kSchema, &AdministrationLoad::requests) > 0;
+}
+
 bool uses_external_engine(const ClusterSpec& spec) {
   const auto is_external = [](const NodeSpec& node) { return node.engine != Engine::kNative; };
   return std::ranges::any_of(spec.coordinators, is_external) || std::ranges::any_of(spec.brokers, is_external);

@@ -190,7 +190,7 @@ struct AdministrationLoad {
   Duration every{};
   std::int32_t throttle_bytes = 0;  // of each topic's list of throttled replicas; 0: the calls are drawn
   /// kAll: in ZooKeeper mode, configurations and ACLs.
-  enum class Requests : std::uint8_t { kAll, kConfigs, kAcls, kFuzz, kLimits } requests = Requests::kAll;
+  enum class Requests : std::uint8_t { kAll, kConfigs, kAcls, kFuzz, kLimits, kSchema } requests = Requests::kAll;
   [[nodiscard]] bool is_fuzzing() const { return requests == Requests::kFuzz || requests == Requests::kLimits; }
   friend bool operator==(const AdministrationLoad&, const AdministrationLoad&) = default;
 };
@@ -265,6 +265,8 @@ struct Workload {
   std::vector<AdministrationLoad> administration;
   std::vector<OperatorAction> actions;
   [[nodiscard]] bool deletes(std::string_view topic) const;
+  /// Whether an administration load generates its requests from Kafka's schemas.
+  [[nodiscard]] bool uses_schemas() const;
   friend bool operator==(const Workload&, const Workload&) = default;
 };
 
@@ -332,6 +334,7 @@ struct ClusterSpec {
   std::vector<std::string> engine_releases{};  // that nodes on the Kafka engine start with or change to
   std::int32_t added_brokers = 0;              // the last so many brokers start only when an operator adds them
   std::string rejected_setting{};              // why a real broker or client would not run; empty: all would
+  bool kafka_replication = false;              // all brokers replicate with Kafka's code
 
   [[nodiscard]] std::span<const NodeSpec> initial_brokers() const {
     return std::span(brokers).first(brokers.size() - static_cast<std::size_t>(added_brokers));

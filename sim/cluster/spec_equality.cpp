@@ -24,10 +24,10 @@ auto unshared_members(const NodeSpec& node) {
 auto unshared_members(const ClusterSpec& spec) {
   const auto& [coordination, coordinators, migration, observers, kraft_version, brokers, combined, machines, topics,
                link, links, connection, pauses, workload, raft_paper, availability, release, metadata_version, uptime,
-               recovery, ids, engine_releases, added_brokers, rejected_setting] = spec;
+               recovery, ids, engine_releases, added_brokers, rejected_setting, kafka_replication] = spec;
   return std::tie(coordination, coordinators, migration, observers, kraft_version, brokers, combined, machines, topics,
                   link, links, connection, pauses, workload, raft_paper, availability, release, metadata_version,
-                  uptime, ids, engine_releases, added_brokers, rejected_setting);
+                  uptime, ids, engine_releases, added_brokers, rejected_setting, kafka_replication);
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
   places_ = std::move(in_use.all);
   latest_.resize(places_.size());
   if (spec.recovery) add_recovery_model(spec);
-  if (spec.topics.empty() && spec.workload.create_topics.empty()) return;
+  if (spec.topics.empty() && spec.workload.create_topics.empty() && !spec.kafka_replication) return;
   const bool has_kraft = spec.coordination == cluster::Coordination::kKraft;
   for (const cluster::NodeSpec& broker : spec.brokers) {
     const std::string release = has_kraft || !spec.release.empty() ? spec.release : "3.9";
@@ -186,6 +186,7 @@ void DataPlane::ended(world::World& world, NodeId node) {
   const bool loses = how.machine && how.unsynced != cluster::Unsynced::kKept;
   broker.replicas.end(loses ? std::optional(clock_of(world, node) - kWritebackDelay) : std::nullopt);
   if (how.wipe) broker.replicas.wipe();
+  if (broker.engine) broker.engine->end(clock_of(world, node), how);
   disks_forgot_ = disks_forgot_ || loses || how.wipe;
   broker.coordinator.end();
   broker.requests.clear();
@@ -207,7 +208,7 @@ void DataPlane::lose(world::World& world, NodeId broker, const std::vector<Parti
 // ---- what brokers learn ----
 
 void DataPlane::learn(world::World& world, NodeId broker, world::ThreadNumber from, News news) {
-  if (news.empty() || world.process(broker) == world::ProcessState::kDown) return;
+  if ((news.empty() && !has_engines_) || world.process(broker) == world::ProcessState::kDown) return;
   if (world.take_over({broker, kThread}, from)) return apply(world, broker, news);
   at(broker).inbox.push_back(std::move(news));
 }
@@ -230,6 +231,9 @@ void DataPlane::set_min_insync(world::World& world, NodeId broker, const std::ve
 void DataPlane::apply(world::World& world, NodeId broker, const News& news) {
   resume(world);
   if (at(broker).has_stopped) return;
+  if (has_engines_) {
+    return step_engine(world, broker, [](auto& engine, Time now, auto& fx) { engine.publish(now, fx); });
+  }
   ReplicaManager::Effects fx;
   ReplicaManager& replicas = at(broker).replicas;
   for (const auto& [partition, state] : news) replicas.learn(clock_of(world, broker), partition, state, fx);
@@ -265,7 +269,7 @@ void DataPlane::arrived_at_broker(cluster::ControlPlane& plane, const world::Arr
   const RequestQueues::Request request{
       .from = {.node = arrived.from, .channel = arrived.channel, .generation = arrived.generation},
       .payload = arrived.payload};
-  if (arrived.channel == cluster::channel::kReplicaFetch || broker.requests.admit(request)) {
+  if (cluster::is_broker(arrived.from) || broker.requests.admit(request)) {
     serve(plane, arrived.node, request);
   }
 }
@@ -277,6 +281,12 @@ void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQu
   if (!broker.requests.charge(world, request, broker.replicas)) {
     if (holds_alternative<FetchResponse>(message.body)) broker.replicas.stop_fetch_timer(request.from.node, message.id);
     return world.set_timer({node, kThread}, broker.wake_at());
+  }
+  if (has_engines_ && request.from.channel != cluster::channel::kReplicaFetch) {
+    return step_engine(world, node, [&](auto& engine, Time now, auto& fx) {
+      engine.receive(now, request.from, message, fx);
+      if (holds_alternative<ProduceRequest>(message.body)) finish_produce(world, node, request, fx);
+    });
   }
   if (request.from.channel == cluster::channel::kReplicaFetch && holds_alternative<FetchRequest>(message.body)) {
     probe_arrived(world, request.from.node, node);
@@ -291,14 +301,17 @@ void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQu
   } else {
     context.replicas.receive(context.now, request.from, message, fx);
   }
-  if (const auto* const produce = get_if<ProduceRequest>(&message.body)) {
-    track_appends(node, message, fx);
-    if (produce->acks == Acks::kNone) {
-      confirm_appends(world, message, fx);
-      broker.requests.finish(context.now, request.from, message.id, /*is_connected=*/true);
-    }
-  }
+  if (holds_alternative<ProduceRequest>(message.body)) finish_produce(world, node, request, fx);
   carry_out(world, node, std::move(fx));
+}
+
+void DataPlane::finish_produce(world::World& world, NodeId broker, const RequestQueues::Request& request,
+                               const ReplicaManager::Effects& fx) {
+  const Message& message = request.message();
+  track_appends(broker, message, fx);
+  if (get<ProduceRequest>(message.body).acks != Acks::kNone) return;
+  confirm_appends(world, message, fx);
+  at(broker).requests.finish(clock_of(world, broker), request.from, message.id, /*is_connected=*/true);
 }
 
 void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
@@ -314,6 +327,7 @@ void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
   broker.replicas.tick(context.now, fx);
   broker.coordinator.tick(context);
   carry_out(world, node, std::move(fx));
+  if (has_engines_) step_engine(world, node, [](auto& engine, Time now, auto& effects) { engine.tick(now, effects); });
 }
 
 bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& happening) {
@@ -353,6 +367,11 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
               return true;
             }
             if (at(c.node).has_stopped) return true;
+            if (c.channel == cluster::channel::kKafkaFetcher) {
+              const auto lose = [&](auto& engine, Time now, auto& fx) { engine.connection_lost(now, c.peer, fx); };
+              step_engine(world, c.node, lose);
+              return true;
+            }
             if (!is_serving(world, c.peer)) end_probe_if_healthy(world, c.node, c.peer);
             ReplicaManager::Effects fx;
             at(c.node).replicas.connection_lost(clock_of(world, c.node), c.peer, fx);
@@ -405,19 +424,16 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
   }
   for (const PartitionIndex partition : fx.begun) {
     Leadership& latest = latest_[static_cast<std::size_t>(partition.value())];
-    const Leadership begun = replicas.leadership(partition);
+    const Leadership begun = broker.state(partition).now;
     facts_.emplace_back(cluster::PartitionLed{.partition = partition.value(),
                                               .epoch = begun.epoch.value(),
                                               .broker = node,
-                                              .replicas = replicas.replicas(partition)});
+                                              .replicas = broker.state(partition).replicas});
     if (begun.epoch < latest.epoch) continue;  // it has slept, and does not know that others have led since
     if (latest.leader == kNobody) partition_created(world, partition);
     count_losses(world, node, partition, std::exchange(latest, begun));
   }
-  for (const PartitionIndex partition : replicas.advanced()) {
-    if (!tracker_.has_readers(partition) || !is_latest_leader(node, partition)) continue;
-    tracker_.replicated(client_time(world.now()), partition, replicas.log(partition).high_watermark());
-  }
+  if (!replicas.advanced().empty()) track_replication(world, node, replicas.advanced());
   broker.replicas.forget_advanced();
   for (cluster::Reason& reason : fx.reasons) reasons_.emplace_back(node, std::move(reason));
   for (const NodeId silent : fx.hang_ups) world.disconnect(node, silent, cluster::channel::kReplicaFetch);

@@ -16,6 +16,8 @@
 #include <vector>
 
 #include <boost/container/flat_map.hpp>
+#include <memory>
+#include <functional>
 
 #include "core/base/boxed.hpp"
 #include "core/base/check.hpp"
@@ -36,6 +38,7 @@
 #include "sim/data/write_tracker.hpp"
 #include "sim/engine/reseed.hpp"
 #include "sim/world/world.hpp"
+#include "sim/data/replication_engine.hpp"
 
 namespace kraftsim::cluster {
 class ControlPlane;
@@ -60,7 +63,7 @@ class DataPlane {
 
   [[nodiscard]] bool exists() const { return !places_.empty(); }
   /// It may have messages and timers of its own.
-  [[nodiscard]] bool is_active() const { return exists() || has_probed_; }
+  [[nodiscard]] bool is_active() const { return exists() || has_probed_ || has_engines_; }
   using Place = data::Place;
   /// Those that clients use, by index.
   [[nodiscard]] const std::vector<Place>& partitions() const { return places_; }
@@ -87,6 +90,13 @@ class DataPlane {
   void learn(world::World& world, NodeId broker, world::ThreadNumber from, News news);
   /// The broker has read these dynamic values of min.insync.replicas, by partition.
   void set_min_insync(world::World& world, NodeId broker, const std::vector<std::int32_t>& values);
+
+  // ---- Kafka's replication code (data_plane_engine.cpp) ----
+
+  /// The engine takes over the broker's partitions. Its ReplicaManager then only probes.
+  void attach(NodeId broker, std::shared_ptr<ReplicationEngine> engine);
+  /// The engine has received an input from another thread.
+  void wake(world::World& world, NodeId broker) const;
 
   // ---- measurement (data_plane_writes.cpp) ----
   void measure_from(Time from) { tracker_.measure_from(from); }
@@ -165,10 +175,21 @@ class DataPlane {
     bool has_stopped = false;  // see stop_serving
     std::deque<News> inbox{};  // what the thread has not come to yet
     cluster::CrashFault next_crash{};
+    std::shared_ptr<ReplicationEngine> engine{};
+
+    [[nodiscard]] const PartitionLog& log(PartitionIndex partition) const {
+      return engine ? engine->replica(partition).log : replicas.log(partition);
+    }
+    [[nodiscard]] const PartitionState& state(PartitionIndex partition) const {
+      return engine ? engine->replica(partition).state : replicas.state(partition);
+    }
+    [[nodiscard]] Time fetched_at(PartitionIndex partition) const {
+      return engine ? engine->replica(partition).fetched_at : replicas.fetched_at(partition);
+    }
 
     [[nodiscard]] Time wake_at() const {
       return std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), monitor.wake_at(),
-                       append_probe.due});
+                       append_probe.due, engine ? engine->wake_at() : kraft::kNever});
     }
   };
   using Client = kraft::Variant<Producers, Consumers>;
@@ -195,6 +216,12 @@ class DataPlane {
   void add_recovery_model(const cluster::ClusterSpec& spec);
   void apply(world::World& world, NodeId broker, const News& news);
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);
+  /// Runs one step of the broker's engine, unless its process has ended.
+  void step_engine(world::World& world, NodeId broker,
+                   const std::function<void(ReplicationEngine&, Time, ReplicationEngine::Effects&)>& step);
+  void finish_produce(world::World& world, NodeId broker, const RequestQueues::Request& request,
+                      const ReplicaManager::Effects& fx);
+  void track_replication(const world::World& world, NodeId broker, const std::vector<PartitionIndex>& advanced);
   [[nodiscard]] GroupCoordinator::Context coordinator_context(world::World& world, NodeId broker,
                                                               ReplicaManager::Effects& fx);
   void arrived_at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived);
@@ -228,6 +255,7 @@ class DataPlane {
   std::vector<world::ConnectionLimits> limits_;  // by client
   bool have_clients_begun_ = false;              // they wait for the first partition to exist
   bool has_probed_ = false;
+  bool has_engines_ = false;
   bool has_follower_reads_ = false;
   GroupSpecs groups_;
   std::map<std::string, std::string> offsets_partitions_;  // "TOPIC-INDEX", by the name of the clients entry

@@ -19,21 +19,29 @@ std::vector<cluster::WriteStatistics> DataPlane::write_statistics(Time now) cons
 
 bool DataPlane::is_latest_leader(NodeId broker, PartitionIndex partition) const {
   const Leadership& latest = latest_[static_cast<std::size_t>(partition.value())];
-  return latest.leader == broker && latest == replicas(broker).leadership(partition);
+  return latest.leader == broker && latest == at(broker).state(partition).now;
 }
 
 void DataPlane::track_appends(NodeId broker, const Message& request, const ReplicaManager::Effects& fx) {
   auto& producers = get<Producers>(clients_.at(static_cast<std::size_t>(request.client)));
   for (const auto& [partition, from] : fx.appended) {
     if (!tracker_.has_readers(partition) || !is_latest_leader(broker, partition)) continue;
-    producers.track(tracker_, request.id, partition, replicas(broker).log(partition), from);
+    producers.track(tracker_, request.id, partition, at(broker).log(partition), from);
+  }
+}
+
+void DataPlane::track_replication(const world::World& world, NodeId broker,
+                                  const std::vector<PartitionIndex>& advanced) {
+  for (const PartitionIndex partition : advanced) {
+    if (!tracker_.has_readers(partition) || !is_latest_leader(broker, partition)) continue;
+    tracker_.replicated(client_time(world.now()), partition, at(broker).log(partition).high_watermark());
   }
 }
 
 void DataPlane::count_losses(const world::World& world, NodeId broker, PartitionIndex partition,
                              const Leadership& previous) {
-  const ReplicaManager& leader = replicas(broker);
-  const Leadership& begun = leader.leadership(partition);
+  const Broker& leader = at(broker);
+  const Leadership& begun = leader.state(partition).now;
   const PartitionLog& log = leader.log(partition);
   Ledger::Lost acknowledged = acknowledged_.begins(partition, begun.epoch, log);
   if (previous.leader != kNobody && previous.leader != broker) {

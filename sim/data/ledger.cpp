@@ -7,6 +7,7 @@ namespace kraftsim::data {
 
 /// Takes from the entry what the log does not hold, and returns how much that is.
 std::int64_t Ledger::lose(Entry& entry, const PartitionLog& log) {
+  entry.from = std::clamp(log.start(), entry.from, entry.to);
   const EpochEnd end = log.end_of(entry.epoch);
   const Offset kept = end.epoch == entry.epoch ? std::clamp(end.end, entry.from, entry.to) : entry.from;
   const std::int64_t lost = entry.to - kept;

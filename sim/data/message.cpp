@@ -41,6 +41,9 @@ std::string line(const Message& message) {
             return fmt::format("{} member={} generation={}", line(m.api), m.member, m.generation);
           },
           [](const GroupResponse& m) { return line(m.api) + " " + (m.error == Error::kNone ? "ok" : line(m.error)); },
+          [](const KafkaMessage& m) {
+            return fmt::format("Kafka fetcher {} bytes={}", m.is_response ? "response" : "request", m.bytes.size());
+          },
           [](const MetadataRequest&) { return std::string("Metadata"); },
           [](const MetadataResponse& m) { return fmt::format("Metadata ok partitions={}", m.partitions.size()); },
           [](const ProduceRequest& m) {
@@ -87,6 +90,8 @@ std::int64_t size_bytes(const Message& message) {
     for (const auto& [partition, count] : produce->records) records += count;
   } else if (const auto* fetched = get_if<FetchResponse>(&message.body)) {
     records = records_in(*fetched);
+  } else if (const auto* kafka = get_if<KafkaMessage>(&message.body)) {
+    return std::ssize(kafka->bytes);
   }
   return header_bytes(message) + records * cluster::kSmallRecordBytes;
 }

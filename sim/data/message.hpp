@@ -116,8 +116,16 @@ struct GroupResponse {
   kraft::Duration awaited_former{};  // for measurement only: the wait for former members
 };
 
+/// A request or response between two brokers that replicate with Kafka's code.
+struct KafkaMessage {
+  bool is_response = false;
+  std::int32_t appends = 0;  // the partitions of a response that have records
+  std::string bytes{};
+};
+
 using Body = kraft::Variant<MetadataRequest, MetadataResponse, ProduceRequest, ProduceResponse, FetchRequest,
-                            FetchResponse, ApiVersionsRequest, ApiVersionsResponse, GroupRequest, GroupResponse>;
+                            FetchResponse, ApiVersionsRequest, ApiVersionsResponse, GroupRequest, GroupResponse,
+                            KafkaMessage>;
 
 /// The connection that brought a request.
 struct Caller {

@@ -23,6 +23,13 @@ void PartitionLog::truncate(Offset to) {
   while (!epochs_.empty() && epochs_.back().offset >= to) epochs_.pop_back();
 }
 
+void PartitionLog::start_at(Offset start) {
+  start_ = start;
+  if (end_ > start) return;
+  epochs_.clear();
+  end_ = start;
+}
+
 EpochEnd PartitionLog::end_of(LeaderEpoch epoch) const {
   if (!epochs_.empty() && epochs_.back().epoch <= epoch) return {.epoch = epochs_.back().epoch, .end = end_};
   const auto next = std::ranges::upper_bound(epochs_, epoch, {}, &Start::epoch);
@@ -44,6 +51,7 @@ Runs PartitionLog::read(Offset from, Offset to) const {
 
 bool PartitionLog::holds(LeaderEpoch epoch, Offset offset) const {
   if (offset >= end_) return false;
+  if (offset < start_) return true;  // a deletion is not a loss
   const auto next = std::ranges::upper_bound(epochs_, offset, {}, &Start::offset);
   return next != epochs_.begin() && std::prev(next)->epoch == epoch;
 }

@@ -31,6 +31,8 @@ struct EpochEnd {
 
 class PartitionLog {
  public:
+  /// The records before it were deleted on purpose, which happens only in Kafka's own logs.
+  [[nodiscard]] Offset start() const { return start_; }
   /// Exclusive: the offset of the next record.
   [[nodiscard]] Offset end() const { return end_; }
   /// What lies before is committed, as far as this replica knows.
@@ -43,6 +45,8 @@ class PartitionLog {
   void commit(Offset up_to);
   /// Takes away what lies from there on.
   void truncate(Offset to);
+  /// Sets `start`. A log that ends before it becomes empty.
+  void start_at(Offset start);
 
   /// Where the last epoch ends that is not later than `epoch` (OffsetsForLeaderEpoch, KIP-101).
   [[nodiscard]] EpochEnd end_of(LeaderEpoch epoch) const;
@@ -56,6 +60,7 @@ class PartitionLog {
     Offset offset;
   };
   std::vector<Start> epochs_;  // in order; each has records
+  Offset start_{0};
   Offset end_{0};
   Offset high_watermark_{0};
 };

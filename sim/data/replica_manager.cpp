@@ -22,6 +22,25 @@ bool contains(const std::vector<NodeId>& nodes, NodeId node) { return std::range
 
 }  // namespace
 
+cluster::Reason lag_reason(const ReplicaConfig& config, PartitionIndex partition, NodeId follower) {
+  return {.request = "Fetch",
+          .key = keys::kReplicaLagTimeMax.name,
+          .timeout = config.lag_time_max,
+          .peer = follower,
+          .partition = partition.value()};
+}
+
+cluster::Reason backoff_reason(const ReplicaConfig& config, PartitionIndex partition, NodeId leader, Error error) {
+  using Kind = cluster::Reason::Kind;
+  return {.kind = error == Error::kNetworkException ? Kind::kUnreachable : Kind::kRejection,
+          .request = "Fetch",
+          .key = keys::kReplicaFetchBackoff.name,
+          .error = line(error),
+          .timeout = config.fetch_backoff,
+          .peer = leader,
+          .partition = partition.value()};
+}
+
 void ReplicaManager::start(Time now) {
   runs_ = true;
   if (!partitions_.empty()) isr_check_at_ = now + config_.lag_time_max / 2;
@@ -322,11 +341,7 @@ void ReplicaManager::check_isrs(Time now, Effects& fx) {
     std::vector<NodeId> isr = partition.state.isr;
     std::erase_if(isr, [&](NodeId member) {
       if (member == self_ || is_caught_up(partition, partition.followers.at(member), now)) return false;
-      fx.reasons.push_back({.request = "Fetch",
-                            .key = keys::kReplicaLagTimeMax.name,
-                            .timeout = config_.lag_time_max,
-                            .peer = member,
-                            .partition = static_cast<std::int32_t>(i)});
+      fx.reasons.push_back(lag_reason(config_, PartitionIndex(static_cast<std::int32_t>(i)), member));
       return true;
     });
     if (isr.size() < partition.state.isr.size()) {
@@ -475,6 +490,7 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
                  [](const ProduceResponse&) {},
                  [](const GroupRequest&) {},  // see GroupCoordinator
                  [](const GroupResponse&) {},
+            [](const KafkaMessage&) {},  // see ReplicationEngine
              },
              message.body);
   // Waiting followers need a second look only if a log has grown, and clients only if a high watermark has advanced.
@@ -538,14 +554,7 @@ void ReplicaManager::reconnected(Time now, NodeId leader, const Message& message
 void ReplicaManager::report_backoff(PartitionIndex index, NodeId leader, Error error, Effects& fx) {
   if (std::exchange(at(index).fetch_error, error) == error) return;
   if (error == Error::kNone || error == Error::kFencedLeaderEpoch) return;  // no backoff follows
-  using Kind = cluster::Reason::Kind;
-  fx.reasons.push_back({.kind = error == Error::kNetworkException ? Kind::kUnreachable : Kind::kRejection,
-                        .request = "Fetch",
-                        .key = keys::kReplicaFetchBackoff.name,
-                        .error = line(error),
-                        .timeout = config_.fetch_backoff,
-                        .peer = leader,
-                        .partition = index.value()});
+  fx.reasons.push_back(backoff_reason(config_, index, leader, error));
 }
 
 void ReplicaManager::report_timeout(NodeId leader, const Fetcher& fetcher, Effects& fx) const {

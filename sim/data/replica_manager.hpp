@@ -43,6 +43,12 @@ struct PartitionState {
   std::int32_t min_insync = 0;  // min.insync.replicas of its topic or of all brokers; 0: nobody has set it there
 };
 
+/// Why a leader removes this follower from the ISR.
+[[nodiscard]] cluster::Reason lag_reason(const ReplicaConfig& config, PartitionIndex partition, NodeId follower);
+/// Why a follower stops fetching the partition for a while.
+[[nodiscard]] cluster::Reason backoff_reason(const ReplicaConfig& config, PartitionIndex partition, NodeId leader,
+                                             Error error);
+
 class ReplicaManager {
  public:
   struct Effects {

@@ -49,14 +49,14 @@ std::optional<Fetched> ReplicaManager::read_in_rack(const FetchFrom& fetch, cons
 
 /// A follower learns the high watermark up to one fetch later than the leader, which is not a stall.
 void DataPlane::measure_follower_reads(const world::World& world, NodeId broker, FetchResponse& response) const {
-  const ReplicaManager& follower = at(broker).replicas;
+  const Broker& follower = at(broker);
   for (Fetched& result : response.partitions) {
     const NodeId leader = latest_[static_cast<std::size_t>(result.partition.value())].leader;
     if (result.error != Error::kNone || result.now.leader == broker || leader == kNobody) continue;
-    const PartitionLog& source = at(leader).replicas.log(result.partition);
+    const PartitionLog& source = at(leader).log(result.partition);
     const Duration silence = clock_of(world, broker) - follower.fetched_at(result.partition);
     result.holds_back = source.high_watermark() > result.high_watermark
-                            ? silence > follower.config().fetch_wait_max + kStallThreshold
+                            ? silence > follower.replicas.config().fetch_wait_max + kStallThreshold
                             : source.end() > source.high_watermark();
   }
 }

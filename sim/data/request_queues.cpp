@@ -16,6 +16,7 @@ namespace {
 std::size_t parts_of(const Message& message) {
   if (const auto* const produce = get_if<ProduceRequest>(&message.body)) return produce->records.size();
   if (const auto* const fetch = get_if<FetchRequest>(&message.body)) return fetch->partitions.size();
+  if (const auto* const kafka = get_if<KafkaMessage>(&message.body)) return static_cast<std::size_t>(kafka->appends);
   if (const auto* const group = get_if<GroupRequest>(&message.body)) {
     return group->api == GroupRequest::Api::kOffsetCommit ? 1 : 0;
   }

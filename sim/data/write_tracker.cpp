@@ -70,7 +70,7 @@ void WriteTracker::elected(kraft::Time now, PartitionIndex partition, const Part
   while (!unread.empty() && !log.holds(unread.back().epoch, unread.back().to - 1)) {
     Appended lost = unread.back();
     if (log.holds(lost.epoch, lost.from)) {
-      lost.from = unread.back().to = log.end_of(lost.epoch).end;
+      lost.from = unread.back().to = std::max(log.start(), log.end_of(lost.epoch).end);
     } else {
       unread.pop_back();
     }

@@ -218,6 +218,7 @@ Body draw_call(const Image& image, const cluster::AdministrationLoad& load, Rng&
     case cluster::AdministrationLoad::Requests::kAcls: return Administrator(image, rng).add_acl();
     case cluster::AdministrationLoad::Requests::kFuzz: return kraft::differential::request_for_cluster(image, rng);
     case cluster::AdministrationLoad::Requests::kLimits: return kraft::differential::request_at_limits(image, rng);
+    case cluster::AdministrationLoad::Requests::kSchema:  // no controller runs that could generate one
     case cluster::AdministrationLoad::Requests::kAll: break;
   }
   return Administrator(image, rng).draw();

@@ -70,7 +70,7 @@ void KraftCluster::request_isrs(NodeId leader, const std::vector<data::IsrReques
 }
 
 bool KraftCluster::has_data(const Host& host, const kraft::metadata::TopicPartition& id) const {
-  if (in_use_.find(id)) return true;
+  if (host.replicas || in_use_.find(id)) return true;
   if (!data_->has_recovery_model()) return false;
   const kraft::metadata::Topic* const topic = host.image()->topics.find(id.topic_id);
   return topic != nullptr && data_->models_catch_up(topic->name, id.partition_id.value());

@@ -187,11 +187,11 @@ std::string_view Clients::Open::api() const {
 }
 
 void Clients::submit(world::World& world, const Operation& operation, const std::vector<Host>& hosts,
-                     Effects& effects) {
+                     Effects& effects, std::optional<node::Body> request) {
   Open& open = open_.try_emplace(operation.id, operation).first->second;
   auto route = cluster::AdminClient::Route::kQuorumLeader;
   if (!changes_quorum(operation) || !operation.change.is_for_raft()) {
-    open.request = request_for(operation, hosts);
+    open.request = request ? *std::move(request) : request_for(operation, hosts);
     route = route_of(*open.request);
   }
   admin_.submit(world.now(), operation.id, route, operation.client);

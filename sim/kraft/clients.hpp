@@ -41,8 +41,9 @@ class Clients {
 
   Clients(const cluster::ClusterSpec& spec, std::uint64_t seed);
 
+  /// `request` replaces the one that the operation describes.
   void submit(world::World& world, const cluster::Operation& operation, const std::vector<Host>& hosts,
-              Effects& effects);
+              Effects& effects, std::optional<kraft::node::Body> request = {});
   void receive(world::World& world, const kraft::node::Message& answer, const std::vector<Host>& hosts,
                Effects& effects);
   void receive(world::World& world, NodeId from, const cluster::ClusterMetadata& metadata) {

@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <utility>
+#include <iterator>
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/upgrade_event.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
+#include "sim/kraft/replication/kafka_replicas.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
@@ -57,6 +59,10 @@ external::NodeStart KraftCluster::external_start(const Host& host, std::uint64_t
   for (const auto* key : {&keys::kMetadataLogSegmentBytes, &keys::kMetadataLogSegmentTime}) {
     start.settings.emplace_back(key->name, std::to_string(key->number(host.spec->config)));
   }
+  if (host.replicas) start.settings.emplace_back("kraftsim.replication", "true");
+  if (spec_->workload.uses_schemas()) {
+    start.settings.emplace_back("kraftsim.schema.seed", std::to_string(static_cast<std::int64_t>(seed_)));
+  }
   return start;
 }
 
@@ -69,6 +75,10 @@ std::shared_ptr<kraft::node::Lifecycle> KraftCluster::start_external_broker(Host
   host.process.raft.emplace(external::start_raft_client(engine_.shared(), start, host.disk.contents(), now));
   if (host.spec->engine != cluster::Engine::kKafka) return nullptr;
   if (!external::runs_server_classes(external::full_release(host.spec->release))) return nullptr;
+  if (host.replicas) {
+    world_->set_listening(host.id, false);
+    host.replicas->start(now, *host.spec);
+  }
   const auto applied = [&host] { return host.image()->last_offset(); };
   return external::attach_lifecycle(engine_.shared(), host.id, config, host.clean_shutdown, applied, now);
 }
@@ -115,6 +125,7 @@ bool KraftCluster::settle_incidents(Host& host) {
   if (incidents.controller_fault) controller_fault_ = std::move(incidents.controller_fault);
   if (incidents.busy_loop) busy_loop_ = std::move(incidents.busy_loop);
   if (incidents.ignored_setting) ignored_setting_ = std::move(incidents.ignored_setting);
+  std::ranges::move(incidents.findings, std::back_inserter(engine_findings_));
   if (incidents.fatal_fault) {
     world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);
     if (auto unsupported = unsupported_by_kafka(*host.spec); unsupported && unsupported->halts) {
@@ -126,6 +137,7 @@ bool KraftCluster::settle_incidents(Host& host) {
     fatal_fault_ = std::move(incidents.fatal_fault);
     // Halting the JVM of a combined node ends both roles.
     cluster::partner_of(*spec_, host.id) ? world_->crash(host.id) : world_->stop(host.id);
+    if (host.replicas) data_->ended(*world_, host.id);
     return false;
   }
   for (const external::Connection& connection : incidents.timed_out) {

@@ -60,6 +60,7 @@ struct BrokerThreads {
   return {id, kraft::DirectoryId{0x6b72616674736964U, (disk << 32U) | static_cast<std::uint64_t>(id.value())}};
 }
 
+class KafkaReplicas;
 class MetadataDisk;
 
 struct Host {
@@ -79,6 +80,7 @@ struct Host {
   bool beside_zookeeper = false;
   bool names_log_dir = false;  // also if it has one only
   Installation installation{};
+  std::shared_ptr<KafkaReplicas> replicas{};  // of a broker that replicates with Kafka's code
 
   /// The topic logs of a broker. Without the recovery model they are in use from the start.
   enum class Logs : std::uint8_t { kUnloaded, kLoading, kLoaded, kInUse };

@@ -13,6 +13,7 @@
 #include "sim/data/recovery_step.hpp"
 #include "sim/kraft/config_keys.hpp"
 #include "sim/kraft/kraft_payload.hpp"
+#include "sim/kraft/replication/kafka_replicas.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -103,6 +104,7 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
   world_->add_node(cluster::kClientNode, {});
   for (const raft::ReplicaKey& voter : first_voters(*spec_)) voters_.push_back(voter.id);
   if (cluster::uses_external_engine(*spec_)) open_engine();
+  if (spec_->kafka_replication) attach_kafka_replicas();
 }
 
 /// Two in one process have one clock. If something is said of both, the controller's counts.
@@ -178,10 +180,12 @@ void KraftCluster::forget_last_event() {
   controller_fault_.reset();
   busy_loop_.reset();
   ignored_setting_.reset();
+  engine_findings_.clear();
+  replica_updates_.clear();
   update_engine_log_level();
 }
 
-void KraftCluster::handle(const world::Happening& happening) {
+[[gnu::always_inline]] inline void KraftCluster::dispatch(const world::Happening& happening) {
   forget_last_event();
   if (data_->is_active() && data_->handle(*this, happening)) return settle_data();
   const auto at = [&](NodeId id, auto&& act) {
@@ -229,6 +233,11 @@ void KraftCluster::handle(const world::Happening& happening) {
       happening.what);
 }
 
+void KraftCluster::handle(const world::Happening& happening) {
+  dispatch(happening);
+  if (engine_) collect_replica_updates();
+}
+
 void KraftCluster::on_connection_lost(Host& host, const world::ConnectionLost& lost) {
   // A server learns nothing from a client that went away: answers to it are simply lost.
   if (!lost.as_client) return;
@@ -242,6 +251,9 @@ void KraftCluster::on_connection_lost(Host& host, const world::ConnectionLost& l
     if (lost.channel != host.raft_channel(lost.peer)) return;  // nothing is in flight there
     world_->occupy({host.id, kRaftThread}, host.service.sample(Service::kTimer));
     step_raft(host, raft::Disconnected{lost.peer});
+  } else if (host.replicas && lost.channel == cluster::channel::kAlterPartition) {
+    host.replicas->disconnected({lost.peer, node::Channel::kAlterPartition});
+    data_->wake(*world_, host.id);
   } else {
     step_main(host, node::Disconnected{lost.peer, static_cast<node::Channel>(ours - kNodeChannels.begin())});
   }
@@ -389,6 +401,7 @@ std::uint64_t KraftCluster::name_of_process(const Host& host) {
 
 /// The protocol is done. What is left of the process answers nobody and ends soon, unless a controller lives on in it.
 void KraftCluster::leave(Host& host) {
+  if (host.replicas && !close_kafka_replicas(host)) return;
   // A clean end flushes what the page cache still held.
   if (host.broker() != nullptr && data_->close_logs(host.id)) host.clean_shutdown = host.broker()->broker_epoch();
   if (host.process.writing) host.disk.perform(host.process.writing->writes, true, world_->now());
@@ -475,8 +488,10 @@ std::int64_t KraftCluster::unreadable_on(NodeId broker, const kraft::metadata::I
 
 void KraftCluster::submit(const Operation& operation) {
   data_->submitted(operation);
+  const bool is_generated = operation.load.requests == cluster::AdministrationLoad::Requests::kSchema;
   Clients::Effects effects;
-  clients_.submit(*world_, operation, hosts_, effects);
+  clients_.submit(*world_, operation, hosts_, effects,
+                  is_generated ? generate_from_schemas(operation.draw) : std::nullopt);
   carry_out(std::move(effects));
 }
 
@@ -522,6 +537,7 @@ void KraftCluster::carry_out(Clients::Effects&& effects) {
 /// Of what happened, the brokers' other threads hear which ISRs their partitions are to have.
 void KraftCluster::settle_data() {
   if (!data_.is_own()) return;  // its owner does
+  if (engine_) settle_kafka_replicas();
   for (auto& [id, reason] : data_->take_reasons()) emit(id, std::move(reason));
   for (cluster::Fact& fact : data_->take_facts()) emit(cluster::kClientNode, std::move(fact));
   for (data::DataPlane::WantedIsr& wanted : data_->take_isrs()) want_isr(std::move(wanted));

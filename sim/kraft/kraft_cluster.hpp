@@ -31,6 +31,7 @@
 #include "sim/kraft/partitions_in_use.hpp"
 #include "sim/kraft/reasons.hpp"
 #include "sim/world/world.hpp"
+#include "sim/kraft/replication/replica_update.hpp"
 
 namespace kraftsim::cluster {
 struct LevelUnsupported;
@@ -184,6 +185,11 @@ class KraftCluster final : public cluster::ControlPlane {
   /// The steps in the last `handle` in which a controller was active or sent a response. None in a migration.
   [[nodiscard]] const std::vector<ControllerStep>& controller_steps() const { return controller_steps_; }
 
+  /// The violations that the engine reported in the last `handle`.
+  [[nodiscard]] const std::vector<external::Finding>& engine_findings() const { return engine_findings_; }
+  /// The changes of Kafka's topic logs in the last `handle`.
+  [[nodiscard]] const std::vector<ReplicaUpdate>& replica_updates() const { return replica_updates_; }
+
   // ---- external engines ----
   /// Those that have run so far, in order; empty if every node is native.
   [[nodiscard]] std::vector<external::EngineBuild> engine_builds() const;
@@ -191,6 +197,8 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] const std::string& engine_release(const Host& host) const;
   [[nodiscard]] external::BuildChanges engine_changes(const Host& host) const;
   [[nodiscard]] std::uint64_t engine_steps() const;
+  /// The inputs of Kafka's schemas, and whether the run has varied each. Some node must be external.
+  [[nodiscard]] const std::map<std::string, bool>& schema_inputs() const;
   /// Keeps the engine's log lines from now on. A trace has them too, at INFO or this level.
   void keep_engine_log(external::LogLevel level) { engine_log_level_ = level; }
   [[nodiscard]] const std::vector<external::LogLine>& engine_log() const { return engine_log_; }
@@ -203,6 +211,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] kraft::raft::VoterSet configured_voters(const cluster::NodeSpec& node) const;
   [[nodiscard]] std::size_t index_of(NodeId node) const;
   [[nodiscard]] Host* find(NodeId node);
+  void dispatch(const world::Happening& happening);
   void on_connection_lost(Host& host, const world::ConnectionLost& lost);
   void on_crashed(Host& host, Time at);
   void on_due(const world::Due& due);
@@ -227,6 +236,16 @@ class KraftCluster final : public cluster::ControlPlane {
   void lose_external_connection(Host& host, external::Connection connection);
   void update_engine_log_level();
   [[nodiscard]] bool settle_incidents(Host& host);
+
+  // ---- Kafka's replication code (replication/replicating_brokers.cpp) ----
+  void attach_kafka_replicas();
+  void open_listeners(const Host& host);
+  /// False if that has halted the process.
+  [[nodiscard]] bool close_kafka_replicas(Host& host);
+  void settle_kafka_replicas();
+  void collect_replica_updates();
+  /// Sends generated requests to the brokers, and returns one for the controller unless no controller runs.
+  [[nodiscard]] std::optional<kraft::node::Body> generate_from_schemas(std::uint64_t seed);
 
   // ---- the capacity of metadata disks (disk_capacity.cpp) ----
   void open_metadata_disk(Host& host);
@@ -345,6 +364,8 @@ class KraftCluster final : public cluster::ControlPlane {
   std::optional<std::string> controller_fault_;
   std::optional<std::string> busy_loop_;
   std::optional<std::string> ignored_setting_;
+  std::vector<external::Finding> engine_findings_;
+  std::vector<ReplicaUpdate> replica_updates_;
   std::vector<ControllerStep> controller_steps_;
   std::vector<Host> hosts_;            // coordinators, then brokers, in order of id
   std::vector<std::size_t> index_of_;  // in `hosts_`, by id; SIZE_MAX where there is none

@@ -28,6 +28,17 @@ PartitionsInUse::PartitionsInUse(const cluster::ClusterSpec& spec, const data::D
   }
 }
 
+std::vector<std::pair<std::string, kraft::PartitionId>> PartitionsInUse::names() const {
+  std::vector<std::pair<std::string, kraft::PartitionId>> names(numbers_.size());
+  for (const auto& [topic, indexes] : topics_) {
+    for (const data::PartitionIndex index : indexes) {
+      const auto i = static_cast<std::size_t>(index.value());
+      names[i] = {topic, numbers_[i]};
+    }
+  }
+  return names;
+}
+
 void PartitionsInUse::note_topic(const std::string& name, const kraft::TopicId& id) {
   const auto topic = topics_.find(name);
   if (topic == topics_.end()) return;

@@ -21,6 +21,8 @@ class PartitionsInUse {
   [[nodiscard]] data::DataPlane::News look(const kraft::node::RaftNews& news, const kraft::metadata::Image& image);
   /// All of them, as the image has them.
   [[nodiscard]] data::DataPlane::News all(const kraft::metadata::Image& image) const;
+  /// Their topics and numbers, by index.
+  [[nodiscard]] std::vector<std::pair<std::string, kraft::PartitionId>> names() const;
   /// The indexes of those for which `wanted` holds.
   [[nodiscard]] std::vector<data::PartitionIndex> those(const auto& wanted) const {
     std::vector<data::PartitionIndex> indexes;

@@ -9,6 +9,7 @@
 #include "sim/external/dispatch.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/kraft/kraft_payload.hpp"
+#include "sim/kraft/replication/kafka_replicas.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -85,6 +86,10 @@ void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
 
 void KraftCluster::rpc_arrived(Host& host, const world::Arrived& arrived, const node::Rpc& rpc) {
   note_arrival(host, kMainThread, arrived, rpc);
+  if (host.replicas && arrived.channel == cluster::channel::kAlterPartition) {
+    host.replicas->receive(rpc);
+    return data_->wake(*world_, host.id);
+  }
   // Beside ZooKeeper it passes requests on to the controller that it was told of
   // (MetadataCacheControllerNodeProvider).
   if (host.beside_zookeeper && !host.process.obeys_kraft && rpc.from == cluster::kClientNode) {
@@ -354,6 +359,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
     settle_data();
   }
   if (host.process.logs != Host::Logs::kInUse) continue_startup(host);
+  if (host.replicas) open_listeners(host);
   if (host.broker() == nullptr || host.process.stopping ||
       host.broker()->state() != node::BrokerState::kShuttingDown) {
     return;
@@ -456,10 +462,10 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
     world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kLead, begins_to_lead(host.id, news)));
   }
   if (host.process.logs == Host::Logs::kUnloaded) continue_startup(host);
-  if (!data_->exists()) return;
+  if (!data_->exists() && !host.replicas) return;
   data::DataPlane::News changed = in_use_.look(news, *host.image());
   // What a starting broker reads of the past is not for its replicas (MetadataLoader publishes once it has caught up).
-  if (host.broker()->state() == node::BrokerState::kStarting || host.beside_zookeeper) return;
+  if ((host.broker()->state() == node::BrokerState::kStarting && !host.replicas) || host.beside_zookeeper) return;
   if (!changed.empty()) world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kPublish));
   data_->learn(*world_, host.id, kLoaderThread, std::move(changed));
   settle_data();

@@ -50,6 +50,7 @@ std::string bug_sentence(const KnownBugRuns& bug, const Side& side, bool with_la
 
 std::string engine_name(const cluster::ClusterSpec& spec) {
   if (!uses_external_engine(spec)) return {};
+  if (spec.kafka_replication) return line(cluster::Engine::kKafkaFull);
   return engine_notes::is_mixed(spec) ? "mixed" : line(spec.coordinators.front().engine);
 }
 
@@ -71,6 +72,7 @@ std::vector<external::EngineBuild> builds_of(const scenario::RunResult& run) {
 std::string engine_text(const cluster::ClusterSpec& spec, std::span<const external::EngineBuild> builds) {
   if (!uses_external_engine(spec)) return {};
   std::string text = fmt::format("{} ({}", engine_name(spec), builds_text(builds));
+  if (spec.kafka_replication) return text + "; brokers replicate with Kafka's code)";
   std::map<cluster::Engine, std::vector<cluster::NodeId>> nodes;
   for (const cluster::NodeSpec& node : spec.coordinators) {
     if (engine_notes::is_mixed(spec)) nodes[node.engine].push_back(node.id);
@@ -80,7 +82,7 @@ std::string engine_text(const cluster::ClusterSpec& spec, std::span<const extern
   }
   for (const auto& [engine, ids] : nodes)
     text += fmt::format("; {} on {}", line(engine), cluster::names(ids, spec.naming()));
-  return text + ")";
+  return text + (spec.workload.data_clients.empty() ? ")" : "; replication is kraftsim's model)");
 }
 
 std::string engine_release(const Side& side) {

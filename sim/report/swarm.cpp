@@ -20,6 +20,7 @@
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
+#include "sim/report/schema_inputs.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -208,6 +209,7 @@ void add_engine_keys(const SwarmFacts& facts, const SwarmResult& result, Json& j
   if (!facts.engine_program.empty()) json["engine_program"] = facts.engine_program;
   if (!facts.upgrade_from.empty()) json["upgrade_from"] = facts.upgrade_from;
   json["engine_error"] = result.engine_error ? Json(result.engine_error->what()) : Json();
+  if (!result.inputs.empty()) json["runs_varying_input"] = result.inputs;
   json["unexplained"] = result.unexplained();
   json["allow_known_bugs"] = result.allow_known_bugs;
   json["known_bugs"] = Json::array();
@@ -280,6 +282,7 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
   faults.row({"fault type", "runs"});
   for (const auto& [kind, runs] : result.faults) faults.row({kind, count_text(runs)});
   text += faults.text(2) + "\n";
+  text += schema_inputs_text(result.inputs);
   if (result.of_file) {
     text += file_notes_text(facts, result);
   } else if (result.coordination == scenario::Coordination::kKraft) {

@@ -11,6 +11,7 @@
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/kraft/metadata_disk.hpp"
 #include "sim/run/due.hpp"
+#include "sim/check/replication/replication_checker.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -60,7 +61,8 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   result_.began = world.now();
   // A process that is starting may exit once more.
   const Duration starts = 2 * (world.start_delay() + cluster::log_recovery_allowance(kraft(plane).spec()));
-  result_.bound = scenario.liveness->bound.value_or(check::liveness_bound(kraft(plane).spec()) + starts);
+  const Duration replication = check::isr_recovery_allowance(kraft(plane).spec());
+  result_.bound = scenario.liveness->bound.value_or(check::liveness_bound(kraft(plane).spec()) + starts + replication);
   std::vector<cluster::NodeId> all;
   std::vector<cluster::NodeId> brokers;
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
@@ -110,7 +112,9 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     // Whoever was asked to stop before it was healed has ended since: a service manager would start it.
     if (world.process(node) == world::ProcessState::kDown) world.start(node);
   }
-  if (liveness_->look(kraft(plane), judge.known_bugs())) {
+  has_control_plane_ = has_control_plane_ || liveness_->look(kraft(plane), judge.known_bugs());
+  const auto replication = has_control_plane_ ? judge.pending_replication(liveness_->core()) : std::nullopt;
+  if (has_control_plane_ && !replication) {
     result_.took = world.now() - result_.began;
     return;
   }
@@ -123,6 +127,10 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
   if (world.now() + kLookEvery <= result_.began + result_.bound) {
     schedule(world, world.now() + kLookEvery, Due::kLook, 0);
     return;
+  }
+  if (replication) {
+    judge.violated(*replication, plane);
+    return judge.end();
   }
   const auto candidates = check::candidates(kraft(plane), judge.committed());
   std::string why = why_incompatible(kraft(plane), liveness_->core(), candidates);

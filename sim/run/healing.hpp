@@ -37,6 +37,7 @@ class Healing {
  private:
   kraft::Boxed<check::Liveness> liveness_;  // once the core is healed
   LivenessResult result_;
+  bool has_control_plane_ = false;  // it has recovered, and only replication may be pending
   std::map<cluster::NodeId, Time> last_exit_;
 };
 

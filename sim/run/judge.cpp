@@ -12,6 +12,8 @@
 #include "sim/check/migration/checker.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/migration/cluster.hpp"
+#include "sim/check/engine_findings.hpp"
+#include "sim/check/replication/replication_checker.hpp"
 
 namespace kraftsim::scenario {
 
@@ -22,6 +24,7 @@ struct Judge::Promises {
   int quorum = 1;  // of a cluster that moves: a new one has a history of its own
   check::ClientHistory clients;
   check::DataPromises data;
+  check::ReplicationChecker replication;
   std::vector<check::BrokenAssumption> broken_for_failed_event;
 
   /// Out of line, because the temporary checker needs a large stack frame.
@@ -40,7 +43,10 @@ void Judge::after_event(const cluster::ControlPlane& plane, const world::Happeni
     return !broken;
   };
   if (judges()) {
-    holds(promises_->kraft.after_event(static_cast<const kraft_host::KraftCluster&>(plane), happening));
+    const auto& cluster = static_cast<const kraft_host::KraftCluster&>(plane);
+    if (!holds(promises_->kraft.after_event(cluster, happening))) return;
+    if (!cluster.engine_findings().empty() && !holds(check::check_engine_findings(cluster, known_bugs()))) return;
+    if (spec_->kafka_replication) holds(promises_->replication.after_event(cluster.replica_updates(), committed()));
   } else if (spec_->coordination == cluster::Coordination::kMigration) {
     const auto& cluster = static_cast<const migration::MigrationCluster&>(plane);
     if (std::exchange(promises_->quorum, cluster.quorums()) != cluster.quorums()) promises_->restart_kraft();
@@ -58,6 +64,10 @@ void Judge::after_event(const cluster::ControlPlane& plane, const world::Happeni
   } else {
     holds(promises_->ensemble.after_event(static_cast<const zookeeper::ZookeeperCluster&>(plane), happening));
   }
+}
+
+std::optional<check::Violation> Judge::pending_replication(const std::vector<cluster::NodeId>& healed) {
+  return promises_->replication.pending_recovery(healed);
 }
 
 void Judge::asked(const cluster::Operation& operation, Time now) {

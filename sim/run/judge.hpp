@@ -47,6 +47,8 @@ class Judge {
   /// Under KRaft, what was committed so far.
   [[nodiscard]] const check::CommittedHistory& committed() const;
   [[nodiscard]] check::KnownBugDetector& known_bugs();
+  /// See ReplicationChecker::pending_recovery. None with native replication.
+  [[nodiscard]] std::optional<check::Violation> pending_replication(const std::vector<cluster::NodeId>& healed);
   /// Fills in the verdict and what belongs to it; times as the world has them.
   void report(RunResult& result) const;
 

@@ -554,6 +554,7 @@ RunResult Run::result() const {
     result.engine_release = result.engine_builds.front().release;
     result.engine_log = kraft.engine_log();
     result.engine_steps = kraft.engine_steps();
+    if (schema_inputs_ != nullptr) *schema_inputs_ = kraft.schema_inputs();
   }
   for (external::LogLine& logged : result.engine_log) logged.at -= zero;
   for (check::KnownBugHit& hit : result.known_bugs) hit.first_at -= zero;
@@ -566,6 +567,7 @@ RunResult Run::result() const {
 RunResult Run::finish(const RunOptions& options) {
   std::uint64_t steps = 0;
   interrupted_ = false;
+  schema_inputs_ = options.schema_inputs;
   const std::uint64_t ask_mask = (cluster::uses_external_engine(*spec_) ? kAskEveryOnEngine : kAskEvery) - 1;
   while (step()) {
     if ((++steps & ask_mask) != 0 || !options.keep_going) continue;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include <map>
 
 #include "sim/check/known_bug_hit.hpp"
 #include "sim/check/marker.hpp"
@@ -33,6 +34,8 @@ struct RunOptions {
   bool verdict_only = false;
   /// If set, `run` shares the warm-up with variants of the scenario. That changes only RunResult::wall.
   WarmUpCache* warm_ups = nullptr;
+  /// Receives the inputs of Kafka's schemas, and whether the run has varied each.
+  std::map<std::string, bool>* schema_inputs = nullptr;
 };
 
 struct ExpectationResult {

@@ -86,7 +86,7 @@ class Run {
   void continue_as(const Scenario& variant);
   /// The run continues as if its scenario had this duration, which must not have passed.
   void set_duration(Duration duration);
-  /// Goes on to the end; what came of it. Of `options` only `keep_going` counts.
+  /// Goes on to the end; what came of it. Of `options` only `keep_going` and `schema_inputs` count.
   RunResult finish(const RunOptions& options);
   /// Keeps a trace from now on, and gives away what was kept.
   void trace() { plane_->world().trace().enable(); }
@@ -173,6 +173,7 @@ class Run {
   Plane plane_;
   measure::Recorder recorder_;
   Judge judge_;
+  std::map<std::string, bool>* schema_inputs_ = nullptr;  // that of `finish`
   Strokes strokes_;
   Pauses pauses_;
   ClientLoad load_;

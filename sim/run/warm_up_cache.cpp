@@ -22,7 +22,7 @@ bool allows_shared_warm_up(const RunOptions& options) {
   const auto& [shuffle_ties, trace, log_dirs, keep_going,  // do not affect the state of a run
                engine_log,                                 // an external engine is never copied
                verdict_only,                               // part of the key
-               warm_ups] = options;
+               warm_ups, schema_inputs] = options;
   return !shuffle_ties && !trace;
 }
 

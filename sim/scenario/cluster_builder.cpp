@@ -216,6 +216,12 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
     spec.brokers.push_back(node("brokers", coordination, KeyRole::kBroker, number));
   }
   exceptions(spec);
+  spec.kafka_replication =
+      coordination == Coordination::kKraft && parse_engine(scenario_.text("engine")) == cluster::Engine::kKafkaFull;
+  if (spec.kafka_replication) {
+    for (NodeSpec& each : spec.coordinators) each.engine = cluster::Engine::kKafka;
+    for (NodeSpec& each : spec.brokers) each.engine = cluster::Engine::kKafka;
+  }
   spec.combined = kraft && cluster_.boolean("combined");
   share_files(spec);
   releases(spec);
@@ -435,6 +441,7 @@ std::vector<cluster::AdministrationLoad> ClusterBuilder::administration() const 
                                  : requests == "acls"  ? Requests::kAcls
                                  : requests == "fuzz"  ? Requests::kFuzz
                                  : requests == "limits" ? Requests::kLimits
+                                 : requests == "schema" ? Requests::kSchema
                                                        : Requests::kAll});
   }
   return loads;

@@ -13,6 +13,7 @@
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_support.hpp"
 #include "sim/scenario/versions.hpp"
+#include "sim/scenario/replication_checks.hpp"
 
 namespace kraftsim::scenario {
 namespace engine_checks {
@@ -164,6 +165,21 @@ ObjectView where_named(const ObjectView& root, const std::string& release) {
   return root;
 }
 
+void check_full_engine(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
+  for (const std::string& release : spec.engine_releases) {
+    if (const auto refusal = replication_refuses_release(release)) {
+      where_named(root, release).wrong(problems, "kafka", *refusal);
+    }
+  }
+  for (const auto& [target, view] : node_entries(root)) {
+    if (!view.has("engine") || parse_engine(view.text("engine")) == cluster::Engine::kKafka) continue;
+    view.wrong(problems, "engine",
+               fmt::format(R"(expected Kafka's code on every node of engine "kafka-full", got "{}")",
+                           view.text("engine")));
+  }
+  check_kafka_replication(root, spec, problems);
+}
+
 void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
   if (spec.raft_paper) {
     root.wrong(problems, "raft_paper",
@@ -176,6 +192,7 @@ void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& pr
   }
   if (const auto refusal = engine_refuses_quorum(spec)) root.wrong(problems, "kafka", *refusal);
   check_metadata_version(root, spec, problems);
+  if (spec.kafka_replication) check_full_engine(root, spec, problems);
   const std::string newest =
       external::full_release(std::ranges::max(spec.engine_releases, {}, external::release_numbers));
   for (const auto& [target, view] : node_entries(root)) {
@@ -212,6 +229,7 @@ std::vector<ObjectView::Item> engine_keys(const ObjectView& root) {
 
 void check_engines(const ObjectView& root, const Scenario& scenario, bool lists_kraft, Problems& problems) {
   engine_checks::check_node_roles(root, problems);
+  check_schema_requests(root, scenario, problems);
   const std::vector<ObjectView::Item> keys = engine_keys(root);
   if (keys.empty()) return;
   if (engine_checks::runs_in(scenario, Coordination::kMigration)) {

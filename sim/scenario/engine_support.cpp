@@ -78,6 +78,12 @@ std::optional<std::string> engine_refuses_release(std::string_view release) {
                      fmt::join(external::kReleases, ", "), release);
 }
 
+std::optional<std::string> replication_refuses_release(std::string_view release) {
+  if (external::runs_server_classes(external::full_release(release))) return std::nullopt;
+  return fmt::format(R"(expected Kafka {} or later on engine "kafka-full", got {})", external::kFirstWithServerClasses,
+                     release);
+}
+
 std::optional<std::string> engine_refuses_key(cluster::Engine engine, std::string_view release, std::string_view key,
                                               std::int64_t value) {
   using namespace engine_limits;

@@ -16,6 +16,8 @@ namespace kraftsim::scenario {
 
 /// Why no engine can run this release.
 [[nodiscard]] std::optional<std::string> engine_refuses_release(std::string_view release);
+/// The same for the engine kafka-full, of a release that the other engines support.
+[[nodiscard]] std::optional<std::string> replication_refuses_release(std::string_view release);
 
 /// Why a controller on this engine cannot have this value of a configuration key. The native engine refuses none.
 [[nodiscard]] std::optional<std::string> engine_refuses_key(cluster::Engine engine, std::string_view release,

@@ -35,6 +35,12 @@ std::vector<std::string_view> coordinations() { return {"kraft", "zookeeper", "m
 
 std::vector<std::string_view> engines() { return {cluster::kEngineNames.begin(), cluster::kEngineNames.end()}; }
 
+std::vector<std::string_view> node_engines() {
+  std::vector<std::string_view> names = engines();
+  std::erase(names, line(cluster::Engine::kKafkaFull));
+  return names;
+}
+
 /// Those that a duration or a count can bound.
 std::vector<std::string_view> metric_names() {
   std::vector<std::string_view> names;
@@ -133,7 +139,8 @@ ObjectType scenario() {
           {.name = "engine", .kind = Kind::kChoice, .choices = engines(), .fallback = "native",
            .what = "The KRaft implementation that the controllers run (kraft only). native: kraftsim's own; kafka: "
                    "Apache Kafka's Raft client and QuorumController, of the release in `kafka`; kafka-raft: Kafka's "
-                   "Raft client under kraftsim's controller. Brokers are native unless `nodes` specifies an engine."},
+                   "Raft client under kraftsim's controller. With these, brokers are native unless `nodes` specifies an "
+                   "engine. kafka-full: kafka on every node, and brokers replicate with Kafka's code (4.1 and later)."},
           {.name = "profile", .fallback = "lan",
            .what = "Profile of latencies and service times: profiles/<name>.json next to the scenario, or a built-in "
                    "profile."},
@@ -343,7 +350,7 @@ ObjectType node() {
           {.name = "config", .kind = Kind::kConfig, .what = "Configuration keys for the node's role."},
           disk(),
           service(),
-          {.name = "engine", .kind = Kind::kChoice, .choices = engines(),
+          {.name = "engine", .kind = Kind::kChoice, .choices = node_engines(),
            .what = "The engine of this node (kraft only). On a broker, kafka-raft is Kafka's Raft client, and kafka "
                    "adds its BrokerLifecycleManager. Overriding the scenario's `engine` with --engine or --set "
                    "discards this value."},
@@ -615,12 +622,14 @@ std::vector<ObjectType> workload_objects() {
                "active.",
        .fields = {{.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
                    .what = "Interval between operations. The seed determines each operation."},
-                  {.name = "requests", .kind = Kind::kChoice, .choices = {"all", "configs", "acls", "fuzz", "limits"},
-                   .fallback = "all",
+                  {.name = "requests", .kind = Kind::kChoice,
+                   .choices = {"all", "configs", "acls", "fuzz", "limits", "schema"}, .fallback = "all",
                    .what = "`configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' "
                            "defaults if there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in "
                            "KRaft mode, also quotas, credentials, delegation tokens, features, and the partitions and "
                            "replica assignments of created topics. A few of those requests are invalid, and fail. "
+                           "`schema` (engines kafka and kafka-full): requests and topic settings that are generated "
+                           "from the schemas of the running release, for the controller and for brokers. "
                            "`fuzz` (KRaft only, without producers): every controller API, often with stale or invalid "
                            "fields, for testing the controller. It reuses the topic names a to f, and registers three "
                            "brokers that have no process. `limits`: the same, but some requests have a number at "

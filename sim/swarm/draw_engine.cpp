@@ -23,6 +23,7 @@
 #include "sim/swarm/draw_quorum.hpp"
 #include "sim/swarm/drawn_faults.hpp"
 #include "sim/swarm/fault_generator.hpp"
+#include "sim/swarm/draw_replication.hpp"
 
 namespace kraftsim::scenario {
 namespace engine_scenario {
@@ -210,6 +211,7 @@ Document draw_engine_scenario(std::uint64_t seed, SwarmEngine engine, std::strin
   const std::string first = upgrade_from.empty()
                                 ? std::string(release)
                                 : external::full_name(upgrade_from[dice.rng().below(upgrade_from.size())]);
+  if (engine == SwarmEngine::kKafkaFull) return draw_replication_scenario(seed, first, std::string(release));
   Document document = engine_scenario::Generator(seed, first, release).generate();
   if (engine == SwarmEngine::kMixed) {
     engine_scenario::mix_engines(seed, release, document);

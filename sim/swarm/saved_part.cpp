@@ -39,6 +39,7 @@ std::string part_text(const SwarmPart& part) {
       {"first", part.positions.first}, {"end", part.positions.end}, {"last_seed", result.last},
       {"held", result.held},           {"events", result.events},   {"simulated_ns", result.simulated.count()},
       {"digest", result.digest},       {"faults", result.faults},   {"failures", Document::array()}};
+  if (!result.inputs.empty()) json["inputs"] = result.inputs;
   for (const char* name : {"markers", "passed_with_loss", "inconclusive", "not_modelled", "known_bugs"}) {
     json[name] = Document::object();
   }
@@ -71,6 +72,7 @@ SwarmPart parse_part(std::string_view text) {
   result.simulated = Duration(json.at("simulated_ns").get<std::int64_t>());
   json.at("digest").get_to(result.digest);
   json.at("faults").get_to(result.faults);
+  if (json.contains("inputs")) json.at("inputs").get_to(result.inputs);
   for (const Document& failure : json.at("failures")) result.failures.push_back(parse_failure(failure));
   result.violated = result.failures.size();
   for (std::size_t i = 0; i < check::kMarkers; ++i) {

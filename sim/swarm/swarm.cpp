@@ -43,6 +43,7 @@ void describe_engine(const Scenario& scenario, SwarmResult& result) {
     result.engine = all_run(cluster::Engine::kKafka)       ? SwarmEngine::kKafka
                     : all_run(cluster::Engine::kKafkaRaft) ? SwarmEngine::kKafkaRaft
                                                            : SwarmEngine::kMixed;
+    if (spec.kafka_replication) result.engine = SwarmEngine::kKafkaFull;
     result.release = external::full_release(spec.release);
   }
 }
@@ -102,6 +103,7 @@ void SwarmResult::append(const SwarmResult& later) {
   for (const auto& [name, bug] : later.known_bugs) known_bugs[name].affects_safety |= bug.affects_safety;
   for (const auto& [loss, count] : later.passed_with_loss) passed_with_loss[loss] += count;
   for (const auto& [kind, count] : later.faults) faults[kind] += count;
+  for (const auto& [input, count] : later.inputs) inputs[input] += count;
   for (std::size_t i = 0; i < check::kMarkers; ++i) markers[i] += later.markers[i];
 }
 
@@ -198,6 +200,8 @@ std::optional<SwarmResult> run_swarm_seed(std::uint64_t seed, const SwarmOptions
   const Document document = swarm_scenario(seed, options);
   bool stopped = false;
   RunOptions run_options;
+  std::map<std::string, bool> inputs;
+  run_options.schema_inputs = &inputs;
   constexpr std::uint64_t kSeedsPerTimeline = 10;
   run_options.verdict_only = !of_file && options.property == nullptr && seed % kSeedsPerTimeline != 0;
   run_options.keep_going = [&](std::uint64_t, Time) {
@@ -210,7 +214,9 @@ std::optional<SwarmResult> run_swarm_seed(std::uint64_t seed, const SwarmOptions
   if (!of_file) check_timeline(run);
   if (!of_file) exempt_epoch_lockout(run);
   if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->apply(document, run);
-  return result_of(seed, document, run, options);
+  SwarmResult result = result_of(seed, document, run, options);
+  result.inputs.insert(inputs.begin(), inputs.end());
+  return result;
 }
 
 SwarmResult swarm(const SeedList& seeds, int jobs, const SwarmOptions& options,

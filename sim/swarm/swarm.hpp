@@ -72,6 +72,7 @@ struct SwarmResult {
   std::map<InconclusiveReason, Alike> inconclusive;
   std::map<std::string, std::uint64_t> faults;        // runs by kind of fault they had
   check::MarkerCounts markers{};                      // runs that met each
+  std::map<std::string, std::uint64_t> inputs{};      // runs that varied each input of Kafka's schemas, also if none did
   std::vector<SwarmFailure> failures;                 // by seed
   std::map<std::string, SwarmKnownBug> known_bugs{};  // by name
   bool of_file = false;                               // the cluster was given, and only its faults were generated

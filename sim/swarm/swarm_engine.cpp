@@ -6,18 +6,19 @@
 #include <algorithm>
 
 #include "sim/external/releases.hpp"
+#include "sim/scenario/engine_support.hpp"
 
 namespace kraftsim::scenario {
 
 std::optional<std::string> swarm_usage_error(cluster::Coordination coordination, SwarmEngine engine,
                                              std::string_view release, std::span<const std::string> upgrade_from) {
-  if (!upgrade_from.empty() && engine != SwarmEngine::kKafka && engine != SwarmEngine::kKafkaRaft) {
-    return fmt::format("upgrades from given releases require the engine kafka or kafka-raft, got '{}'", line(engine));
+  if (!upgrade_from.empty() && (engine == SwarmEngine::kNative || engine == SwarmEngine::kMixed)) {
+    return fmt::format("upgrades from given releases require the engine kafka, kafka-raft or kafka-full, got '{}'", line(engine));
   }
   if (engine == SwarmEngine::kNative) {
     if (release.empty()) return std::nullopt;
-    return "a native swarm always simulates the newest release; a Kafka release requires the engine kafka, kafka-raft "
-           "or mixed";
+    return "a native swarm always simulates the newest release; a Kafka release requires the engine kafka, kafka-raft, "
+           "kafka-full or mixed";
   }
   if (coordination != cluster::Coordination::kKraft) {
     return fmt::format("the engine '{}' requires the metadata mode kraft, got '{}'", line(engine), line(coordination));
@@ -28,13 +29,14 @@ std::optional<std::string> swarm_usage_error(cluster::Coordination coordination,
   }
   for (const std::string& from : upgrade_from) {
     const std::string full = external::full_name(from);
+    if (auto refusal = replication_refuses_release(from); refusal && engine == SwarmEngine::kKafkaFull) return refusal;
     if (from.empty() || std::ranges::count(external::kReleases, full) == 0 || full == external::full_name(release) ||
         external::release_numbers(full) > external::release_numbers(external::full_release(release))) {
       return fmt::format("expected a release to upgrade from that is {} or later and before {}, got '{}'",
                          external::kReleases.front(), external::full_name(release), from);
     }
   }
-  return std::nullopt;
+  return engine == SwarmEngine::kKafkaFull ? replication_refuses_release(release) : std::nullopt;
 }
 
 }  // namespace kraftsim::scenario

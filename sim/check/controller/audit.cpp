@@ -37,7 +37,8 @@ constexpr Card kDecisionsMatchModel{
     .name = "DecisionsMatchModel",
     .promise =
         "Kafka's controller writes the same records and responses as kraftsim's, apart from their known "
-        "differences. Applies from Kafka 4.1 and metadata.version 3.7-IV2 on, if every controller is Kafka's.",
+        "differences. Applies from Kafka 4.1 and metadata.version 3.7-IV2 on, if every controller is Kafka's and no "
+        "request is generated from Kafka's schemas.",
     .source = "docs/differences.md",
     .kind = kDelta,
     .assumptions = assumes::kIntactFiles};
@@ -115,7 +116,8 @@ ControllerAudit::ControllerAudit(const kraft_host::KraftCluster& cluster) {
   const bool all_run_kafka =
       std::ranges::count(controllers, cluster::Engine::kKafka, &cluster::NodeSpec::engine) == std::ssize(controllers);
   constexpr std::int16_t kOldestModelled = 17;  // 3.7-IV2; the native controller writes no older records
-  has_model_ = all_run_kafka && cluster.upgrades().initial_metadata_version >= kOldestModelled;
+  // The model knows neither the settings of each release nor a topic policy.
+  has_model_ = all_run_kafka && !cluster.spec().workload.uses_schemas() && cluster.upgrades().initial_metadata_version >= kOldestModelled;
 }
 
 ControllerAudit::Term ControllerAudit::begin_term(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,

@@ -36,6 +36,9 @@ std::optional<KnownBugId> signature(const std::string& fault, const api::Image& 
       kraft::differential::has_padded_min_isr(before)) {
     return KnownBugId::kPaddedMinIsr;
   }
+  if (is_thrown("Exception", "(at ReplicationControlManager.maybeCheckCreateTopicPolicy")) {
+    return KnownBugId::kPolicyFailureDeposesController;
+  }
   if (is_thrown("is not assigned to this partition", "PartitionChangeBuilder.") && lists_removed_replica(before)) {
     return KnownBugId::kRemovedReplicaInElr;
   }

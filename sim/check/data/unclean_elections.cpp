@@ -23,6 +23,7 @@ std::span<const kraft_host::Host> kraft_hosts(const cluster::ControlPlane& plane
 
 /// Reads the nodes' present settings, because a restart can change them.
 bool allows_unclean_elections(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+  if (spec.workload.uses_schemas()) return true;
   for (const cluster::OperatorAction& action : spec.workload.actions) {
     const auto setting = action.config.find(keys::kUncleanLeaderElectionEnable.name);
     const bool enables = setting != action.config.end() && setting->second == "true";

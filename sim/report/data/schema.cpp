@@ -81,7 +81,7 @@ Json impact() {
 /// Adds the keys that only the results of a Kafka engine have.
 Json with_engine(Json schema, Json known_bug) {
   Json& properties = schema["properties"];
-  properties["engine"] = {{"enum", Json::array({"kafka", "kafka-raft", "mixed"})},
+  properties["engine"] = {{"enum", Json::array({"kafka", "kafka-raft", "kafka-full", "mixed"})},
                           {"description", "absent if every controller is native, like the keys that follow"}};
   properties["engine_release"] = text();
   properties["controller_engines"] = {{"type", "object"}, {"additionalProperties", {{"enum", cluster::kEngineNames}}}};

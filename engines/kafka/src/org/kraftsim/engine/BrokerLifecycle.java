@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -30,13 +31,14 @@ final class BrokerLifecycle {
   private final LifecycleManager manager;
   private final SteppedEventQueue queue;
   private final ControllerChannel channel;
+  private final Optional<Replication> replication;
   private long appliedOffset = -1;
   private boolean hasFailedDirectory;
   private boolean directoryTimedOut;
 
   /** Handles the operation BrokerStart. Returns null, without any effect, if the jars lack the manager. */
   static BrokerLifecycle start(
-      NodeConfig node, NodeClock clock, Effects effects, KafkaRaftClient<?> raft, FieldReader in) {
+      NodeConfig node, NodeClock clock, Effects effects, KafkaRaftClient<?> raft, Optional<Replication> replication, FieldReader in) {
     Map<String, String> settings = in.settings();
     long previousEpoch = in.i64();
     List<Uuid> directories = in.list(in::uuid);
@@ -47,15 +49,17 @@ final class BrokerLifecycle {
     AbstractConfig config = ServerClasses.config(node.id(), given);
     long retryTimeoutMs = Long.parseLong(settings.get("kraftsim.channel.timeout.ms"));
     ControllerChannel channel = new ControllerChannel(clock, effects, raft, config, retryTimeoutMs, versions);
-    BrokerLifecycle lifecycle = new BrokerLifecycle(clock, effects, settings, config, directories, channel);
+    BrokerLifecycle lifecycle = new BrokerLifecycle(clock, effects, settings, config, directories, channel, replication);
     OptionalLong previous = previousEpoch < 0 ? OptionalLong.empty() : OptionalLong.of(previousEpoch);
+    if (replication.isPresent()) previous = replication.get().previousEpoch();
     lifecycle.manager.start(lifecycle::appliedOffset, channel, node.clusterId(), new ListenerCollection(), previous);
     lifecycle.reportState(channel.runWith(lifecycle.queue));
     return lifecycle;
   }
 
   private BrokerLifecycle(NodeClock clock, Effects effects, Map<String, String> settings, AbstractConfig config,
-      List<Uuid> directories, ControllerChannel channel) {
+      List<Uuid> directories, ControllerChannel channel, Optional<Replication> replication) {
+    this.replication = replication;
     this.clock = clock;
     this.effects = effects;
     this.settings = settings;
@@ -75,7 +79,10 @@ final class BrokerLifecycle {
       }
       case RESPONSE, TIMEOUT -> throw new HostException("expected ChannelEvent, got the broker event " + event);
       case LOGS_LOADED -> manager.call("setReadyToUnfence");
-      case CONTROLLED_SHUTDOWN -> manager.call("beginControlledShutdown");
+      case CONTROLLED_SHUTDOWN -> {
+        replication.ifPresent(Replication::beginControlledShutdown);
+        manager.call("beginControlledShutdown");
+      }
       case SHUTDOWN -> manager.call("beginShutdown");
       case DIRECTORY_FAILED -> {
         hasFailedDirectory = true;
@@ -114,7 +121,7 @@ final class BrokerLifecycle {
   }
 
   private long appliedOffset() {
-    return appliedOffset;
+    return Math.min(appliedOffset, replication.map(Replication::publishedOffset).orElse(appliedOffset));
   }
 
   private BrokerState state() {
@@ -124,6 +131,7 @@ final class BrokerLifecycle {
   private void reportState(long nextEvent) {
     BrokerState state = state();
     long epoch = (Long) manager.call("brokerEpoch");
+    replication.ifPresent(replicas -> replicas.onRegistered(epoch));
     long wakeAt = Math.min(nextEvent, channel.wakeAt());
     effects.begin(Effect.BROKER_STATE).i8(state.value()).i64(epoch).bool(directoryTimedOut).i64(wakeAt).end();
     directoryTimedOut = false;

@@ -61,6 +61,11 @@ public final class ControllerChannel {
     onRequest = observer;
   }
 
+  /** Whether a request is queued or in flight. */
+  public boolean hasRequest() {
+    return pending != null;
+  }
+
   /** Whether the last request has received a response without errors. */
   boolean hasSucceeded() {
     return pending == null && succeeded;
@@ -86,7 +91,8 @@ public final class ControllerChannel {
     return stopped ? NodeClock.NEVER : network.wakeAt();
   }
 
-  private void runThread() {
+  /** Runs the thread until it waits. */
+  public void runThread() {
     for (int iteration = 0; wakeAt() <= clock.nanoseconds(); iteration++) {
       if (iteration == MAX_ITERATIONS) throw new IllegalStateException("the channel to the controller never waits");
       network.resume();

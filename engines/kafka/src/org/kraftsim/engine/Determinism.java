@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 
-final class Determinism {
+public final class Determinism {
   private static final String ADVICE = "; start the engine with its jvm.options on a supported JDK";
 
+  private static Object unsafe;
   private static Random entropy;
 
   private Determinism() {}
 
   static void install() {
+    unsafe = findUnsafe();
     // The JDK draws the iteration order of Set.of, Set.copyOf and Map.of from the clock when it starts.
     overwrite("java.util.ImmutableCollections", "SALT32L", "putLong", 0L);
     overwrite("java.util.ImmutableCollections", "REVERSE", "putBoolean", true);
@@ -30,18 +33,35 @@ final class Determinism {
     entropy = source;
   }
 
-  /** Replaces a static final field of the JDK, which reflection alone cannot do. */
-  private static void overwrite(String className, String fieldName, String setter, Object value) {
+  /** Replaces a static final field, which reflection alone cannot do. */
+  public static void overwrite(String className, String fieldName, String setter, Object value) {
     try {
       Field constant = Class.forName(className).getDeclaredField(fieldName);
-      Class<?> valueType = constant.getType().isPrimitive() ? constant.getType() : Object.class;
-      Class<?> type = Class.forName("jdk.internal.misc.Unsafe");
-      Object unsafe = type.getMethod("getUnsafe").invoke(null);
-      Object base = type.getMethod("staticFieldBase", Field.class).invoke(unsafe, constant);
-      Object offset = type.getMethod("staticFieldOffset", Field.class).invoke(unsafe, constant);
-      type.getMethod(setter, Object.class, long.class, valueType).invoke(unsafe, base, offset, value);
+      unsafe(setter, unsafe("staticFieldBase", constant), unsafe("staticFieldOffset", constant), value);
     } catch (ReflectiveOperationException e) {
       throw new HostException("cannot set " + className + "." + fieldName + ADVICE, e);
+    }
+  }
+
+  /** Determines this thread's next draw from ThreadLocalRandom, whose increment depends on the thread's ID. */
+  @SuppressWarnings("deprecation") // JDK 17 lacks Thread.threadId
+  public static void seedThreadLocalRandom() {
+    ThreadLocalRandom.current();
+    Thread thread = Thread.currentThread();
+    Object offset = unsafe("objectFieldOffset", Thread.class, "threadLocalRandomSeed");
+    unsafe("putLong", thread, offset, entropy.nextLong() - 2 * thread.getId());
+  }
+
+  /** Calls a method of the JDK's internal Unsafe. Of several overloads it calls the one with the most parameters. */
+  public static Object unsafe(String method, Object... arguments) {
+    return Reflection.call(unsafe, method, arguments);
+  }
+
+  private static Object findUnsafe() {
+    try {
+      return Class.forName("jdk.internal.misc.Unsafe").getMethod("getUnsafe").invoke(null);
+    } catch (ReflectiveOperationException e) {
+      throw new HostException("cannot set the JDK's sources of randomness" + ADVICE, e);
     }
   }
 

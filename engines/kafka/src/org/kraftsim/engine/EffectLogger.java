@@ -1,6 +1,7 @@
 // An SLF4J logger that turns Kafka's log lines into Log effects.
 package org.kraftsim.engine;
 
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MarkerIgnoringBase;
@@ -18,6 +19,7 @@ public final class EffectLogger extends MarkerIgnoringBase {
   private static Effects effects;
   private static Thread engineThread;
   private static int maxLevel;
+  private static BiConsumer<String, Throwable> errorObserver;
 
   public EffectLogger(String name) {
     this.name = name;
@@ -26,6 +28,16 @@ public final class EffectLogger extends MarkerIgnoringBase {
   static void attach(Effects destination) {
     effects = destination;
     engineThread = Thread.currentThread();
+  }
+
+  /** To be called by a thread when it takes its turn as the engine's only running thread. */
+  public static void followCurrentThread() {
+    engineThread = Thread.currentThread();
+  }
+
+  /** The observer receives every error, whatever the log level. Null removes it. */
+  public static void observeErrors(BiConsumer<String, Throwable> observer) {
+    errorObserver = observer;
   }
 
   static void setLevel(int level) {
@@ -44,7 +56,7 @@ public final class EffectLogger extends MarkerIgnoringBase {
   }
 
   private static boolean enabled(int level) {
-    return level <= maxLevel && Thread.currentThread() == engineThread;
+    return (level <= maxLevel || (level == ERROR && errorObserver != null)) && Thread.currentThread() == engineThread;
   }
 
   private void format(int level, String format, Object... arguments) {
@@ -55,6 +67,8 @@ public final class EffectLogger extends MarkerIgnoringBase {
 
   private void write(int level, String message, Throwable error) {
     if (!enabled(level)) return;
+    if (level == ERROR && errorObserver != null) errorObserver.accept(message, error);
+    if (level > maxLevel) return;
     String text =
         Faults.withoutAddresses(error == null ? String.valueOf(message) : message + "\n" + Faults.stackTrace(error));
     effects.begin(Effect.LOG).i8(level).string(name).string(text).end();

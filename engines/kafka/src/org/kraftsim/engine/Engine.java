@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
+import org.kraftsim.engine.schema.Inputs;
 
 final class Engine {
   private static final short PROTOCOL_VERSION = 1;
 
   private final Effects effects;
+  private final String replicationObstacle = Replication.obstacle();
   private final Map<Integer, Node<?>> nodes = new TreeMap<>();
 
   Engine(Effects effects) {
@@ -33,6 +35,7 @@ final class Engine {
       return;
     }
     if (operation == Operation.START) discard(id);
+    if (operation == Operation.REPLICATION_STOP && !nodes.containsKey(id)) return; // a fault has halted it
     EffectLogger.setLevel(logLevel);
     try {
       if (operation == Operation.START) {
@@ -51,22 +54,23 @@ final class Engine {
     }
     HostException.rethrowIfAny();
     String fault = Faults.take();
-    if (fault != null) {
-      effects.begin(Effect.FAULT).string(fault).end();
-      discard(id);
-    }
+    if (fault != null) effects.begin(Effect.FAULT).string(fault).end();
+    if (fault != null || operation == Operation.REPLICATION_STOP) discard(id);
   }
 
   /** Answers with the engine's protocol version whatever the simulator's is, so that it can report a mismatch. */
   private void hello(FieldReader in) {
     in.i16();
     for (int id : List.copyOf(nodes.keySet())) discard(id);
+    Inputs.reset();
     String release = AppInfoParser.getVersion();
     List<ApiVersion> apis = SupportedVersions.apis();
     effects.begin(Effect.HELLO).i16(PROTOCOL_VERSION).string(release).i32(apis.size());
     for (ApiVersion api : apis) effects.i16(api.apiKey()).i16(api.minVersion()).i16(api.maxVersion());
     boolean negotiatesVersions = true;
-    effects.bool(negotiatesVersions).bool(ServerClasses.areAvailable()).end();
+    boolean generatesRequests = true;
+    effects.bool(negotiatesVersions).bool(ServerClasses.areAvailable()).bool(generatesRequests);
+    effects.string(replicationObstacle).end();
   }
 
   /** A discarded node has crashed, so nothing that it does while it closes may reach the simulator. */

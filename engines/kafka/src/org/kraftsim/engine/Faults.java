@@ -103,7 +103,8 @@ public final class Faults {
     return false;
   }
 
-  private static String kafkaFrames(Throwable error) {
+  /** " (at Class.method, ...)", or an empty string. */
+  public static String kafkaFrames(Throwable error) {
     String frames = Arrays.stream(error.getStackTrace())
                         .filter(Faults::isInKafka)
                         .limit(MAX_FRAMES)

@@ -11,34 +11,34 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
-final class FieldReader {
+public final class FieldReader {
   private final ByteBuffer in;
 
   FieldReader(ByteBuffer in) {
     this.in = in;
   }
 
-  boolean bool() {
+  public boolean bool() {
     return i8() != 0;
   }
 
-  byte i8() {
+  public byte i8() {
     return require(Byte.BYTES).get();
   }
 
-  short i16() {
+  public short i16() {
     return require(Short.BYTES).getShort();
   }
 
-  int i32() {
+  public int i32() {
     return require(Integer.BYTES).getInt();
   }
 
-  long i64() {
+  public long i64() {
     return require(Long.BYTES).getLong();
   }
 
-  Uuid uuid() {
+  public Uuid uuid() {
     return new Uuid(i64(), i64());
   }
 
@@ -47,32 +47,32 @@ final class FieldReader {
   }
 
   /** Reads a length or the size of a list. Every element takes at least one byte. */
-  int count() {
+  public int count() {
     int count = i32();
     require(count);
     return count;
   }
 
   /** Returns a view of the request, not a copy. */
-  ByteBuffer bytes() {
+  public ByteBuffer bytes() {
     int length = count();
     ByteBuffer bytes = in.slice(in.position(), length);
     in.position(in.position() + length);
     return bytes;
   }
 
-  String string() {
+  public String string() {
     return StandardCharsets.UTF_8.decode(bytes()).toString();
   }
 
-  <T> List<T> list(Supplier<T> element) {
+  public <T> List<T> list(Supplier<T> element) {
     int count = count();
     List<T> elements = new ArrayList<>(count);
     while (elements.size() < count) elements.add(element.get());
     return elements;
   }
 
-  Map<String, String> settings() {
+  public Map<String, String> settings() {
     Map<String, String> settings = new TreeMap<>();
     for (int count = count(); count > 0; count--) settings.put(string(), string());
     return settings;

@@ -1,5 +1,5 @@
 // One incarnation of a node: Kafka's Raft client, the parts that surround it, and optionally Kafka's controller or
-// a broker's lifecycle manager.
+// a broker's lifecycle manager and replicas.
 package org.kraftsim.engine;
 
 import java.net.InetSocketAddress;
@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -48,6 +49,7 @@ class Node<T> {
   private QuorumDescription description;
   private KafkaLog log;
   private BrokerLifecycle lifecycle;
+  private Optional<Replication> replication = Optional.empty();
 
   private Node(NodeConfig config, RecordSerde<T> serde, long now, Effects effects) {
     this.config = config;
@@ -65,6 +67,7 @@ class Node<T> {
 
   static Node<?> create(NodeConfig config, long now, Effects effects) {
     if (config.runsController()) return new WithController(config, now, effects);
+    if (config.replicates()) return new Node<>(config, MetadataRecordSerde.INSTANCE, now, effects);
     return new Node<>(config, new OpaqueSerde(), now, effects);
   }
 
@@ -86,7 +89,7 @@ class Node<T> {
     apis = new RaftApis(client, clock, effects, reporter, upgrades);
     description = new QuorumDescription(client, reporter, clock);
     ClientInitializer.initialize(client, staticVoters(), quorumState, new Metrics(clock));
-    onInitialized(config, clock, effects, client);
+    onInitialized();
     loop.reportState(client, effects);
   }
 
@@ -96,7 +99,13 @@ class Node<T> {
     switch (operation) {
       case CONTROLLER_REQUEST -> controller().request(in.i64(), in.i64(), in.bytes());
       case CONTROLLER_POLL -> controller().poll(in.i64(), in.i32(), in.i64());
-      case BROKER_START -> lifecycle = BrokerLifecycle.start(config, clock, effects, client, in);
+      case BROKER_START -> lifecycle = BrokerLifecycle.start(config, clock, effects, client, replication, in);
+      case REPLICATION_START -> replication = Optional.of(Replication.start(context(), in));
+      case REPLICATION_EVENT -> replication.orElseThrow().handle(in);
+      case REPLICATION_STOP -> {
+        if (in.bool()) replication.ifPresent(Replication::shutDown);
+      }
+      case GENERATE -> controller().generate(in);
       case BROKER_EVENT -> lifecycle.handle(in);
       case CHANNEL_EVENT -> onChannelEvent(in.i64(), in.i32(), in.bytes());
       case RESEED -> streams.reseed(in.i64());
@@ -107,13 +116,20 @@ class Node<T> {
   /** Releases the log's files. Event queues have no threads, and the controller's metrics are in no registry. */
   final void close() {
     try {
+      replication.ifPresent(Replication::kill);
       if (log != null) log.close();
     } catch (Exception e) {
       throw new HostException("cannot close the log of node " + config.id(), e);
     }
   }
 
-  void onInitialized(NodeConfig config, NodeClock clock, Effects effects, KafkaRaftClient<T> client) {}
+  void onInitialized() {}
+
+  /** Only of a node whose Raft client parses metadata records. */
+  @SuppressWarnings("unchecked")
+  final NodeContext context() {
+    return new NodeContext(config, clock, effects, streams, (KafkaRaftClient<ApiMessageAndVersion>) client);
+  }
 
   NodeController controller() {
     throw new HostException("node " + config.id() + " does not run a controller");
@@ -228,9 +244,8 @@ class Node<T> {
     }
 
     @Override
-    void onInitialized(
-        NodeConfig config, NodeClock clock, Effects effects, KafkaRaftClient<ApiMessageAndVersion> client) {
-      controller = new KafkaController(new NodeContext(config, clock, effects, streams, client));
+    void onInitialized() {
+      controller = new KafkaController(context());
     }
 
     @Override

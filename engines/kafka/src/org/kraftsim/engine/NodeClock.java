@@ -33,7 +33,7 @@ public final class NodeClock implements Time {
   }
 
   /** The sum of all backward steps. Adding it to the clock gives a time that never decreases. */
-  long setBackNanos() {
+  public long setBackNanos() {
     return setBackNanos;
   }
 
@@ -68,7 +68,7 @@ public final class NodeClock implements Time {
    * Returns the end of a wait that begins now, or NEVER. It is not rounded to a millisecond: voters whose timers expire
    * in the same millisecond would wake up together and split their votes far more often than real ones.
    */
-  long afterMs(long delayMs) {
+  public long afterMs(long delayMs) {
     long now = nanoseconds();
     return delayMs >= (NEVER - now) / NANOS_PER_MS ? NEVER : now + delayMs * NANOS_PER_MS;
   }

@@ -25,6 +25,15 @@ public record NodeConfig(int id, long seed, String clusterId, Uuid directoryId, 
     return "broker".equals(settings.get("process.roles"));
   }
 
+  boolean replicates() {
+    return settings.containsKey("kraftsim.replication");
+  }
+
+  /** Is present, and the same on all nodes, if the run generates requests from Kafka's schemas. */
+  public Optional<Long> schemaSeed() {
+    return Optional.ofNullable(settings.get("kraftsim.schema.seed")).map(Long::valueOf);
+  }
+
   /**
    * The settings to give to Kafka. The system property {@code kraftsim.override.KEY} replaces the value of a key without
    * the knowledge of the simulator and its checks.
@@ -34,7 +43,7 @@ public record NodeConfig(int id, long seed, String clusterId, Uuid directoryId, 
         id, seed, clusterId, directoryId, runsController, withOverrides(settings), staticVoters, bootstrapServers);
   }
 
-  static Map<String, String> withOverrides(Map<String, String> settings) {
+  public static Map<String, String> withOverrides(Map<String, String> settings) {
     Map<String, String> all = new TreeMap<>(settings);
     for (String name : System.getProperties().stringPropertyNames()) {
       if (name.startsWith(OVERRIDE_PREFIX)) all.put(name.substring(OVERRIDE_PREFIX.length()), System.getProperty(name));

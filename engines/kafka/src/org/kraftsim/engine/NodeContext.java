@@ -1,4 +1,4 @@
-// The parts of a node that its controller is built from.
+// The parts of a node that its controller or its replicas are built from.
 package org.kraftsim.engine;
 
 import org.apache.kafka.raft.KafkaRaftClient;

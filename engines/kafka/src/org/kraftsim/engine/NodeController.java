@@ -14,6 +14,9 @@ public interface NodeController {
   /** Handles the operation ChannelEvent. The response must end with ControllerState. */
   void onChannelEvent(int peer, ByteBuffer response);
 
+  /** Handles the operation Generate. */
+  void generate(FieldReader in);
+
   /** Returns false, without a response, if the jars lack Kafka's ControllerApis. */
   boolean answerApiVersions(InboundRequest request);
 

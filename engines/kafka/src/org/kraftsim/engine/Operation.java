@@ -20,7 +20,11 @@ enum Operation {
   RESEED,
   CONVERT,
   VERSIONED_RESPONSE,
-  CHANNEL_EVENT;
+  CHANNEL_EVENT,
+  REPLICATION_START,
+  REPLICATION_EVENT,
+  REPLICATION_STOP,
+  GENERATE;
 
   private static final Operation[] ALL = values();
 

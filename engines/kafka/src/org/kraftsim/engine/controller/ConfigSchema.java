@@ -1,5 +1,5 @@
 // The topic settings that the controller knows, with their types, defaults and ranges.
-// Kafka defines them in LogConfig, which is not among the engine's jars.
+// Kafka defines them in LogConfig, which is not among the engine's jars before 4.1.
 package org.kraftsim.engine.controller;
 
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
@@ -14,10 +14,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 
-final class ConfigSchema {
+public final class ConfigSchema {
   private static final long DAY_MS = 24 * 60 * 60 * 1000L;
 
-  static final ConfigDef TOPIC = topicSettings();
+  public static final ConfigDef TOPIC = topicSettings();
   static final KafkaConfigSchema SCHEMA =
       new KafkaConfigSchema(Map.of(ConfigResource.Type.TOPIC, TOPIC, ConfigResource.Type.BROKER, electionSettings()),
           ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);

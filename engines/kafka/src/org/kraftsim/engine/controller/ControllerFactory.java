@@ -5,12 +5,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.controller.ConfigurationValidator;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
+import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.metadata.placement.ReplicaPlacer;
 import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
@@ -18,12 +22,15 @@ import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.kraftsim.engine.Faults;
 import org.kraftsim.engine.HostException;
 import org.kraftsim.engine.Interceptor;
 import org.kraftsim.engine.NodeConfig;
 import org.kraftsim.engine.RandomStreams;
 import org.kraftsim.engine.Reflection;
+import org.kraftsim.engine.ServerClasses;
+import org.kraftsim.engine.schema.RequestGenerator;
 
 final class ControllerFactory {
   private static final String ELR_FEATURE = "eligible.leader.replicas.version";
@@ -52,6 +59,7 @@ final class ControllerFactory {
     builder.setStaticConfig(new HashMap<>(config.settings()));
     builder.setConfigSchema(ConfigSchema.SCHEMA);
     builder.setConfigurationValidator(new ConfigValidator());
+    config.schemaSeed().ifPresent(seed -> prepareForSchemas(builder, seed));
     builder.setDelegationTokenCache(tokens.cache());
     builder.setDelegationTokenSecretKey(DelegationTokens.SECRET_KEY);
     setIntervals(builder);
@@ -63,6 +71,24 @@ final class ControllerFactory {
     } catch (Exception e) {
       throw new HostException("cannot build Kafka's QuorumController", e);
     }
+  }
+
+  /** Generated settings need Kafka's own validation. One run in eight also has a topic policy that can fail. */
+  private void prepareForSchemas(QuorumController.Builder builder, long seed) {
+    if (RequestGenerator.choiceOfRun(seed, "create.topic.policy.class.name", 8) == 0) {
+      builder.setCreateTopicPolicy(Optional.of(Interceptor.wrap(CreateTopicPolicy.class, null, call -> {
+        int settings = call.<CreateTopicPolicy.RequestMetadata>argument(0).configs().size();
+        if (settings == 2) throw new PolicyViolationException("the policy rejects this topic");
+        if (settings == 3) throw new IllegalStateException("the policy has failed");
+        return null;
+      })));
+    }
+    if (!ServerClasses.areAvailable()) return;
+    Class<?> server = Reflection.requireClass("kafka.server.KafkaRaftServer");
+    builder.setConfigSchema((KafkaConfigSchema) Reflection.invoke(Reflection.findMethod(server, "configSchema"), null));
+    Class<?> validator = ServerClasses.named("org.apache.kafka.server", "ControllerConfigurationValidator");
+    builder.setConfigurationValidator(
+        (ConfigurationValidator) Reflection.construct(validator, ServerClasses.config(config.id(), Map.of())));
   }
 
   int heartbeatIntervalMs() {

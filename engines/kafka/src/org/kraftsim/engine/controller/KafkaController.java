@@ -4,16 +4,24 @@ package org.kraftsim.engine.controller;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.kraftsim.engine.Effect;
 import org.kraftsim.engine.Effects;
+import org.kraftsim.engine.FieldReader;
 import org.kraftsim.engine.InboundRequest;
+import org.kraftsim.engine.NodeConfig;
 import org.kraftsim.engine.NodeContext;
 import org.kraftsim.engine.NodeController;
 import org.kraftsim.engine.ServerClasses;
 import org.kraftsim.engine.SteppedEventQueue;
+import org.kraftsim.engine.schema.Inputs;
+import org.kraftsim.engine.schema.RequestGenerator;
+import org.kraftsim.engine.schema.Vocabulary;
 
 public final class KafkaController implements NodeController {
   private final Effects effects;
@@ -29,6 +37,8 @@ public final class KafkaController implements NodeController {
   private final ServerApis apis; // null if the jars lack the server
   private final Registration registration; // null if the jars lack the server, or if controllers do not register
   private final ImageLoader loader;
+  private final MetricChecks metrics;
+  private final NodeConfig config;
   private long wakeAt = Long.MAX_VALUE;
 
   public KafkaController(NodeContext node) {
@@ -44,6 +54,9 @@ public final class KafkaController implements NodeController {
     apis = hasServer ? new ServerApis(node, controller, clock, factory.heartbeatIntervalMs(), faults) : null;
     registration = hasServer ? node.config().incarnationId().map(id -> new Registration(node, id)).orElse(null) : null;
     List<MetadataPublisher> publishers = new ArrayList<>();
+    config = node.config();
+    metrics = new MetricChecks(effects, faults);
+    publishers.add(metrics);
     if (apis != null) publishers.add(apis.publisher());
     if (registration != null) publishers.add(registration.publisher());
     loader = new ImageLoader(node, faults, publishers);
@@ -71,6 +84,17 @@ public final class KafkaController implements NodeController {
     raft.deliver(epoch, committedEnd);
     runQueue();
     reportState();
+  }
+
+  @Override
+  public void generate(FieldReader in) {
+    Random random = new Random(in.i64());
+    Map<ApiKeys, Short> versions = new TreeMap<>();
+    for (int left = in.count(); left > 0; left--) versions.put(ApiKeys.forId(in.i16()), in.i16());
+    Vocabulary vocabulary = new Vocabulary(random, metrics.image(), Vocabulary.NO_LOGS);
+    ByteBuffer request = new RequestGenerator(config.schemaSeed().orElseThrow(), vocabulary).forController(versions);
+    Inputs.report(effects);
+    effects.begin(Effect.GENERATED).bytes(request).end();
   }
 
   @Override

@@ -1,0 +1,95 @@
+// One replica of a broker, whose changes are reported to the simulator.
+package org.kraftsim.engine.replication;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import kafka.cluster.Partition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.storage.internals.log.UnifiedLog;
+import org.kraftsim.engine.Effect;
+import org.kraftsim.engine.Effects;
+
+/** Exists for as long as Kafka has the same log for the partition. */
+final class ObservedReplica {
+  /** In the order of their codes in the effect Replica. */
+  enum Change { LOADED, CREATED, CHANGED, REMOVED }
+
+  final Partition partition;
+  final ObservedLog stored;
+  final UnifiedLog log;
+  private final BrokerParts parts;
+  private final int index;
+  private final Uuid topicId;
+  private final LagChecks lag;
+  private int leader;
+  private int epoch;
+  private long highWatermark;
+  private Errors fetchError = Errors.NONE;
+
+  /** {@code index} is its place among the partitions that clients use, or -1. */
+  ObservedReplica(BrokerParts parts, TopicDisk disk, Partition partition, int index) {
+    this.parts = parts;
+    this.partition = partition;
+    this.index = index;
+    log = partition.log().get();
+    topicId = log.topicId().orElse(Uuid.ZERO_UUID);
+    stored = new ObservedLog(parts, disk, log);
+    lag = new LagChecks(parts, this);
+  }
+
+  int leader() {
+    return partition.leaderReplicaIdOpt().isEmpty() ? -1 : (Integer) partition.leaderReplicaIdOpt().get();
+  }
+
+  Collection<Integer> isr() {
+    return Wiring.elements(partition.inSyncReplicaIds());
+  }
+
+  boolean isUnderMinIsr() {
+    int replicas = parts.registration(log.topicPartition()).replicas.length;
+    return partition.isLeader() && isr().size() < Math.min(log.config().minInSyncReplicas, replicas);
+  }
+
+  void observe() throws IOException {
+    boolean hasNewRole = leader() != leader || partition.getLeaderEpoch() != epoch;
+    if (hasNewRole) lag.reset();
+    if (hasNewRole || log.highWatermark() != highWatermark || stored.hasChanged()) report(Change.CHANGED);
+    if (leader == parts.id) lag.check();
+  }
+
+  void report(Change change) throws IOException {
+    boolean exists = change != Change.REMOVED;
+    long kept = exists ? stored.refresh(change == Change.LOADED) : 0;
+    leader = exists ? leader() : -1;
+    epoch = partition.getLeaderEpoch();
+    highWatermark = log.highWatermark();
+    if (exists && (highWatermark < log.logStartOffset() || highWatermark > log.logEndOffset())) {
+      stored.malformed("its high watermark " + highWatermark + " is outside of its offsets");
+    }
+    Collection<ObservedLog.Stored> added = exists ? stored.from(kept) : List.of();
+    int[] replicas = exists ? parts.registration(log.topicPartition()).replicas : new int[0];
+
+    Effects out = parts.effects.begin(Effect.REPLICA).i32(index).i8(change.ordinal());
+    out.uuid(topicId).i32(partition.partitionId()).string(log.topicPartition().toString()).i32(leader).i32(epoch);
+    out.i64(log.logStartOffset()).i64(highWatermark).i64(log.logEndOffset()).i64(stored.deletable()).i64(kept);
+    out.i32(added.size());
+    added.forEach(batch -> out.i64(batch.base()).i64(batch.end()).i32(batch.epoch()).i32(batch.checksum()));
+    out.i32(replicas.length);
+    for (int replica : replicas) out.i32(replica);
+    out.end();
+  }
+
+  /** An error that repeats is reported once. No backoff follows a fenced epoch. */
+  void onFetched(Errors error) {
+    boolean isNew = error != fetchError && error != Errors.NONE && error != Errors.FENCED_LEADER_EPOCH;
+    fetchError = error;
+    if (isNew) reportFetchProblem(leader, error);
+  }
+
+  /** Without an error, the peer is a follower that lags. */
+  void reportFetchProblem(int peer, Errors error) {
+    if (index >= 0) parts.effects.begin(Effect.FETCH_PROBLEM).i32(index).i32(peer).i16(error.code()).end();
+  }
+}

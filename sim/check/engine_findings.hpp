@@ -1,0 +1,20 @@
+// The invariants that an engine evaluates, because they compare the objects of one of its processes.
+// The engine reports a violation by the name of its invariant.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "sim/check/card.hpp"
+#include "sim/check/known_bugs/detector.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
+
+namespace kraftsim::check {
+
+[[nodiscard]] std::vector<Card> engine_invariants();
+
+/// The first finding of the last event after which the run cannot continue.
+[[nodiscard]] std::optional<Violation> check_engine_findings(const kraft_host::KraftCluster& cluster,
+                                                             KnownBugDetector& detector);
+
+}  // namespace kraftsim::check

@@ -1,0 +1,168 @@
+// Each batch of a replica is compared with the committed one once, unless the replica truncates it.
+#include "sim/check/replication/partition_history.hpp"
+
+#include <algorithm>
+
+#include "sim/check/failure.hpp"
+
+namespace kraftsim::check {
+
+using kraft_host::ReplicaUpdate;
+using kraft_host::StoredBatch;
+
+void PartitionHistory::replay(const kraft::records::PartitionRecord& record) {
+  assigned_.assign(record.replicas.begin(), record.replicas.end());
+  isr_.assign(record.isr.begin(), record.isr.end());
+  leader_ = record.leader;
+  epoch_ = record.leader_epoch;
+}
+
+void PartitionHistory::replay(const kraft::records::PartitionChangeRecord& record) {
+  const auto replace = [](std::vector<kraft::NodeId>& nodes, const auto& changed) {
+    if (changed) nodes.assign(changed->begin(), changed->end());
+  };
+  replace(assigned_, record.replicas);
+  replace(isr_, record.isr);
+  replace(elr_, record.eligible_leader_replicas);
+  if (record.leader_recovery_state >= 0) is_recovering_ = record.leader_recovery_state == 1;
+  if (record.leader == kraft::records::kNoLeaderChange) return;
+  leader_ = record.leader;
+  epoch_ += 1;
+  if (is_recovering_ && leader_ != kraft::records::kNoLeader) unclean_epoch_ = epoch_;
+}
+
+std::optional<Violation> PartitionHistory::apply(const ReplicaUpdate& update, const BrokerConditions& brokers) {
+  using Kind = ReplicaUpdate::Kind;
+  Replica& replica = replicas_[update.broker];
+  switch (update.kind) {
+    case Kind::kLoaded:
+    case Kind::kCreated:
+    case Kind::kChanged: return change(update, brokers);
+    case Kind::kOpened: return lead(update.broker, brokers);
+    case Kind::kRemoved: replica = {}; break;
+    case Kind::kStopped: replica.position.leader = kraft::records::kNoLeader; break;
+    case Kind::kLostWrites: replica.has_lost_writes = true; break;
+    case Kind::kWiped: replica = {.has_lost_writes = true}; break;
+  }
+  return std::nullopt;
+}
+
+Broken PartitionHistory::dropped_records(const ReplicaUpdate& update, const Replica& before) const {
+  const auto& was = before.position;
+  const auto& now = update.position;
+  if (now.start > deletable_) {
+    return failure("starts at ", now.start, ", but only the records before ", deletable_, " may be deleted");
+  }
+  if (update.kind == ReplicaUpdate::Kind::kLoaded && now.end != was.end && !before.has_lost_writes) {
+    return failure("ended at ", was.end, " before its restart, and ends at ", now.end);
+  }
+  if (was.leader != update.broker || now.leader != update.broker) return {};
+  if (update.kept < was.end) return failure("is the leader, but was truncated from ", was.end, " to ", update.kept);
+  if (now.high_watermark >= was.high_watermark) return {};
+  return failure("is the leader, but its high watermark fell from ", was.high_watermark, " to ", now.high_watermark);
+}
+
+std::optional<Violation> PartitionHistory::change(const ReplicaUpdate& update, const BrokerConditions& brokers) {
+  name_ = update.name;
+  deletable_ = std::max(deletable_, update.deletable);
+  Replica& replica = replicas_[update.broker];
+  if (const Broken reason = dropped_records(update, replica)) {
+    return violation_of(kRetained, *failure(name_, " on n", update.broker, " ", *reason));
+  }
+  const auto& now = update.position;
+  const bool has_advanced =
+      update.kind == ReplicaUpdate::Kind::kChanged && now.high_watermark > replica.position.high_watermark;
+  auto& batches = replica.batches;
+  while (!batches.empty() && batches.back().end > update.kept) batches.pop_back();
+  batches.insert(batches.end(), update.appended.begin(), update.appended.end());
+  while (!batches.empty() && batches.front().end <= now.start) batches.pop_front();
+  replica.verified = std::min(replica.verified, update.kept);
+  replica.position = now;
+
+  if (now.leader == update.broker) return lead(update.broker, brokers);
+  if (!has_advanced || unclean_epoch_ || now.epoch < first_epoch_) return std::nullopt;
+  if (now.high_watermark <= high_watermark_) return check_agreement(update.broker, replica);
+  return violation_of(kAgree, *failure(name_, " on n", update.broker, " has the high watermark ", now.high_watermark,
+                                       ", but its leaders have committed only up to ", high_watermark_));
+}
+
+const StoredBatch* PartitionHistory::first_missing(Replica& replica) const {
+  const kraft::Offset from = std::max(replica.verified, replica.position.start);
+  for (auto batch = std::ranges::upper_bound(committed_, from, {}, &StoredBatch::end); batch != committed_.end();
+       ++batch) {
+    const auto own = std::ranges::lower_bound(replica.batches, batch->base, {}, &StoredBatch::base);
+    if (own == replica.batches.end() || *own != *batch) return &*batch;
+    replica.verified = batch->end;
+  }
+  return nullptr;
+}
+
+std::optional<Violation> PartitionHistory::check_agreement(kraft::NodeId broker, Replica& replica) const {
+  const StoredBatch* const missing = first_missing(replica);
+  const auto& position = replica.position;
+  if (missing == nullptr || std::max(missing->base, position.start) >= position.high_watermark) return std::nullopt;
+  return violation_of(kAgree, *failure(name_, " on n", broker, " has the high watermark ", position.high_watermark,
+                                       ", but other records than the committed ones of leader epoch ", missing->epoch,
+                                       " at offset ", missing->base));
+}
+
+/// Without ELR, the controller keeps the last member in the ISR whatever has happened to its disk.
+bool PartitionHistory::permits_loss_by(kraft::NodeId broker, const BrokerConditions& brokers) {
+  return !brokers.has_elr && isr_ == std::vector{broker} && replicas_[broker].has_lost_writes;
+}
+
+std::optional<Violation> PartitionHistory::lead(kraft::NodeId broker, const BrokerConditions& brokers) {
+  Replica& replica = replicas_[broker];
+  const auto& position = replica.position;
+  if (position.leader != broker || !brokers.open.contains(broker)) return std::nullopt;
+  if (position.epoch < unclean_epoch_.value_or(first_epoch_)) return std::nullopt;
+  if (unclean_epoch_ || permits_loss_by(broker, brokers)) {
+    unclean_epoch_.reset();
+    first_epoch_ = position.epoch;
+    committed_.clear();
+    high_watermark_ = kraft::Offset(0);
+    replica.has_lost_writes = false;
+    for (auto& [id, each] : replicas_) each.verified = kraft::Offset(0);
+  }
+  if (auto violation = check_agreement(broker, replica)) return violation;
+  auto batch = std::ranges::upper_bound(replica.batches, high_watermark_, {}, &StoredBatch::end);
+  for (; batch != replica.batches.end() && batch->end <= position.high_watermark; ++batch) committed_.push_back(*batch);
+  high_watermark_ = std::max(high_watermark_, position.high_watermark);
+  return std::nullopt;
+}
+
+std::optional<Violation> PartitionHistory::check_in_sync(const BrokerConditions& brokers) {
+  if (unclean_epoch_) return std::nullopt;
+  for (const auto* members : {&isr_, &elr_}) {
+    for (const kraft::NodeId member : *members) {
+      const bool is_assigned = std::ranges::count(assigned_, member) > 0;
+      if (!is_assigned || brokers.unreported_loss.contains(member) || permits_loss_by(member, brokers)) continue;
+      Replica& replica = replicas_[member];
+      if (const StoredBatch* const missing = first_missing(replica)) {
+        return violation_of(kInSync, *failure("n", member, " is in the ", members == &isr_ ? "ISR" : "ELR", " of ", name_,
+                                              ", but lacks the committed records of leader epoch ", missing->epoch,
+                                              " at offset ", missing->base, "; its log ends at ", replica.position.end));
+      }
+      replica.has_lost_writes = false;
+    }
+  }
+  return std::nullopt;
+}
+
+Broken PartitionHistory::pending_recovery(const std::vector<kraft::NodeId>& healed) {
+  const auto is_healed = [&](kraft::NodeId broker) { return std::ranges::count(healed, broker) > 0; };
+  if (!std::ranges::all_of(assigned_, is_healed)) return {};
+  if (leader_ == kraft::records::kNoLeader) return failure(name_, " has no leader");
+  const kraft::Offset end = replicas_[leader_].position.end;
+  recovery_target_ = std::min(end, recovery_target_.value_or(end));
+  for (const kraft::NodeId broker : assigned_) {
+    if (std::ranges::count(isr_, broker) == 0) return failure("n", broker, " is not in the ISR of ", name_);
+    const auto& position = replicas_[broker].position;
+    if (position.epoch == epoch_ && position.high_watermark >= *recovery_target_) continue;
+    return failure(name_, " on n", broker, " has the high watermark ", position.high_watermark, " in leader epoch ",
+                   position.epoch, ", expected ", *recovery_target_, " in epoch ", epoch_);
+  }
+  return {};
+}
+
+}  // namespace kraftsim::check

@@ -1,0 +1,97 @@
+// The committed records of one partition, and the logs of its replicas.
+// A record is committed when a leader that accepts connections has it below its high watermark.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/records/record.hpp"
+#include "sim/check/card.hpp"
+#include "sim/kraft/replication/replica_update.hpp"
+
+namespace kraftsim::check {
+
+/// What the invariants of every partition need to know about the brokers.
+struct BrokerConditions {
+  std::set<kraft::NodeId> open{};  // accept connections
+  /// These have lost writes and have not been unfenced since, so the controller may not know.
+  std::set<kraft::NodeId> unreported_loss{};
+  bool has_elr = false;
+};
+
+/// An election that Kafka permits to lose records replaces the committed records with those of the new leader. From
+/// then on, replicas in earlier leader epochs are not compared with them.
+class PartitionHistory {
+ public:
+  static constexpr Card kInSync{
+      .name = "InSyncReplicasAreComplete",
+      .promise =
+          "Every member of the ISR and the ELR has all committed records, until an election is unclean or, without "
+          "ELR, the last member loses unsynced writes.",
+      .source = "KIP-497; KIP-903; KIP-966",
+      .kind = kBasic,
+      .assumptions = assumes::kConsensus};
+  static constexpr Card kAgree{.name = "ReplicasAgree",
+                               .promise = "Below its high watermark, a replica has exactly the committed records.",
+                               .source = "KIP-101; KIP-279",
+                               .kind = kBasic,
+                               .assumptions = assumes::kConsensus};
+  static constexpr Card kRetained{
+      .name = "RecordsAreRetained",
+      .promise =
+          "A replica drops records only by truncation as a follower, DeleteRecords, retention or the loss of unsynced "
+          "writes. A leader's high watermark does not fall.",
+      .source = "KIP-107; KIP-207",
+      .kind = kDelta,
+      .assumptions = assumes::kConsensus};
+
+  void replay(const kraft::records::PartitionRecord& record);
+  void replay(const kraft::records::PartitionChangeRecord& record);
+  void clear_elr() { elr_.clear(); }
+
+  /// `update` concerns one of its replicas or a whole broker.
+  [[nodiscard]] std::optional<Violation> apply(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
+  [[nodiscard]] std::optional<Violation> check_in_sync(const BrokerConditions& brokers);
+
+  /// Why it has not recovered, if these healed nodes include all its replicas. To be called until there is no reason.
+  [[nodiscard]] Broken pending_recovery(const std::vector<kraft::NodeId>& healed);
+
+ private:
+  struct Replica {
+    kraft_host::ReplicaPosition position{};
+    std::deque<kraft_host::StoredBatch> batches{};  // those that end after its start
+    kraft::Offset verified{0};                      // it has the committed records before this offset
+    bool has_lost_writes = false;                   // and has not been complete in the ISR since
+  };
+
+  [[nodiscard]] std::optional<Violation> change(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
+  [[nodiscard]] Broken dropped_records(const kraft_host::ReplicaUpdate& update, const Replica& before) const;
+  /// The first committed batch that the replica lacks.
+  [[nodiscard]] const kraft_host::StoredBatch* first_missing(Replica& replica) const;
+  [[nodiscard]] std::optional<Violation> check_agreement(kraft::NodeId broker, Replica& replica) const;
+  [[nodiscard]] std::optional<Violation> lead(kraft::NodeId broker, const BrokerConditions& brokers);
+  [[nodiscard]] bool permits_loss_by(kraft::NodeId broker, const BrokerConditions& brokers);
+
+  std::string name_ = "a partition without a log";
+  // ---- from the metadata log ----
+  std::vector<kraft::NodeId> assigned_;
+  std::vector<kraft::NodeId> isr_;
+  std::vector<kraft::NodeId> elr_;
+  kraft::NodeId leader_{-1};
+  kraft::LeaderEpoch epoch_{0};
+  bool is_recovering_ = false;
+  std::optional<kraft::LeaderEpoch> unclean_epoch_;  // no leader has served since this election
+  // ---- from the replicas ----
+  std::map<kraft::NodeId, Replica> replicas_;
+  std::vector<kraft_host::StoredBatch> committed_;
+  kraft::Offset high_watermark_{0};
+  kraft::LeaderEpoch first_epoch_{0};  // in which `committed_` applies
+  kraft::Offset deletable_{0};
+  std::optional<kraft::Offset> recovery_target_;
+};
+
+}  // namespace kraftsim::check

@@ -1,0 +1,120 @@
+// The metadata are replayed from the committed log, which no broker can be ahead of.
+#include "sim/check/replication/replication_checker.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/data/config.hpp"
+
+namespace kraftsim::check {
+namespace replication_checker {
+namespace {
+
+constexpr Card kIsrRecovers{
+    .name = "IsrRecovers",
+    .promise =
+        "With Kafka's replication code, a partition whose replicas are all healed regains a leader and a full ISR, and "
+        "every replica learns that the leader's records are committed.",
+    .source = "Apache Kafka documentation, Replication",
+    .kind = PromiseKind::kLiveness,
+    .assumptions = assumes::kRecoverableQuorum};
+
+}  // namespace
+}  // namespace replication_checker
+
+std::vector<Card> replication_invariants() {
+  return {PartitionHistory::kInSync, PartitionHistory::kAgree, PartitionHistory::kRetained,
+          replication_checker::kIsrRecovers};
+}
+
+kraft::Duration isr_recovery_allowance(const cluster::ClusterSpec& spec) {
+  kraft::Duration longest{};
+  if (!spec.kafka_replication) return longest;
+  for (const cluster::NodeSpec& broker : spec.brokers) {
+    const data::ReplicaConfig config = data::replica_config(broker.config);
+    longest = std::max(longest, config.request_timeout + config.socket_timeout + 4 * config.fetch_backoff +
+                                    4 * config.fetch_wait_max + keys::kControllerSocketTimeout.duration(broker.config));
+  }
+  return longest;
+}
+
+std::optional<Violation> ReplicationChecker::after_event(std::span<const kraft_host::ReplicaUpdate> updates,
+                                                         const CommittedHistory& committed) {
+  std::set<Id> changed;
+  for (const auto& batch : committed.between(std::exchange(replayed_, committed.end()), committed.end())) {
+    const auto* const records = get_if<kraft::records::MetadataRecords>(&batch->records);
+    if (records == nullptr) continue;
+    for (const kraft::records::MetadataRecord& record : *records) replay(record, changed);
+  }
+  for (const kraft_host::ReplicaUpdate& update : updates) {
+    if (auto violation = apply(update, changed)) return violation;
+  }
+  for (const Id& id : changed) {
+    const auto partition = partitions_.find(id);
+    if (partition == partitions_.end()) continue;
+    if (auto violation = partition->second.check_in_sync(brokers_)) return violation;
+  }
+  return std::nullopt;
+}
+
+void ReplicationChecker::replay(const kraft::records::MetadataRecord& record, std::set<Id>& changed) {
+  namespace records = kraft::records;
+  if (const auto* const topic = get_if<records::TopicRecord>(&record)) {
+    topics_[topic->name] = topic->topic_id;
+  } else if (const auto* const created = get_if<records::PartitionRecord>(&record)) {
+    partitions_[{.topic_id = created->topic_id, .partition_id = created->partition_id}].replay(*created);
+  } else if (const auto* const change = get_if<records::PartitionChangeRecord>(&record)) {
+    const Id id{.topic_id = change->topic_id, .partition_id = change->partition_id};
+    partitions_[id].replay(*change);
+    changed.insert(id);
+  } else if (const auto* const removed = get_if<records::RemoveTopicRecord>(&record)) {
+    std::erase_if(partitions_, [&](const auto& entry) { return entry.first.topic_id == removed->topic_id; });
+  } else if (const auto* const cleared = get_if<records::ClearElrRecord>(&record)) {
+    for (auto& [id, partition] : partitions_) {
+      if (cleared->topic_name.empty() || topics_[cleared->topic_name] == id.topic_id) partition.clear_elr();
+    }
+  } else if (const auto* const feature = get_if<records::FeatureLevelRecord>(&record)) {
+    if (feature->name == keys::kEligibleLeaderReplicasVersion.name) brokers_.has_elr = feature->feature_level > 0;
+  }
+}
+
+std::optional<Violation> ReplicationChecker::apply(const kraft_host::ReplicaUpdate& update, std::set<Id>& changed) {
+  using Kind = kraft_host::ReplicaUpdate::Kind;
+  switch (update.kind) {
+    case Kind::kOpened:
+      brokers_.open.insert(update.broker);
+      brokers_.unreported_loss.erase(update.broker);
+      break;
+    case Kind::kStopped: brokers_.open.erase(update.broker); break;
+    case Kind::kLostWrites:
+    case Kind::kWiped: brokers_.unreported_loss.insert(update.broker); break;
+    default: {
+      const auto partition = partitions_.find(update.id);
+      changed.insert(update.id);
+      return partition == partitions_.end() ? std::nullopt : partition->second.apply(update, brokers_);
+    }
+  }
+  for (auto& [id, partition] : partitions_) {
+    changed.insert(id);
+    if (auto violation = partition.apply(update, brokers_)) return violation;
+  }
+  return std::nullopt;
+}
+
+std::optional<Violation> ReplicationChecker::pending_recovery(const std::vector<kraft::NodeId>& healed) {
+  if (!unrecovered_) {
+    unrecovered_.emplace();
+    for (const auto& [id, partition] : partitions_) unrecovered_->insert(id);
+  }
+  std::optional<Violation> first;
+  std::erase_if(*unrecovered_, [&](const Id& id) {
+    const auto partition = partitions_.find(id);
+    const Broken reason = partition == partitions_.end() ? Broken() : partition->second.pending_recovery(healed);
+    if (reason && !first) first = violation_of(replication_checker::kIsrRecovers, *reason);
+    return !reason;
+  });
+  return first;
+}
+
+}  // namespace kraftsim::check

@@ -1,0 +1,44 @@
+// Compares the topic logs of brokers that replicate with Kafka's code with each other and with the metadata log.
+// It covers every partition, whether or not clients use it.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/check/committed_history.hpp"
+#include "sim/check/replication/partition_history.hpp"
+#include "sim/cluster/spec.hpp"
+
+namespace kraftsim::check {
+
+[[nodiscard]] std::vector<Card> replication_invariants();
+
+/// The time in which replicas catch up once the control plane has recovered; 0 for native replication.
+[[nodiscard]] kraft::Duration isr_recovery_allowance(const cluster::ClusterSpec& spec);
+
+/// Has a history for each partition of the committed metadata. Replicas of deleted topics are ignored.
+class ReplicationChecker {
+ public:
+  [[nodiscard]] std::optional<Violation> after_event(std::span<const kraft_host::ReplicaUpdate> updates,
+                                                     const CommittedHistory& committed);
+
+  /// The violation of IsrRecovers if time were up. Each partition that exists at the first call must recover once.
+  [[nodiscard]] std::optional<Violation> pending_recovery(const std::vector<kraft::NodeId>& healed);
+
+ private:
+  using Id = kraft::metadata::TopicPartition;
+
+  void replay(const kraft::records::MetadataRecord& record, std::set<Id>& changed);
+  [[nodiscard]] std::optional<Violation> apply(const kraft_host::ReplicaUpdate& update, std::set<Id>& changed);
+
+  std::map<Id, PartitionHistory> partitions_;
+  std::map<std::string, kraft::TopicId> topics_;
+  BrokerConditions brokers_;
+  kraft::Offset replayed_{0};
+  std::optional<std::set<Id>> unrecovered_;
+};
+
+}  // namespace kraftsim::check
