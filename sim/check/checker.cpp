@@ -208,6 +208,7 @@ bool Checker::check_kafka_snapshot(const kraft_host::Host& host, const Step& ste
 [[gnu::noinline]] void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
   const auto& hosts = cluster.hosts();
   if (nodes_.empty()) controllers_ = ControllerAudit(cluster);
+  if (cluster.spec().workload.uses_schemas()) metadata_promises_.leave_configs_to_kafka();
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (i < nodes_.size()) {
       nodes_[i].disk_log = &hosts[i].disk.contents().log;

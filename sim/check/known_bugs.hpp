@@ -55,6 +55,9 @@ enum class KnownBugId : std::uint8_t {
   kAddedLeaderCountedAsUnclean,
   kPolicyFailureDeposesController,
   kFollowerStuckAfterDeletion,
+  kEmptyReplicaElected,
+  kHighWatermarkInsideBatch,
+  kTimestampNotFoundAfterDeletion,
 };
 
 enum class BugEvidence : std::uint8_t {

@@ -59,14 +59,14 @@ Document prepared(Document document, Duration settle) {
   return document;
 }
 
-/// The permanent crashes, starting with the busiest node, and then the other placements in order of time.
-void put_severe_first(std::vector<Placement>& placements, const Catalog& catalog) {
+/// The placements after rare events come first. Of equal rank, permanent crashes do, starting with the busiest node.
+void put_rare_first(std::vector<Placement>& placements, const Catalog& catalog) {
   std::vector<std::int64_t> permanent(catalog.candidates().size());  // placements by candidate
   for (const Placement& placement : placements) {
     if (catalog.of(placement).is_permanent()) ++permanent[placement.candidate];
   }
-  std::ranges::stable_sort(placements, std::greater(),
-                           [&](const Placement& each) { return permanent[each.candidate]; });
+  std::ranges::stable_sort(placements, {},
+                           [&](const Placement& each) { return std::pair(each.rank, -permanent[each.candidate]); });
 }
 
 }  // namespace
@@ -144,7 +144,7 @@ Instants Trunk::instants(Window window, scenario::Positions wanted) const {
     return find_instants(run, variant_->catalog(), window, wanted, *stepper_);
   Instants found = find_instants(run, variant_->catalog(), window, {0, UINT64_MAX}, *stepper_);
   std::vector<Placement>& placements = found.placements;
-  put_severe_first(placements, variant_->catalog());
+  put_rare_first(placements, variant_->catalog());
   placements.resize(std::min<std::uint64_t>(placements.size(), wanted.end));
   placements.erase(
       placements.begin(),

@@ -49,6 +49,8 @@ struct Placement {
   NodeId from{-1};  // of a link; kClientNode stands for all clients
   NodeId to{-1};
   std::optional<Duration> length{};  // in place of Candidate::lasts
+  /// Lower if it follows a rarer event more closely. Only set on the Kafka engine; see rarity.hpp.
+  std::uint64_t rank = 0;
 };
 
 class Catalog {

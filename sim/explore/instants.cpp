@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "core/base/digest.hpp"
+#include "sim/explore/rarity.hpp"
 
 namespace kraftsim::explore {
 namespace {
@@ -44,7 +45,10 @@ class Scout {
     Duration now = window_.from - kNextInstant;
     stepper.run_to(run_, now);
     messages_ = world_.messages_in_flight();
+    const bool is_ranked = cluster::uses_external_engine(catalog_.spec());
+    Rarity rarity;
     while (!run_.is_over() && !has_all_wanted()) {
+      if (is_ranked) rarity.observe(now, run_.plane().node_states(cluster::ControlPlane::Counts::kSkip));
       if (now + kNextInstant < window_.to) place_after_changes(now);
       now = next_instant(now);
       if (now >= window_.to) break;
@@ -56,6 +60,7 @@ class Scout {
       place_at_messages(Candidate::Trigger::kSend, now,
                         [&](const world::MessageInFlight& message) { return message.id > earlier; });
     }
+    if (is_ranked) rarity.rank(found_.placements);
     found_.ended_early = run_.is_over();
     return std::move(found_);
   }

@@ -17,6 +17,7 @@
 #include "sim/scenario/upgrade_checks.hpp"
 #include "sim/scenario/versions.hpp"
 #include "sim/zookeeper/service_costs.hpp"
+#include "sim/scenario/replica_assignment.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -236,6 +237,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   for (const ObjectView& topics : cluster_.objects("topics")) {
     spec.topics.push_back({topics.count("count"), topics.count("partitions"), topics.count("replication"),
                            topics.count("min_insync_replicas")});
+    spec.topics.back().replicas = read_assignment(topics, initial_brokers(), problems);
     std::vector<std::string> names = topics.texts("names");
     if (std::ssize(names) == spec.topics.back().count) spec.topics.back().names = std::move(names);
   }

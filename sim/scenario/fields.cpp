@@ -411,6 +411,9 @@ ObjectType topics() {
            .what = "Replication factor. Must not exceed the number of brokers."},
           {.name = "min_insync_replicas", .kind = Kind::kInteger, .fallback = "0", .min = 0, .max = kMostBrokers,
            .what = "Topic-level min.insync.replicas. 0 uses the brokers' value."},
+          {.name = "assignment",
+           .what = "The numbers of the brokers that hold each partition, with the preferred leader first, such as "
+                   "\"1:2,2:3\" (kafka-topics.sh --replica-assignment). By default the controller places the replicas."},
           topic_size_field(),
       }};
 }

@@ -24,6 +24,7 @@
 #include "sim/swarm/drawn_faults.hpp"
 #include "sim/swarm/fault_generator.hpp"
 #include "sim/swarm/draw_replication.hpp"
+#include "sim/swarm/known_triggers.hpp"
 
 namespace kraftsim::scenario {
 namespace engine_scenario {
@@ -39,6 +40,7 @@ class Generator {
       : seed_(seed), release_(release), target_(target), dice_(seed, "swarm engine") {}
 
   Document generate() {
+    const bool avoids_known_bugs = Dice(seed_, "swarm known triggers").chance(2, 3);
     for_controller_ = dice_.chance(1, 2);
     if (for_controller_) {
       voters_ = dice_.weighted<std::int64_t>({{3, 6}, {2, 1}, {1, 2}});
@@ -48,6 +50,7 @@ class Generator {
       brokers_ = dice_.weighted<std::int64_t>({{0, 5}, {1, 3}, {2, 2}});
       if (release_ != target_) brokers_ = std::max<std::int64_t>(brokers_, 1);  // it forwards the finalization
     }
+    if (avoids_known_bugs) voters_ = std::max<std::int64_t>(voters_, 2);
     timeout_ = milliseconds(dice_.weighted<std::int64_t>({{1'000, 4}, {1'400, 1}, {2'000, 1}}));
     const std::int64_t timeouts = dice_.weighted<std::int64_t>({{8, 2}, {12, 3}, {18, 1}});
     const Duration length = timeout_ * (release_ == target_ ? timeouts : timeouts + 2 * voters_);
@@ -74,6 +77,10 @@ class Generator {
     if (for_controller_) draw_controller_load(dice_, scenario);
     choose_broker_engines(document);
     if (for_controller_) vary_controller_load(Dice(seed_, "swarm controller load"), document);
+    if (avoids_known_bugs) avoid_known_triggers(scenario);
+    if (release_ != target_ && !for_controller_) {
+      document["workload"].push_back({{"clients", {{"producers", 1}, {"consumers", 1}, {"every", "100ms"}}}});
+    }
     if (release_ != target_) draw_engine_upgrade(Dice(seed_, "swarm upgrade"), scenario, release_, target_);
     sort_faults(document);
     return document;
@@ -179,6 +186,14 @@ class Generator {
   bool for_controller_ = false;
 };
 
+/// Half of the fuzzed scenarios get their requests from Kafka's schemas instead.
+void use_schemas(Dice dice, Document& document) {
+  for (Document& load : document["workload"]) {
+    const bool is_fuzzed = load.contains("administration") && load["administration"].contains("requests");
+    if (is_fuzzed && dice.chance(1, 2)) load["administration"]["requests"] = "schema";
+  }
+}
+
 /// Gives each controller an engine. At least one is native, and at least one runs Kafka's code.
 void mix_engines(std::uint64_t seed, std::string_view release, Document& document) {
   using cluster::Engine;
@@ -217,6 +232,7 @@ Document draw_engine_scenario(std::uint64_t seed, SwarmEngine engine, std::strin
     engine_scenario::mix_engines(seed, release, document);
   } else {
     document["engine"] = line(engine);
+    if (engine == SwarmEngine::kKafka) engine_scenario::use_schemas(Dice(seed, "swarm schemas"), document);
     // Controllers register only in a cluster with a given metadata.version.
     if (upgrade_from.empty() && dice.chance(1, 3)) {
       document["cluster"]["metadata_version"] = first.substr(0, first.rfind('.'));

@@ -13,7 +13,7 @@
 namespace kraftsim::scenario {
 
 /// A pure function of its arguments. `engine` is not native, and `release` is a full release such as "4.4.0".
-/// With the engines kafka and kafka-raft, a seed's scenarios differ only in the engine. If `upgrade_from` is
+/// With the engines kafka and kafka-raft, a seed's scenarios have the same cluster and faults. If `upgrade_from` is
 /// not empty, the cluster starts with one of those releases and is upgraded to `release`.
 [[nodiscard]] Document draw_engine_scenario(std::uint64_t seed, SwarmEngine engine, std::string_view release,
                                             std::span<const std::string> upgrade_from);

@@ -484,7 +484,7 @@ std::vector<Card> metadata_promises() {
 }
 
 std::optional<Violation> judge_metadata(const Image& before, const Written& written, const Image& after,
-                                        Awaited awaited, const Tolerates& tolerates) {
+                                        Awaited awaited, const Tolerates& tolerates, bool knows_configs) {
   const Partition none;
   PartitionFinder in_before(before);
   PartitionFinder in_after(after);
@@ -496,6 +496,8 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
       if (!id) {
         const Card* const violated = first_violated<kOfRecords>(record, before, after);
         if (violated == nullptr) continue;
+        const auto* const setting = get_if<ConfigRecord>(&record);
+        if (!knows_configs && setting != nullptr && !can_be_read(*setting, before, after)) continue;
         return violation_of(*violated, line(record));
       }
       const Partition* const now = in_after.find(*id);
@@ -523,7 +525,7 @@ std::optional<Violation> MetadataPromises::check(const Step& step, std::span<con
   for (const BatchRef& batch : fresh) {
     if (const auto* records = get_if<MetadataRecords>(&batch->records)) written.emplace_back(*records);
   }
-  return judge_metadata(*before, written, *judged_, awaited_, tolerates);
+  return judge_metadata(*before, written, *judged_, awaited_, tolerates, knows_configs_);
 }
 
 }  // namespace kraftsim::check

@@ -37,7 +37,7 @@ using Tolerates = std::function<bool(KnownBugId, Violation&)>;
 [[nodiscard]] std::optional<Violation> judge_metadata(const kraft::metadata::Image& before, const Written& written,
                                                       const kraft::metadata::Image& after,
                                                       Awaited awaited = Awaited::kAddedReplicas,
-                                                      const Tolerates& tolerates = {});
+                                                      const Tolerates& tolerates = {}, bool knows_configs = true);
 
 /// Of a cluster: to be asked whenever a node has applied more of the history than any before it.
 class MetadataPromises {
@@ -47,12 +47,15 @@ class MetadataPromises {
     if (node.awaits_added_only) awaited_ = std::max(awaited_, Awaited::kAddedReplicas);
     if (node.ignores_remaining_replicas) awaited_ = Awaited::kAddedReplicasOnly;
   }
+  /// The run uses topic settings of its Kafka release that kraftsim may not know.
+  void leave_configs_to_kafka() { knows_configs_ = false; }
   [[nodiscard]] std::optional<Violation> check(const Step& step, std::span<const kraft::records::BatchRef> fresh,
                                                const Tolerates& tolerates);
 
  private:
   kraft::Ref<kraft::metadata::Image> judged_{};  // what there was then
   Awaited awaited_ = Awaited::kAllReplicas;
+  bool knows_configs_ = true;
 };
 
 }  // namespace kraftsim::check

@@ -7,6 +7,15 @@
 
 namespace kraftsim::check {
 
+namespace partition_history {
+namespace {
+
+Finding finding(const Card& card, std::string detail) { return {.card = &card, .detail = std::move(detail)}; }
+
+}  // namespace
+}  // namespace partition_history
+
+using kraft::metadata::contains;
 using kraft_host::ReplicaUpdate;
 using kraft_host::StoredBatch;
 
@@ -24,6 +33,10 @@ void PartitionHistory::replay(const kraft::records::PartitionChangeRecord& recor
   replace(assigned_, record.replicas);
   replace(isr_, record.isr);
   replace(elr_, record.eligible_leader_replicas);
+  std::erase_if(removed_in_elr_, [&](kraft::NodeId id) { return id != record.leader && !contains(elr_, id); });
+  for (const kraft::NodeId member : elr_) {
+    if (!contains(assigned_, member)) removed_in_elr_.insert(member);
+  }
   if (record.leader_recovery_state >= 0) is_recovering_ = record.leader_recovery_state == 1;
   if (record.leader == kraft::records::kNoLeaderChange) return;
   leader_ = record.leader;
@@ -31,7 +44,7 @@ void PartitionHistory::replay(const kraft::records::PartitionChangeRecord& recor
   if (is_recovering_ && leader_ != kraft::records::kNoLeader) unclean_epoch_ = epoch_;
 }
 
-std::optional<Violation> PartitionHistory::apply(const ReplicaUpdate& update, const BrokerConditions& brokers) {
+std::optional<Finding> PartitionHistory::apply(const ReplicaUpdate& update, const BrokerConditions& brokers) {
   using Kind = ReplicaUpdate::Kind;
   Replica& replica = replicas_[update.broker];
   switch (update.kind) {
@@ -53,7 +66,7 @@ Broken PartitionHistory::dropped_records(const ReplicaUpdate& update, const Repl
   if (now.start > deletable_) {
     return failure("starts at ", now.start, ", but only the records before ", deletable_, " may be deleted");
   }
-  if (update.kind == ReplicaUpdate::Kind::kLoaded && now.end != was.end && !before.has_lost_writes) {
+  if (update.kind == ReplicaUpdate::Kind::kLoaded && !before.has_lost_writes && !before.batches.empty() && now.end < before.batches.back().end) {
     return failure("ended at ", was.end, " before its restart, and ends at ", now.end);
   }
   if (was.leader != update.broker || now.leader != update.broker) return {};
@@ -62,12 +75,12 @@ Broken PartitionHistory::dropped_records(const ReplicaUpdate& update, const Repl
   return failure("is the leader, but its high watermark fell from ", was.high_watermark, " to ", now.high_watermark);
 }
 
-std::optional<Violation> PartitionHistory::change(const ReplicaUpdate& update, const BrokerConditions& brokers) {
+std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, const BrokerConditions& brokers) {
   name_ = update.name;
   deletable_ = std::max(deletable_, update.deletable);
   Replica& replica = replicas_[update.broker];
   if (const Broken reason = dropped_records(update, replica)) {
-    return violation_of(kRetained, *failure(name_, " on n", update.broker, " ", *reason));
+    return partition_history::finding(kRetained, *failure(name_, " on n", update.broker, " ", *reason));
   }
   const auto& now = update.position;
   const bool has_advanced =
@@ -82,7 +95,7 @@ std::optional<Violation> PartitionHistory::change(const ReplicaUpdate& update, c
   if (now.leader == update.broker) return lead(update.broker, brokers);
   if (!has_advanced || unclean_epoch_ || now.epoch < first_epoch_) return std::nullopt;
   if (now.high_watermark <= high_watermark_) return check_agreement(update.broker, replica);
-  return violation_of(kAgree, *failure(name_, " on n", update.broker, " has the high watermark ", now.high_watermark,
+  return partition_history::finding(kAgree, *failure(name_, " on n", update.broker, " has the high watermark ", now.high_watermark,
                                        ", but its leaders have committed only up to ", high_watermark_));
 }
 
@@ -97,11 +110,11 @@ const StoredBatch* PartitionHistory::first_missing(Replica& replica) const {
   return nullptr;
 }
 
-std::optional<Violation> PartitionHistory::check_agreement(kraft::NodeId broker, Replica& replica) const {
+std::optional<Finding> PartitionHistory::check_agreement(kraft::NodeId broker, Replica& replica) const {
   const StoredBatch* const missing = first_missing(replica);
   const auto& position = replica.position;
   if (missing == nullptr || std::max(missing->base, position.start) >= position.high_watermark) return std::nullopt;
-  return violation_of(kAgree, *failure(name_, " on n", broker, " has the high watermark ", position.high_watermark,
+  return partition_history::finding(kAgree, *failure(name_, " on n", broker, " has the high watermark ", position.high_watermark,
                                        ", but other records than the committed ones of leader epoch ", missing->epoch,
                                        " at offset ", missing->base));
 }
@@ -111,7 +124,7 @@ bool PartitionHistory::permits_loss_by(kraft::NodeId broker, const BrokerConditi
   return !brokers.has_elr && isr_ == std::vector{broker} && replicas_[broker].has_lost_writes;
 }
 
-std::optional<Violation> PartitionHistory::lead(kraft::NodeId broker, const BrokerConditions& brokers) {
+std::optional<Finding> PartitionHistory::lead(kraft::NodeId broker, const BrokerConditions& brokers) {
   Replica& replica = replicas_[broker];
   const auto& position = replica.position;
   if (position.leader != broker || !brokers.open.contains(broker)) return std::nullopt;
@@ -131,17 +144,20 @@ std::optional<Violation> PartitionHistory::lead(kraft::NodeId broker, const Brok
   return std::nullopt;
 }
 
-std::optional<Violation> PartitionHistory::check_in_sync(const BrokerConditions& brokers) {
+std::optional<Finding> PartitionHistory::check_in_sync(const BrokerConditions& brokers) {
   if (unclean_epoch_) return std::nullopt;
   for (const auto* members : {&isr_, &elr_}) {
     for (const kraft::NodeId member : *members) {
-      const bool is_assigned = std::ranges::count(assigned_, member) > 0;
-      if (!is_assigned || brokers.unreported_loss.contains(member) || permits_loss_by(member, brokers)) continue;
+      const bool was_removed = removed_in_elr_.contains(member);
+      if (was_removed && members == &elr_) continue;  // that known bug does harm only if the member is elected
+      if ( brokers.unreported_loss.contains(member) || permits_loss_by(member, brokers)) continue;
       Replica& replica = replicas_[member];
       if (const StoredBatch* const missing = first_missing(replica)) {
-        return violation_of(kInSync, *failure("n", member, " is in the ", members == &isr_ ? "ISR" : "ELR", " of ", name_,
-                                              ", but lacks the committed records of leader epoch ", missing->epoch,
-                                              " at offset ", missing->base, "; its log ends at ", replica.position.end));
+        return Finding{.card = &kInSync,
+                       .detail = *failure("n", member, " is in the ", members == &isr_ ? "ISR" : "ELR", " of ", name_,
+                                          ", but lacks the committed records of leader epoch ", missing->epoch,
+                                          " at offset ", missing->base, "; its log ends at ", replica.position.end),
+                       .signature = was_removed ? std::optional(KnownBugId::kEmptyReplicaElected) : std::nullopt};
       }
       replica.has_lost_writes = false;
     }
@@ -150,13 +166,13 @@ std::optional<Violation> PartitionHistory::check_in_sync(const BrokerConditions&
 }
 
 Broken PartitionHistory::pending_recovery(const std::vector<kraft::NodeId>& healed) {
-  const auto is_healed = [&](kraft::NodeId broker) { return std::ranges::count(healed, broker) > 0; };
+  const auto is_healed = [&](kraft::NodeId broker) { return contains(healed, broker); };
   if (!std::ranges::all_of(assigned_, is_healed)) return {};
   if (leader_ == kraft::records::kNoLeader) return failure(name_, " has no leader");
   const kraft::Offset end = replicas_[leader_].position.end;
   recovery_target_ = std::min(end, recovery_target_.value_or(end));
   for (const kraft::NodeId broker : assigned_) {
-    if (std::ranges::count(isr_, broker) == 0) return failure("n", broker, " is not in the ISR of ", name_);
+    if (!contains(isr_, broker)) return failure("n", broker, " is not in the ISR of ", name_);
     const auto& position = replicas_[broker].position;
     if (position.epoch == epoch_ && position.high_watermark >= *recovery_target_) continue;
     return failure(name_, " on n", broker, " has the high watermark ", position.high_watermark, " in leader epoch ",

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/records/record.hpp"
-#include "sim/check/card.hpp"
+#include "sim/check/finding.hpp"
 #include "sim/kraft/replication/replica_update.hpp"
 
 namespace kraftsim::check {
@@ -54,8 +54,8 @@ class PartitionHistory {
   void clear_elr() { elr_.clear(); }
 
   /// `update` concerns one of its replicas or a whole broker.
-  [[nodiscard]] std::optional<Violation> apply(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
-  [[nodiscard]] std::optional<Violation> check_in_sync(const BrokerConditions& brokers);
+  [[nodiscard]] std::optional<Finding> apply(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
+  [[nodiscard]] std::optional<Finding> check_in_sync(const BrokerConditions& brokers);
 
   /// Why it has not recovered, if these healed nodes include all its replicas. To be called until there is no reason.
   [[nodiscard]] Broken pending_recovery(const std::vector<kraft::NodeId>& healed);
@@ -68,12 +68,12 @@ class PartitionHistory {
     bool has_lost_writes = false;                   // and has not been complete in the ISR since
   };
 
-  [[nodiscard]] std::optional<Violation> change(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
+  [[nodiscard]] std::optional<Finding> change(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
   [[nodiscard]] Broken dropped_records(const kraft_host::ReplicaUpdate& update, const Replica& before) const;
   /// The first committed batch that the replica lacks.
   [[nodiscard]] const kraft_host::StoredBatch* first_missing(Replica& replica) const;
-  [[nodiscard]] std::optional<Violation> check_agreement(kraft::NodeId broker, Replica& replica) const;
-  [[nodiscard]] std::optional<Violation> lead(kraft::NodeId broker, const BrokerConditions& brokers);
+  [[nodiscard]] std::optional<Finding> check_agreement(kraft::NodeId broker, Replica& replica) const;
+  [[nodiscard]] std::optional<Finding> lead(kraft::NodeId broker, const BrokerConditions& brokers);
   [[nodiscard]] bool permits_loss_by(kraft::NodeId broker, const BrokerConditions& brokers);
 
   std::string name_ = "a partition without a log";
@@ -81,6 +81,7 @@ class PartitionHistory {
   std::vector<kraft::NodeId> assigned_;
   std::vector<kraft::NodeId> isr_;
   std::vector<kraft::NodeId> elr_;
+  std::set<kraft::NodeId> removed_in_elr_;  // a reassignment removed them, and they stayed in the ELR or were elected
   kraft::NodeId leader_{-1};
   kraft::LeaderEpoch epoch_{0};
   bool is_recovering_ = false;

@@ -39,7 +39,7 @@ kraft::Duration isr_recovery_allowance(const cluster::ClusterSpec& spec) {
   return longest;
 }
 
-std::optional<Violation> ReplicationChecker::after_event(std::span<const kraft_host::ReplicaUpdate> updates,
+std::optional<Finding> ReplicationChecker::after_event(std::span<const kraft_host::ReplicaUpdate> updates,
                                                          const CommittedHistory& committed) {
   std::set<Id> changed;
   for (const auto& batch : committed.between(std::exchange(replayed_, committed.end()), committed.end())) {
@@ -79,7 +79,7 @@ void ReplicationChecker::replay(const kraft::records::MetadataRecord& record, st
   }
 }
 
-std::optional<Violation> ReplicationChecker::apply(const kraft_host::ReplicaUpdate& update, std::set<Id>& changed) {
+std::optional<Finding> ReplicationChecker::apply(const kraft_host::ReplicaUpdate& update, std::set<Id>& changed) {
   using Kind = kraft_host::ReplicaUpdate::Kind;
   switch (update.kind) {
     case Kind::kOpened:

@@ -22,7 +22,7 @@ namespace kraftsim::check {
 /// Has a history for each partition of the committed metadata. Replicas of deleted topics are ignored.
 class ReplicationChecker {
  public:
-  [[nodiscard]] std::optional<Violation> after_event(std::span<const kraft_host::ReplicaUpdate> updates,
+  [[nodiscard]] std::optional<Finding> after_event(std::span<const kraft_host::ReplicaUpdate> updates,
                                                      const CommittedHistory& committed);
 
   /// The violation of IsrRecovers if time were up. Each partition that exists at the first call must recover once.
@@ -32,7 +32,7 @@ class ReplicationChecker {
   using Id = kraft::metadata::TopicPartition;
 
   void replay(const kraft::records::MetadataRecord& record, std::set<Id>& changed);
-  [[nodiscard]] std::optional<Violation> apply(const kraft_host::ReplicaUpdate& update, std::set<Id>& changed);
+  [[nodiscard]] std::optional<Finding> apply(const kraft_host::ReplicaUpdate& update, std::set<Id>& changed);
 
   std::map<Id, PartitionHistory> partitions_;
   std::map<std::string, kraft::TopicId> topics_;

@@ -14,7 +14,6 @@ import kafka.server.KafkaRequestHandler;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.network.ClientInformation;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.network.TransferableChannel;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -28,14 +27,13 @@ import org.apache.kafka.server.ApiVersionManager;
 import org.apache.kafka.server.FetchManager;
 import org.apache.kafka.server.FetchSessionCacheShard;
 import org.apache.kafka.server.common.RequestLocal;
+import org.kraftsim.engine.Addresses;
 import org.kraftsim.engine.Determinism;
 import org.kraftsim.engine.Interceptor;
 import org.kraftsim.engine.Reflection;
 import scala.jdk.javaapi.CollectionConverters;
 
 final class BrokerApis {
-  static final ListenerName LISTENER = new ListenerName("PLAINTEXT");
-
   private static final Class<?> REQUEST =
       Reflection.requireClass("org.apache.kafka.network.Request", "kafka.network.RequestChannel$Request");
   private static final RequestChannelMetrics METRICS = new RequestChannelMetrics(ApiMessageType.ListenerType.BROKER);
@@ -60,7 +58,7 @@ final class BrokerApis {
   /** {@code onResponse} runs after Kafka's code has returned, with the response and its bytes. */
   void serve(ByteBuffer bytes, BiConsumer<AbstractResponse, ByteBuffer> onResponse) {
     RequestContext context = new RequestContext(RequestHeader.parse(bytes), "", InetAddress.getLoopbackAddress(),
-        KafkaPrincipal.ANONYMOUS, LISTENER, SecurityProtocol.PLAINTEXT, ClientInformation.EMPTY, true) {
+        KafkaPrincipal.ANONYMOUS, Addresses.BROKER_LISTENER, SecurityProtocol.PLAINTEXT, ClientInformation.EMPTY, true) {
       @Override
       public Send buildResponseSend(AbstractResponse response) {
         Send send = super.buildResponseSend(response);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import kafka.server.KafkaConfig;
+import org.kraftsim.engine.Addresses;
 import org.kraftsim.engine.NodeConfig;
 import org.kraftsim.engine.ServerClasses;
 import org.kraftsim.engine.schema.RequestGenerator;
@@ -35,8 +36,9 @@ final class BrokerSettings {
     settings.replace("replica.fetch.wait.max.ms", "0", "1");
     settings.replace("replica.fetch.backoff.ms", "0", "1");
     settings.put("log.dirs", logDirectory.toString());
-    settings.put("listeners", BrokerApis.LISTENER.value() + "://broker-" + node.id() + ":9092");
+    settings.put("listeners", Addresses.BROKER_LISTENER.value() + "://" + Addresses.ofBroker(node.id()) + ":" + Addresses.BROKER_PORT);
     settings.put("num.recovery.threads.per.data.dir", "1");
+    settings.put("delegation.token.secret.key", "unused"); // the first image may contain tokens
     settings.put("log.cleaner.enable", "false");
     settings.put("auto.create.topics.enable", "false");
     return (KafkaConfig) ServerClasses.config(node.id(), NodeConfig.withOverrides(settings));

@@ -10,13 +10,13 @@ final class LoggedErrors {
   /** Kafka logs these as errors although they follow from a fault or from a client's request. */
   private static final Pattern ROUTINE = Pattern.compile(String.join("|",
       "Error processing append operation.*(NotEnoughReplicas|OutOfOrderSequence|InvalidTimestamp)",
-      "Failed to update ISR",
-      "but it was missing"), Pattern.DOTALL);
+      "Unexpected error handling request.*clientId=client.*(InvalidRequest|UnsupportedVersion)Exception",
+      "Expected partition .* to exist, but it was missing"), Pattern.DOTALL);
 
   private LoggedErrors() {}
 
   static void check(Effects effects, String message, Throwable error) {
-    String text = error == null ? message : message + ": " + error + Faults.kafkaFrames(error);
+    String text = error == null ? message : message.replaceFirst(" with context RequestContext.*", "") + ": " + error + Faults.kafkaFrames(error);
     if (!ROUTINE.matcher(text).find()) Invariant.NO_ERROR_LOGGED.violated(effects, text, knownBug(error));
   }
 

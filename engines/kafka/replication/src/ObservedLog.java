@@ -46,6 +46,8 @@ final class ObservedLog {
   private long end;
   private long recoveryPoint;
   private long deletable;
+  private long loadedEnd;
+  private boolean mayHaveGap;
 
   ObservedLog(BrokerParts parts, TopicDisk disk, UnifiedLog log) {
     this.parts = parts;
@@ -87,14 +89,18 @@ final class ObservedLog {
     start = log.logStartOffset();
     long kept = Math.min(end, log.logEndOffset());
     end = log.logEndOffset();
+    loadedEnd = isLoaded ? end : Math.min(loadedEnd, kept);
     List<Stored> added = readSegments(isLoaded);
     if (!added.isEmpty()) kept = Math.min(kept, added.get(0).base());
+    boolean splitsBatch = at(kept) != null && at(kept).base() < kept;
     batches.tailMap(kept, false).clear();
     batches.headMap(start, true).clear();
     added.stream().filter(batch -> batch.end() > start).forEach(this::append);
 
+    // A truncation inside a batch removes the whole batch, but leaves the end offset. The leader has deleted that range.
+    mayHaveGap = mayHaveGap || splitsBatch;
     boolean isCovered = start == end || (at(start) != null && batches.lastKey() == end);
-    if (!isCovered) malformed("its batches do not cover the offsets " + start + " to " + end);
+    if (!isCovered && !mayHaveGap) malformed("its batches do not cover the offsets " + start + " to " + end);
     if (!batches.isEmpty()) checkEpochCache(batches.lastEntry().getValue());
     if (!isLoaded && log.recoveryPoint() > recoveryPoint) checkRecoveryPoint();
     recoveryPoint = log.recoveryPoint();
@@ -162,7 +168,7 @@ final class ObservedLog {
 
   private void append(Stored batch) {
     Stored last = batches.isEmpty() ? null : batches.lastEntry().getValue();
-    if (last != null && (last.end() != batch.base() || last.epoch() > batch.epoch())) {
+    if (last != null && (last.end() > batch.base() || (last.end() < batch.base() && !mayHaveGap) || last.epoch() > batch.epoch())) {
       malformed("offset " + batch.base() + " of leader epoch " + batch.epoch() + " follows offset " + (last.end() - 1)
           + " of epoch " + last.epoch());
     }
@@ -176,7 +182,8 @@ final class ObservedLog {
   private void checkEpochCache(Stored batch) {
     for (long offset : new long[] {Math.max(start, batch.base()), batch.end() - 1}) {
       int cached = log.leaderEpochCache().epochForOffset(offset).orElse(-1);
-      if (cached == batch.epoch()) continue;
+      // A crash before the checkpoint of the log start offset brings deleted records back, but not their epochs.
+      if (cached == batch.epoch() || (cached == -1 && offset < loadedEnd)) continue;
       malformed("offset " + offset + " has leader epoch " + batch.epoch() + ", but " + cached + " in the epoch cache");
     }
   }

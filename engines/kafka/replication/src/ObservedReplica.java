@@ -10,6 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.kraftsim.engine.Effect;
 import org.kraftsim.engine.Effects;
+import org.kraftsim.engine.Invariant;
 
 /** Exists for as long as Kafka has the same log for the partition. */
 final class ObservedReplica {
@@ -25,7 +26,8 @@ final class ObservedReplica {
   private final LagChecks lag;
   private int leader;
   private int epoch;
-  private long highWatermark;
+  private long kafkasHighWatermark;
+  private long highWatermark; // the same, but for the known bug that lowers it
   private Errors fetchError = Errors.NONE;
 
   /** {@code index} is its place among the partitions that clients use, or -1. */
@@ -55,7 +57,7 @@ final class ObservedReplica {
   void observe() throws IOException {
     boolean hasNewRole = leader() != leader || partition.getLeaderEpoch() != epoch;
     if (hasNewRole) lag.reset();
-    if (hasNewRole || log.highWatermark() != highWatermark || stored.hasChanged()) report(Change.CHANGED);
+    if (hasNewRole || log.highWatermark() != kafkasHighWatermark || stored.hasChanged()) report(Change.CHANGED);
     if (leader == parts.id) lag.check();
   }
 
@@ -64,10 +66,7 @@ final class ObservedReplica {
     long kept = exists ? stored.refresh(change == Change.LOADED) : 0;
     leader = exists ? leader() : -1;
     epoch = partition.getLeaderEpoch();
-    highWatermark = log.highWatermark();
-    if (exists && (highWatermark < log.logStartOffset() || highWatermark > log.logEndOffset())) {
-      stored.malformed("its high watermark " + highWatermark + " is outside of its offsets");
-    }
+    if (exists) readHighWatermark();
     Collection<ObservedLog.Stored> added = exists ? stored.from(kept) : List.of();
     int[] replicas = exists ? parts.registration(log.topicPartition()).replicas : new int[0];
 
@@ -79,6 +78,24 @@ final class ObservedReplica {
     out.i32(replicas.length);
     for (int replica : replicas) out.i32(replica);
     out.end();
+  }
+
+  /** UnifiedLog.fetchHighWatermarkMetadata replaces an offset by the first offset of its batch. */
+  private void readHighWatermark() {
+    kafkasHighWatermark = log.highWatermark();
+    long before = Math.max(highWatermark, log.logStartOffset());
+    ObservedLog.Stored batch = stored.at(before);
+    if (batch != null && kafkasHighWatermark < before && kafkasHighWatermark == batch.base()) {
+      highWatermark = before;
+      Invariant.LOG_IS_WELL_FORMED.violated(parts.effects,
+          "the high watermark of " + log.topicPartition() + " fell from " + before + " to " + batch.base(),
+          "high_watermark_inside_batch");
+      return;
+    }
+    highWatermark = kafkasHighWatermark;
+    if (highWatermark < log.logStartOffset() || highWatermark > log.logEndOffset()) {
+      stored.malformed("its high watermark " + highWatermark + " is outside of its offsets");
+    }
   }
 
   /** An error that repeats is reported once. No backoff follows a fenced epoch. */

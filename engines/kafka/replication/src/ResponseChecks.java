@@ -136,6 +136,8 @@ final class ResponseChecks {
   private Consumer<Object> expectOffset(long timestamp, ObservedReplica replica) {
     long start = replica.log.logStartOffset();
     long committed = replica.log.highWatermark();
+    // UnifiedLog.searchOffsetInLocalLog searches only one segment, even if that lies before the log start offset.
+    boolean hasDeletedSegment = replica.log.logSegments().stream().skip(1).anyMatch(next -> next.baseOffset() <= start);
     ObservedLog.Stored uncommitted = replica.stored.at(committed);
     boolean mayBeStale = uncommitted != null && uncommitted.epoch() < replica.partition.getLeaderEpoch();
     long first = replica.stored.from(start).stream()
@@ -147,7 +149,11 @@ final class ResponseChecks {
     return result -> {
       long found = ((ListOffsetsResponseData.ListOffsetsPartitionResponse) result).offset();
       if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) expect(replica, "the earliest offset", start, found);
-      if (timestamp >= 0) expect(replica, "the offset for a timestamp", first, found);
+      if (timestamp >= 0 && found != first) {
+        Invariant.RESPONSES_MATCH_STATE.violated(parts.effects,
+            "the offset of " + replica.log.topicPartition() + " for a timestamp: expected " + first + ", found " + found,
+            found < 0 && hasDeletedSegment ? "timestamp_not_found_after_delete_records" : "");
+      }
       if (timestamp != ListOffsetsRequest.LATEST_TIMESTAMP) return;
       expect(replica, "the latest offset", committed, found);
       require(replica, !mayBeStale, "ListOffsets has returned a high watermark from before the leader's epoch");

@@ -8,6 +8,8 @@ import org.apache.kafka.raft.Endpoints;
 
 public final class Addresses {
   public static final ListenerName LISTENER = new ListenerName("CONTROLLER");
+  public static final ListenerName BROKER_LISTENER = new ListenerName("PLAINTEXT");
+  public static final int BROKER_PORT = 9092;
   private static final String HOST_PREFIX = "controller-";
   private static final int PORT = 9093;
 
@@ -15,6 +17,10 @@ public final class Addresses {
 
   public static InetSocketAddress of(int node) {
     return InetSocketAddress.createUnresolved(HOST_PREFIX + node, PORT);
+  }
+
+  public static String ofBroker(int node) {
+    return "broker-" + node;
   }
 
   static Endpoints listenersOf(int node) {

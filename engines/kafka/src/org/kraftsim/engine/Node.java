@@ -13,8 +13,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.utils.Timer;
 import org.apache.kafka.metadata.MetadataRecordSerde;
@@ -203,11 +205,21 @@ class Node<T> {
     client.createSnapshot(id, lastTimestampMs).ifPresent(created -> {
       try (SnapshotWriter<T> writer = created) {
         for (List<T> batch : batches) {
+          if (config.replicates()) batch.forEach(record -> addListener(((ApiMessageAndVersion) record).message()));
           if (!batch.isEmpty()) writer.append(batch);
         }
         writer.freeze();
       }
     });
+  }
+
+  /** The simulator's image has no listeners, without which Kafka finds no leader to fetch from. */
+  private static void addListener(ApiMessage record) {
+    if (!(record instanceof RegisterBrokerRecord broker)) return;
+    broker.endPoints().add(new RegisterBrokerRecord.BrokerEndpoint()
+            .setName(Addresses.BROKER_LISTENER.value())
+            .setHost(Addresses.ofBroker(broker.brokerId()))
+            .setPort(Addresses.BROKER_PORT));
   }
 
   private List<T> readRecords(FieldReader in) {

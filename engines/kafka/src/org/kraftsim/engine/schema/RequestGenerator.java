@@ -118,7 +118,7 @@ public final class RequestGenerator {
 
   /** Kafka's clients build arrays from maps and sets, so the elements differ in their keys. */
   private Object[] array(ApiKeys api, String path, Type type) {
-    int length = vocabulary.length(path);
+    int length = vocabulary.length(path, type.isNullable());
     if (length == 0 && type.isNullable()) return null;
     Map<Object, Object> elements = new LinkedHashMap<>();
     for (int i = 0; i < length; i++) {

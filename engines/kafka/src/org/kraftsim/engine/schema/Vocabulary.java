@@ -69,9 +69,10 @@ public final class Vocabulary {
   }
 
   /** Of an array. Zero means null if the schema allows that. */
-  int length(String path) {
+  int length(String path, boolean isNullable) {
     if (path.endsWith(".assignments") || path.endsWith(".forgotten_topics_data")) return chance(5) ? 1 : 0;
-    if (chance(10)) return 0;
+    // A request without any topic or entry would succeed without reaching the controller.
+    if (chance(10) && (isNullable || path.indexOf('.') != path.lastIndexOf('.'))) return 0;
     if (path.endsWith(".replicas")) return (int) between(1, 7);
     return chance(2) ? 1 : (int) between(2, 3);
   }
