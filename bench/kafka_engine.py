@@ -3,7 +3,7 @@
 
 A step is one request to the JVM and its response. CPU time and peak memory are the sums for this process and its JVM,
 read from /proc, and the warm-up is not timed. It needs the kraftsim package and an installed release. JAVA_HOME selects
-the JDK.
+the JDK. With --swarm, it instead runs that many generated scenarios on the engine kafka-full, including the warm-up.
 """
 
 from __future__ import annotations
@@ -48,11 +48,22 @@ def measure(engine: str, seeds: range) -> Round:
     return Round(sum(run["engine_steps"] for run in runs) / used, sum(run["simulated_ns"] for run in runs) / 1e9 / used)
 
 
+def measure_swarm(seeds: range) -> None:
+    result = kraftsim.swarm(seeds=seeds, engine="kafka-full", jobs=1, allow_known_bugs=True)
+    print(result)
+    print(f"kafka-full: {cpu_seconds() / len(seeds):.2f} CPU s per seed, {peak_mib():.0f} MiB at most")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seeds", type=int, default=10, help="runs per round")
     parser.add_argument("--rounds", type=int, default=5, help="timed rounds per engine; the engines alternate")
+    parser.add_argument("--swarm", type=int, metavar="SEEDS")
+    parser.add_argument("--first", type=int, default=1, metavar="SEED", help="of the swarm")
     arguments = parser.parse_args()
+    if arguments.swarm:
+        measure_swarm(range(arguments.first, arguments.first + arguments.swarm))
+        return
     rounds: dict[str, list[Round]] = {engine: [] for engine in ENGINES}
     for number in range(1 + arguments.rounds):
         for engine in ENGINES:

@@ -48,8 +48,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group.addoption("--kraftsim-out", metavar="FOLDER", default=".kraftsim", help=(
         "directory for the scenarios and reports of failed tests. Default: .kraftsim in pytest's rootdir"))
     group.addoption("--kraftsim-engine", metavar="NAME", help=(
-        "engine for every KRaft scenario that does not specify one, also in test functions: native, kafka or "
-        "kafka-raft. A test fails if the engine is unavailable. Default: native"))
+        "engine for every KRaft scenario that does not specify one, also in test functions: native, kafka, "
+        "kafka-raft or kafka-full. A test fails if the engine is unavailable. Default: native"))
     group.addoption("--kraftsim-kafka", metavar="RELEASE", help=(
         "Kafka release for scenarios on the Kafka engine that do not specify one. Default: the newest"))
     group.addoption("--kraftsim-kafka-home", metavar="DIR", help=(
@@ -306,7 +306,7 @@ def _engine_defaults(config: pytest.Config) -> engine_choice.Defaults:
         raise pytest.UsageError("expected either --kraftsim-kafka or --kraftsim-kafka-home, got both")
     if engine in (None, "native") and (kafka is not None or home is not None):
         option = "--kraftsim-kafka" if home is None else "--kraftsim-kafka-home"
-        raise pytest.UsageError(f"{option} requires --kraftsim-engine kafka or kafka-raft")
+        raise pytest.UsageError(f"{option} requires --kraftsim-engine kafka, kafka-raft or kafka-full")
     try:
         if engine is not None:
             _core.check_engine(engine)

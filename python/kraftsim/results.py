@@ -89,7 +89,7 @@ class Run(Concluded):
 
     @property
     def engine(self) -> str:
-        """The engine that the controllers ran: "native", "kafka", "kafka-raft", or "mixed" if they differ."""
+        """The engine that the controllers ran: "native", "kafka", "kafka-raft", "kafka-full", or "mixed" if they differ."""
         return self.scenario.engine if self.coordination == "kraft" else "native"
 
     @property

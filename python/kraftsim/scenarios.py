@@ -113,7 +113,7 @@ class Scenario:
 
     @property
     def engine(self) -> str:
-        """The engine of the KRaft controllers: "native", "kafka", "kafka-raft", or "mixed" if they differ."""
+        """The engine of the KRaft controllers: "native", "kafka", "kafka-raft", "kafka-full", or "mixed" if they differ."""
         return self._checked.engine or "native"
 
     @property
@@ -174,7 +174,7 @@ class Scenario:
                     kafka: str | None = None, kafka_home: Directory | None = None) -> Scenario:
         """Returns a copy of the scenario that runs on another engine. An argument that is None changes nothing.
 
-        - engine: the engine of all controllers: "native", "kafka" or "kafka-raft".
+        - engine: the engine of all controllers: "native", "kafka", "kafka-raft" or "kafka-full".
         - controllers: the engines of single controllers, by number, as in `{2: "kafka"}`.
         - kafka: the Kafka release, such as "4.1.1".
         - kafka_home: an unpacked distribution or a built source tree to use instead of an installed release.

@@ -66,8 +66,9 @@ def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, tr
     - coordination: the metadata mode: "kraft", "zookeeper" or "migration". Default: the scenario's first mode, with a
       warning if it has several. `kraftsim run` runs all of them.
     - trace: record every event in `Run.trace`, which can be large.
-    - engine: the code that the KRaft controllers run: "native", "kafka" (Apache Kafka's Raft client and controller) or
-      "kafka-raft" (only its Raft client). Default: the scenario's "engine". See `kraftsim.engine`.
+    - engine: the code that the KRaft controllers run: "native", "kafka" (Apache Kafka's Raft client and controller),
+      "kafka-raft" (only its Raft client) or "kafka-full" (brokers also replicate with Kafka's code).
+      Default: the scenario's "engine". See `kraftsim.engine`.
     - kafka_home: an unpacked Kafka distribution or a built source tree to use instead of an installed release.
     - engine_log: keep Kafka's log lines up to this level, such as "INFO", in `Run.engine_log`.
     - shuffle_ties: randomise the order of simultaneous events, based on the seed.

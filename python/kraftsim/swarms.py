@@ -180,6 +180,12 @@ class Swarm(Summed):
             counted("faults", "the runs with each fault type", "type", "runs_with_fault")])
 
     @property
+    def unvaried_inputs(self) -> list[str]:
+        """The requests, fields and topic settings of Kafka's schemas that no seed varied. Only the engines "kafka" and
+        "kafka-full" generate such inputs."""
+        return [name for name, runs in self._result.get("runs_varying_input", {}).items() if runs == 0]
+
+    @property
     def caveats(self) -> list[str]:
         """Warnings about runs that passed but lost data, and about behaviour that is not modelled. Only a swarm with a
         given scenario measures these.
@@ -193,7 +199,7 @@ class Swarm(Summed):
 
     @property
     def engine(self) -> str:
-        """The engine: "native", "kafka", "kafka-raft" or "mixed"."""
+        """The engine: "native", "kafka", "kafka-raft", "kafka-full" or "mixed"."""
         return self._engine.name
 
     @property

@@ -359,7 +359,7 @@ class Sweep(Concluded):
 
 
 def _engine_columns(engines: Table) -> list[Column]:
-    columns = [("engine", "native, kafka, kafka-raft or mixed", [name or "native" for name in engines["_engine"]]),
+    columns = [("engine", "the engine's name, or mixed", [name or "native" for name in engines["_engine"]]),
                ("engine_release", "the release of the Kafka jars; empty for the native engine", [*engines["_release"]]),
                ("known_bugs", "the known Kafka bugs of the run, separated by spaces", [*engines["_known_bugs"]])]
     return [_core.column(name, "", what, values) for name, what, values in columns]

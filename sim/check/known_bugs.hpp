@@ -51,13 +51,17 @@ enum class KnownBugId : std::uint8_t {
   kUpdateVoterBusyLoop,
   kRegistrationNotRetried,
   kSuccessWithErrorMessage,
-  kEligibleLeaderCountedAsUnclean,
+  kRejectedAclsRemain,
   kAddedLeaderCountedAsUnclean,
   kPolicyFailureDeposesController,
   kFollowerStuckAfterDeletion,
   kEmptyReplicaElected,
   kHighWatermarkInsideBatch,
   kTimestampNotFoundAfterDeletion,
+  kRemovedReplicaBlocksElection,
+  kReplacedDiskNotElected,
+  kLargeIndexPreventsStart,
+  kStaleLeaderAtStart,
 };
 
 enum class BugEvidence : std::uint8_t {
@@ -85,6 +89,8 @@ struct KnownBug {
   std::string_view scenario{};  // the built-in scenario that reproduces it
   /// It is in code that the Kafka engine does not run, and that the native engine models with the bug.
   bool is_native = false;
+  /// A run cannot be checked further after it, although no metadata are wrong.
+  bool ends_run = false;
 };
 
 /// In the order of `KnownBugId`.

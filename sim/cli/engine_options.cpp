@@ -94,8 +94,8 @@ void add_engine_options(Options& options, std::span<const std::string_view> engi
     if (given.empty()) throw UsageError("--kafka-home: expected a directory, got ''");
   };
   options.add_options()("engine", po::value<std::string>()->value_name(names)->notifier(check_engine),
-                        "KRaft implementation of the controllers: kraftsim's own, Apache Kafka's, or only Kafka's Raft "
-                        "client (see 'kraftsim help engine')");
+                        "code to run: kraftsim's own, Kafka's controllers, only Kafka's Raft client, or Kafka's "
+                        "controllers and replication (see 'kraftsim help engine')");
   options.add_options()("kafka",
                         po::value<std::string>()->value_name("RELEASE")->notifier(engine_options::check_release),
                         "Kafka release, such as 4.1.1; sets the scenario's \"kafka\"");

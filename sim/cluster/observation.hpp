@@ -88,6 +88,8 @@ struct MetadataPropagated {
 };
 /// The broker has learned its leaderships from the controller, and serves accordingly even if it is fenced.
 struct MetadataApplied {};
+/// A KRaft broker that has restarted within its session follows its leaders, although it cannot register yet.
+struct FollowsUnregistered {};
 /// The run depends on a change between Kafka releases that the node's release lacks, and that is not modelled.
 struct UnmodelledRelease {
   ReleaseGap gap{};
@@ -331,7 +333,8 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
                             UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied, DeletionAwaits,
                             GroupChanged, RecordsReread, BufferLimitsRate, FetcherStalled, FetcherResumed,
-                            FeatureChanged>;
+                            FeatureChanged,
+                            FollowsUnregistered>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

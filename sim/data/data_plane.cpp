@@ -283,13 +283,15 @@ void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQu
     return world.set_timer({node, kThread}, broker.wake_at());
   }
   if (has_engines_ && request.from.channel != cluster::channel::kReplicaFetch) {
+    const auto* const kafka = get_if<KafkaMessage>(&message.body);
+    if (kafka != nullptr && !kafka->is_response) probe_arrived(world, request.from, node);
     return step_engine(world, node, [&](auto& engine, Time now, auto& fx) {
       engine.receive(now, request.from, message, fx);
       if (holds_alternative<ProduceRequest>(message.body)) finish_produce(world, node, request, fx);
     });
   }
   if (request.from.channel == cluster::channel::kReplicaFetch && holds_alternative<FetchRequest>(message.body)) {
-    probe_arrived(world, request.from.node, node);
+    probe_arrived(world, request.from, node);
     traffic_.fetch_arrived(world.now(), node, request.from.node);
   }
   ReplicaManager::Effects fx;
@@ -448,7 +450,7 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
       broker.requests.finish(clock_of(world, node), to, message.id,
                              world.is_served(node, to.node, to.channel, to.generation));
     }
-    if (fetched != nullptr) probe_answered(world, to.node, node);
+    if (fetched != nullptr || to.channel == cluster::channel::kKafkaFetcher) probe_answered(world, to, node);
     world.respond(node, to.node, traffic_.response(world.now(), node, to.node, std::move(message)), to.channel,
                   to.generation);
   }

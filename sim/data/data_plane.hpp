@@ -235,8 +235,11 @@ class DataPlane {
   [[nodiscard]] bool may_delay_replication(const world::World& world, NodeId one, NodeId other) const;
   void begin_probe(world::World& world, NodeId follower, NodeId leader);
   void end_probe_if_healthy(const world::World& world, NodeId follower, NodeId leader);
-  void probe_arrived(const world::World& world, NodeId follower, NodeId leader);
-  void probe_answered(const world::World& world, NodeId follower, NodeId leader);
+  /// The channel whose fetches stand for all partitions of the pair: that of Kafka's own fetcher, if there is one.
+  [[nodiscard]] world::Channel monitored_channel(NodeId follower, NodeId leader) const;
+  [[nodiscard]] bool holds_monitored_fetch(NodeId follower, NodeId leader) const;
+  void probe_arrived(const world::World& world, const Caller& follower, NodeId leader);
+  void probe_answered(const world::World& world, const Caller& follower, NodeId leader);
   void probe_append(const world::World& world, NodeId leader);
   void update_behind(world::World* world);
   void measure_follower_reads(const world::World& world, NodeId broker, FetchResponse& response) const;

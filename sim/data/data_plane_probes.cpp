@@ -74,7 +74,7 @@ void DataPlane::begin_probe(world::World& world, NodeId follower, NodeId leader)
   world.set_timer({follower, kThread}, following.wake_at());
   if (!is_serving(world, leader)) return;
   world.assume_connected(follower, leader, cluster::channel::kReplicaFetch);
-  if (!leading.replicas.holds_fetch_of(follower)) leading.monitor.awaits(follower, clock_of(world, leader));
+  if (!holds_monitored_fetch(follower, leader)) leading.monitor.awaits(follower, clock_of(world, leader));
   world.set_timer({leader, kThread}, leading.wake_at());
 }
 
@@ -86,18 +86,29 @@ void DataPlane::end_probe_if_healthy(const world::World& world, NodeId follower,
   at(follower).replicas.end_probe(leader);
 }
 
-void DataPlane::probe_arrived(const world::World& world, NodeId follower, NodeId leader) {
+world::Channel DataPlane::monitored_channel(NodeId follower, NodeId leader) const {
+  const bool has_fetcher = has_engines_ && at(follower).engine->fetches_from(leader);
+  return has_fetcher ? cluster::channel::kKafkaFetcher : cluster::channel::kReplicaFetch;
+}
+
+bool DataPlane::holds_monitored_fetch(NodeId follower, NodeId leader) const {
+  const bool is_kafkas = monitored_channel(follower, leader) == cluster::channel::kKafkaFetcher;
+  return is_kafkas ? at(leader).engine->holds_fetch_of(follower) : at(leader).replicas.holds_fetch_of(follower);
+}
+
+void DataPlane::probe_arrived(const world::World& world, const Caller& follower, NodeId leader) {
   FetchMonitor& monitor = at(leader).monitor;
-  if (!monitor.watches(follower)) return;
-  monitor.fetched(follower, facts_);
-  end_probe_if_healthy(world, follower, leader);
+  if (!monitor.watches(follower.node) || follower.channel != monitored_channel(follower.node, leader)) return;
+  monitor.fetched(follower.node, facts_);
+  end_probe_if_healthy(world, follower.node, leader);
 }
 
 /// The record in the response has already waited for the leader's append.
-void DataPlane::probe_answered(const world::World& world, NodeId follower, NodeId leader) {
+void DataPlane::probe_answered(const world::World& world, const Caller& follower, NodeId leader) {
   Broker& leading = at(leader);
-  if (!leading.monitor.watches(follower) || leading.replicas.holds_fetch_of(follower)) return;
-  leading.monitor.awaits(follower, clock_of(world, leader) - leading.append_probe.last);
+  if (!leading.monitor.watches(follower.node) || follower.channel != monitored_channel(follower.node, leader)) return;
+  if (holds_monitored_fetch(follower.node, leader)) return;
+  leading.monitor.awaits(follower.node, clock_of(world, leader) - leading.append_probe.last);
 }
 
 /// The monitor treats the leader's own log as that of a follower.

@@ -104,6 +104,10 @@ void ReplicaManager::end(std::optional<Time> lost_since) {
   isr_check_at_ = kraft::kNever;
 }
 
+void ReplicaManager::flush() {
+  for (Partition& partition : partitions_) partition.written = {{kLongAgo, partition.log.end()}};
+}
+
 void ReplicaManager::wipe() {
   for (Partition& partition : partitions_) partition = {};
 }
@@ -194,6 +198,13 @@ void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState&
     for (const NodeId replica : state.replicas) {
       if (replica != self_) partition.followers.try_emplace(replica);
     }
+    for (const auto& [replica, epoch] : state.registrations) {
+      if (replica == self_) continue;
+      Follower& follower = partition.followers[replica];
+      const kraft::BrokerEpoch former = std::exchange(follower.registration, epoch);
+      // A follower that is behind does fetch, but only in the recovery model.
+      if (former >= kraft::BrokerEpoch(0) && former != epoch) follower.has_restarted = !is_behind(index, replica);
+    }
     advance(now, partition);
   } else {
     partition.followers.clear();
@@ -253,7 +264,8 @@ void ReplicaManager::advance(Time now, Partition& partition) {
   Offset committed = partition.log.end();
   for (const auto& [node, follower] : partition.followers) {
     if (follower.end >= committed) continue;
-    const bool may_join = contains(partition.state.active, node) && is_caught_up(partition, follower, now);
+    const bool may_join =
+        !follower.has_restarted && contains(partition.state.active, node) && is_caught_up(partition, follower, now);
     if (may_join || contains(partition.joining, node) || contains(partition.state.isr, node)) committed = follower.end;
   }
   partition.log.commit(committed);
@@ -352,12 +364,14 @@ void ReplicaManager::check_isrs(Time now, Effects& fx) {
 
 // ---- fetches that come in ----
 
-Error ReplicaManager::mistake_in(const FetchFrom& fetch) const {
+Error ReplicaManager::mistake_in(const FetchFrom& fetch, NodeId follower) const {
   const Leadership& now = at(fetch.partition).state.now;
   if (now.leader != self_) return absent(fetch.partition);
   if (fetch.leader_epoch < LeaderEpoch(0)) return Error::kNone;  // a consumer that does not say
   if (fetch.leader_epoch < now.epoch) return Error::kFencedLeaderEpoch;
-  return fetch.leader_epoch > now.epoch ? Error::kUnknownLeaderEpoch : Error::kNone;
+  // Partition.followerReplicaOrThrow: a replica that a reassignment adds can learn of that before its leader.
+  const bool is_unknown = follower != kNobody && !contains(at(fetch.partition).state.replicas, follower);
+  return fetch.leader_epoch > now.epoch || is_unknown ? Error::kUnknownLeaderEpoch : Error::kNone;
 }
 
 /// Partition.updateFollowerFetchState and maybeExpandIsr: what a follower asks for, it does not have yet.
@@ -365,7 +379,7 @@ Error ReplicaManager::mistake_in(const FetchFrom& fetch) const {
   if (is_behind(fetch.partition, from)) return;
   Partition& partition = at(fetch.partition);
   const auto found = partition.followers.find(from);
-  if (found == partition.followers.end() || mistake_in(fetch) != Error::kNone || diverges(fetch)) return;
+  if (found == partition.followers.end() || mistake_in(fetch, kNobody) != Error::kNone || diverges(fetch)) return;
   Follower& follower = found->second;
   const Offset end = partition.log.end();
   if (fetch.offset >= end) {
@@ -376,6 +390,7 @@ Error ReplicaManager::mistake_in(const FetchFrom& fetch) const {
   follower.end = fetch.offset;
   follower.seen_end = end;
   follower.fetched = now;
+  follower.has_restarted = false;
   const std::vector<NodeId>& isr = partition.state.isr;
   if (!contains(isr, from) && contains(partition.state.active, from) &&
       follower.end >= partition.log.high_watermark() &&
@@ -400,7 +415,7 @@ Fetched ReplicaManager::read(const FetchFrom& fetch, NodeId follower) const {
   const Partition& partition = at(fetch.partition);
   const PartitionLog& log = partition.log;
   Fetched fetched{.partition = fetch.partition,
-                  .error = mistake_in(fetch),
+                  .error = mistake_in(fetch, follower),
                   .records = {},
                   .high_watermark = log.high_watermark(),
                   .diverging = {},
@@ -423,9 +438,10 @@ Fetched ReplicaManager::read(const FetchFrom& fetch, NodeId follower) const {
   return fetched;
 }
 
-bool ReplicaManager::has_news(const FetchFrom& fetch, bool follower) const {
+bool ReplicaManager::has_news(const FetchFrom& fetch, NodeId from) const {
+  const bool follower = from != kNobody;
   const PartitionLog& log = at(fetch.partition).log;
-  if (mistake_in(fetch) != Error::kNone || fetch.offset > log.end()) return true;
+  if (mistake_in(fetch, from) != Error::kNone || fetch.offset > log.end()) return true;
   return fetch.offset < (follower ? log.end() : log.high_watermark()) || (follower && diverges(fetch));
 }
 
@@ -440,9 +456,9 @@ void ReplicaManager::serve_fetches(Time now, Effects& fx) {
   const auto local = selector_.local_brokers.find(delayed.request.client);
   const bool has_rack = !follower && local != selector_.local_brokers.end();
   const auto is_news = [&](const FetchFrom& fetch) {
-    if (!has_rack) return has_news(fetch, follower);
+    if (!has_rack) return has_news(fetch, request.follower);
     const std::optional<Fetched> result = read_in_rack(fetch, local->second);
-    return result ? !result->records.empty() || result->preferred_replica != kNobody : has_news(fetch, follower);
+    return result ? !result->records.empty() || result->preferred_replica != kNobody : has_news(fetch, kNobody);
   };
   const bool waits = now < delayed.deadline && std::ranges::none_of(request.partitions, is_news);
   if (waits && now < delayed.interim_at) return false;

@@ -41,6 +41,7 @@ struct PartitionState {
   Leadership now{};
   std::int64_t version = -1;  // rises with every change (the partition epoch)
   std::int32_t min_insync = 0;  // min.insync.replicas of its topic or of all brokers; 0: nobody has set it there
+  std::vector<std::pair<NodeId, kraft::BrokerEpoch>> registrations{};  // of the active replicas, in KRaft mode
 };
 
 /// Why a leader removes this follower from the ISR.
@@ -75,6 +76,8 @@ class ReplicaManager {
   /// The process is gone. `lost_since`: with the machine, and what was written since then.
   void end(std::optional<Time> lost_since);
   void wipe();
+  /// A clean shutdown syncs every log.
+  void flush();
   /// The log directory of the partition's replica has failed: it neither leads nor follows any more.
   void lose(Time now, PartitionIndex partition, Effects& fx);
 
@@ -130,6 +133,8 @@ class ReplicaManager {
     Time caught_up = kLongAgo;  // when it last had all that there was
     Time fetched = kLongAgo;    // when it last asked
     Offset seen_end{0};         // of the leader's log then
+    kraft::BrokerEpoch registration{-1};
+    bool has_restarted = false;  // and not fetched since, so it is not eligible for the ISR (KIP-903)
   };
   struct Partition {
     PartitionLog log;
@@ -199,7 +204,7 @@ class ReplicaManager {
   bool serve_produce(Time now, DelayedProduce& delayed, Effects& fx) const;
 
   void note_fetch(Time now, NodeId from, const FetchFrom& fetch, Effects& fx);
-  [[nodiscard]] Error mistake_in(const FetchFrom& fetch) const;
+  [[nodiscard]] Error mistake_in(const FetchFrom& fetch, NodeId follower) const;
   /// Where the follower's log parts from this one, if it does (KIP-595).
   [[nodiscard]] std::optional<EpochEnd> diverges(const FetchFrom& fetch) const;
   [[nodiscard]] Fetched read(const FetchFrom& fetch, NodeId follower) const;
@@ -212,7 +217,7 @@ class ReplicaManager {
   [[nodiscard, gnu::noinline]] std::optional<Fetched> read_in_rack(const FetchFrom& fetch,
                                                                    const std::vector<NodeId>& local) const;
   [[nodiscard]] NodeId preferred_replica(const FetchFrom& fetch, const std::vector<NodeId>& local) const;
-  [[nodiscard]] bool has_news(const FetchFrom& fetch, bool follower) const;
+  [[nodiscard]] bool has_news(const FetchFrom& fetch, NodeId follower) const;
   void serve_fetches(Time now, Effects& fx);
   /// Returns whether the request is complete.
   bool serve_fetch(Time now, DelayedFetch& delayed, Effects& fx) const;

@@ -38,6 +38,9 @@ class ReplicationEngine {
   virtual void end(Time now, const cluster::CrashFault& how) = 0;
 
   [[nodiscard]] virtual bool runs() const = 0;
+  /// Whether one of its fetchers has a connection to this leader, or is making one.
+  [[nodiscard]] virtual bool fetches_from(NodeId leader) const = 0;
+  [[nodiscard]] virtual bool holds_fetch_of(NodeId follower) const = 0;
   [[nodiscard]] virtual Time wake_at() const = 0;
   [[nodiscard]] virtual const Replica& replica(PartitionIndex partition) const = 0;
   /// The partitions whose high watermark it has advanced as their leader since the last call.

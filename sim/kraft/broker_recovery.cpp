@@ -40,6 +40,25 @@ void KraftCluster::continue_startup(Host& host) {
   }
 }
 
+/// MetadataLoader publishes once it has caught up, so the fetchers start while the former session keeps the broker in
+/// its ISRs. Under the recovery model they first copy a backlog, which that model accounts for.
+void KraftCluster::follow_unregistered(Host& host) {
+  if (is_gone(host) || host.beside_zookeeper || host.process.logs != Host::Logs::kInUse) return;
+  if (!host.process.follows_unregistered) {
+    const auto committed = host.replica()->high_watermark();
+    const auto* const former = host.image()->brokers.find(host.id);
+    if (!committed || host.image()->end_offset < *committed || former == nullptr || !former->active()) return;
+    host.process.follows_unregistered = true;
+    emit(host.id, cluster::FollowsUnregistered{});
+  }
+  if (!data_->exists() || host.replicas) return;
+  data::DataPlane::News followed = in_use_.all(*host.image());
+  std::erase_if(followed, [&](const auto& partition) { return partition.second.now.leader == host.id; });
+  lose_replicas(host);
+  data_->learn(*world_, host.id, kLoaderThread, std::move(followed));
+  settle_data();
+}
+
 void KraftCluster::advance_recovery() {
   data::RecoveryStep step = data_->advance_recovery(*this);
   for (auto& [broker, fact] : step.facts) emit_and_trace(broker, std::move(fact));

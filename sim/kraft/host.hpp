@@ -102,6 +102,7 @@ struct Host {
     std::set<std::int32_t> lost_log_dirs;              // that have failed, as far as it knows
     std::uint8_t roles_entered = 0;                    // one bit for each raft::Role
     Logs logs = Logs::kInUse;
+    bool follows_unregistered = false;                 // see cluster::FollowsUnregistered
     bool obeys_kraft = false;                          // beside ZooKeeper: it was told by KRaft's controller
     bool stopping = false;                             // its Raft thread was asked to leave
     bool partner_follows = false;                      // when it has ended, so does the controller in its process

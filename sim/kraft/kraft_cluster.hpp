@@ -284,6 +284,7 @@ class KraftCluster final : public cluster::ControlPlane {
 
   // ---- the recovery model (broker_recovery.cpp) ----
   void continue_startup(Host& host);
+  void follow_unregistered(Host& host);
   void advance_recovery();
   /// A follower of this partition is in sync only when it has copied the leader's data.
   [[nodiscard]] bool has_data(const Host& host, const kraft::metadata::TopicPartition& id) const;

@@ -66,6 +66,9 @@ void PartitionsInUse::add(const metadata::TopicPartition& id, const metadata::Im
                              .min_insync = metadata::rules_of(image, id.topic_id, {.min_isr = 0}).min_isr};
   std::ranges::copy_if(state.replicas, std::back_inserter(state.active),
                        [&](NodeId replica) { return image.can_serve(*partition, replica); });
+  for (const NodeId replica : state.active) {
+    state.registrations.emplace_back(replica, image.brokers.find(replica)->epoch);
+  }
   news.emplace_back(*index, std::move(state));
 }
 

@@ -462,6 +462,7 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
     world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kLead, begins_to_lead(host.id, news)));
   }
   if (host.process.logs == Host::Logs::kUnloaded) continue_startup(host);
+  if (host.broker()->state() == node::BrokerState::kStarting) follow_unregistered(host);
   if (!data_->exists() && !host.replicas) return;
   data::DataPlane::News changed = in_use_.look(news, *host.image());
   // What a starting broker reads of the past is not for its replicas (MetadataLoader publishes once it has caught up).

@@ -187,6 +187,7 @@ void Recorder::process(NodeId node, ProcessState state, Time at) {
     roles_.leave(node, at);
     failovers_.down(node);
     if (cluster::is_broker(node)) not_ready_.insert(node);
+    follow_unregistered_.erase(node);
   } else if (before == ProcessState::kDown) {
     failovers_.up(node);
     if (inputs_.start_delay == Duration{}) note_restart(node, at);
@@ -248,7 +249,8 @@ void Recorder::look_at_broker(NodeId broker, Time at) {
   const bool is_serving = serves(broker);
   causes_.serves(broker, is_serving, at);
   BrokerHealth health{.can_lead = is_serving,
-                      .is_ready = presence_.runs(broker) && !not_ready_.contains(broker),
+                      .is_ready = presence_.runs(broker) &&
+                                  (!not_ready_.contains(broker) || follow_unregistered_.contains(broker)),
                       .can_append = !has_blocked_appends(broker),
                       .has_metadata = !not_ready_.contains(broker)};
   for (const auto* nodes : {&brokers_, &inputs_.controllers}) {

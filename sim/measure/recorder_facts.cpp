@@ -74,6 +74,11 @@ template <> void Recorder::on(const Observation& observation, const cluster::Met
   if (not_ready_.erase(observation.node) > 0) look_at_broker(observation.node, observation.at);
 }
 
+template <> void Recorder::on(const Observation& observation, const cluster::FollowsUnregistered&) {
+  follow_unregistered_.insert(observation.node);
+  look_at_broker(observation.node, observation.at);
+}
+
 When Recorder::when() const {
   if (inputs_.faults.empty()) return When::kBefore;
   return standing_ > 0 || command_.lost_since() ? When::kDuring : When::kAfter;

@@ -29,14 +29,6 @@ struct Judge::Promises {
 
   /// Out of line, because the temporary checker needs a large stack frame.
   [[gnu::noinline]] void restart_kraft() { kraft = {}; }
-
-  [[gnu::noinline]] std::optional<check::Violation> check_replication(const kraft_host::KraftCluster& cluster) {
-    const auto finding = replication.after_event(cluster.replica_updates(), kraft.committed());
-    if (!finding) return std::nullopt;
-    check::Violation violation = check::violation_of(*finding->card, finding->detail);
-    if (finding->signature) kraft.known_bugs().attribute(*finding->signature, violation, cluster.world().now());
-    return violation;
-  }
 };
 
 Judge::Judge(const cluster::ClusterSpec& spec) : spec_(&spec), promises_(std::in_place) {}
@@ -54,7 +46,9 @@ void Judge::after_event(const cluster::ControlPlane& plane, const world::Happeni
     const auto& cluster = static_cast<const kraft_host::KraftCluster&>(plane);
     if (!holds(promises_->kraft.after_event(cluster, happening))) return;
     if (!cluster.engine_findings().empty() && !holds(check::check_engine_findings(cluster, known_bugs()))) return;
-    if (spec_->kafka_replication) holds(promises_->check_replication(cluster));
+    if (!spec_->kafka_replication) return;
+    const auto finding = promises_->replication.after_event(cluster.replica_updates(), committed());
+    if (finding) violated(*finding, plane);
   } else if (spec_->coordination == cluster::Coordination::kMigration) {
     const auto& cluster = static_cast<const migration::MigrationCluster&>(plane);
     if (std::exchange(promises_->quorum, cluster.quorums()) != cluster.quorums()) promises_->restart_kraft();
@@ -74,7 +68,13 @@ void Judge::after_event(const cluster::ControlPlane& plane, const world::Happeni
   }
 }
 
-std::optional<check::Violation> Judge::pending_replication(const std::vector<cluster::NodeId>& healed) {
+[[gnu::cold]] void Judge::violated(const check::Finding& finding, const cluster::ControlPlane& plane) {
+  check::Violation violation = check::violation_of(*finding.card, finding.detail);
+  if (finding.signature) known_bugs().attribute(*finding.signature, violation, plane.world().now());
+  violated(violation, plane);
+}
+
+std::optional<check::Finding> Judge::pending_replication(const std::vector<cluster::NodeId>& healed) {
   return promises_->replication.pending_recovery(healed);
 }
 

@@ -8,6 +8,7 @@
 #include "core/base/boxed.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/run/run.hpp"
+#include "sim/check/finding.hpp"
 
 namespace kraftsim::check {
 class CommittedHistory;
@@ -48,7 +49,9 @@ class Judge {
   [[nodiscard]] const check::CommittedHistory& committed() const;
   [[nodiscard]] check::KnownBugDetector& known_bugs();
   /// See ReplicationChecker::pending_recovery. None with native replication.
-  [[nodiscard]] std::optional<check::Violation> pending_replication(const std::vector<cluster::NodeId>& healed);
+  [[nodiscard]] std::optional<check::Finding> pending_replication(const std::vector<cluster::NodeId>& healed);
+  /// A violation that ends the run even if a known bug explains it.
+  void violated(const check::Finding& finding, const cluster::ControlPlane& plane);
   /// Fills in the verdict and what belongs to it; times as the world has them.
   void report(RunResult& result) const;
 

@@ -96,10 +96,9 @@ void KnownBugDetector::attribute(KnownBugId bug, Violation& violation, Time now)
 
 bool KnownBugDetector::tolerates(KnownBugId bug, Violation& violation, Time now) {
   if (!applies(bug)) return false;
-  // After an exception of the controller, the same request or task fails again on its successors. A leader in a failed
-  // directory would violate its invariant again at each change of the partition. A stuck follower never recovers.
+  // After an exception of the controller, the same request or task fails again on its successors.
   if (known_bug(bug).affects_safety || violation.invariant == kNoControllerFault.name ||
-      bug == KnownBugId::kFailedDirectoryLeads || bug == KnownBugId::kFollowerStuckAfterDeletion) {
+      known_bug(bug).ends_run) {
     attribute(bug, violation, now);
     return false;
   }

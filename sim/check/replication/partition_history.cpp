@@ -37,10 +37,16 @@ void PartitionHistory::replay(const kraft::records::PartitionChangeRecord& recor
   for (const kraft::NodeId member : elr_) {
     if (!contains(assigned_, member)) removed_in_elr_.insert(member);
   }
+  for (auto& [broker, replica] : replicas_) {
+    // A broker that starts deletes such a log before the log is observed.
+    if (!contains(assigned_, broker)) replica.has_lost_writes = true;
+  }
+  if (record.directories && !record.replicas) has_new_directory_ = true;
   if (record.leader_recovery_state >= 0) is_recovering_ = record.leader_recovery_state == 1;
   if (record.leader == kraft::records::kNoLeaderChange) return;
   leader_ = record.leader;
   epoch_ += 1;
+  has_new_directory_ = false;
   if (is_recovering_ && leader_ != kraft::records::kNoLeader) unclean_epoch_ = epoch_;
 }
 
@@ -100,7 +106,7 @@ std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, con
 }
 
 const StoredBatch* PartitionHistory::first_missing(Replica& replica) const {
-  const kraft::Offset from = std::max(replica.verified, replica.position.start);
+  const kraft::Offset from = std::max({replica.verified, replica.position.start, start_});
   for (auto batch = std::ranges::upper_bound(committed_, from, {}, &StoredBatch::end); batch != committed_.end();
        ++batch) {
     const auto own = std::ranges::lower_bound(replica.batches, batch->base, {}, &StoredBatch::base);
@@ -113,7 +119,7 @@ const StoredBatch* PartitionHistory::first_missing(Replica& replica) const {
 std::optional<Finding> PartitionHistory::check_agreement(kraft::NodeId broker, Replica& replica) const {
   const StoredBatch* const missing = first_missing(replica);
   const auto& position = replica.position;
-  if (missing == nullptr || std::max(missing->base, position.start) >= position.high_watermark) return std::nullopt;
+  if (missing == nullptr || std::max({missing->base, position.start, start_}) >= position.high_watermark) return std::nullopt;
   return partition_history::finding(kAgree, *failure(name_, " on n", broker, " has the high watermark ", position.high_watermark,
                                        ", but other records than the committed ones of leader epoch ", missing->epoch,
                                        " at offset ", missing->base));
@@ -133,11 +139,12 @@ std::optional<Finding> PartitionHistory::lead(kraft::NodeId broker, const Broker
     unclean_epoch_.reset();
     first_epoch_ = position.epoch;
     committed_.clear();
-    high_watermark_ = kraft::Offset(0);
+    start_ = high_watermark_ = kraft::Offset(0);
     replica.has_lost_writes = false;
     for (auto& [id, each] : replicas_) each.verified = kraft::Offset(0);
   }
   if (auto violation = check_agreement(broker, replica)) return violation;
+  start_ = std::max(start_, position.start);
   auto batch = std::ranges::upper_bound(replica.batches, high_watermark_, {}, &StoredBatch::end);
   for (; batch != replica.batches.end() && batch->end <= position.high_watermark; ++batch) committed_.push_back(*batch);
   high_watermark_ = std::max(high_watermark_, position.high_watermark);
@@ -163,6 +170,15 @@ std::optional<Finding> PartitionHistory::check_in_sync(const BrokerConditions& b
     }
   }
   return std::nullopt;
+}
+
+std::optional<KnownBugId> PartitionHistory::why_leaderless() const {
+  if (leader_ != kraft::records::kNoLeader) return std::nullopt;
+  // PartitionChangeBuilder.canElectLastKnownLeader requires an empty ELR.
+  const auto is_assigned = [&](kraft::NodeId member) { return contains(assigned_, member); };
+  if (!elr_.empty() && std::ranges::none_of(elr_, is_assigned)) return KnownBugId::kRemovedReplicaBlocksElection;
+  // handleAssignReplicasToDirs judges the candidates by their former directories.
+  return has_new_directory_ ? std::optional(KnownBugId::kReplacedDiskNotElected) : std::nullopt;
 }
 
 Broken PartitionHistory::pending_recovery(const std::vector<kraft::NodeId>& healed) {

@@ -53,6 +53,9 @@ class PartitionHistory {
   void replay(const kraft::records::PartitionChangeRecord& record);
   void clear_elr() { elr_.clear(); }
 
+  /// The known bug that keeps it from having a leader.
+  [[nodiscard]] std::optional<KnownBugId> why_leaderless() const;
+
   /// `update` concerns one of its replicas or a whole broker.
   [[nodiscard]] std::optional<Finding> apply(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
   [[nodiscard]] std::optional<Finding> check_in_sync(const BrokerConditions& brokers);
@@ -85,10 +88,12 @@ class PartitionHistory {
   kraft::NodeId leader_{-1};
   kraft::LeaderEpoch epoch_{0};
   bool is_recovering_ = false;
+  bool has_new_directory_ = false;  // a replica was assigned to another log directory in this leader epoch
   std::optional<kraft::LeaderEpoch> unclean_epoch_;  // no leader has served since this election
   // ---- from the replicas ----
   std::map<kraft::NodeId, Replica> replicas_;
   std::vector<kraft_host::StoredBatch> committed_;
+  kraft::Offset start_{0};  // a leader has deleted the records before it
   kraft::Offset high_watermark_{0};
   kraft::LeaderEpoch first_epoch_{0};  // in which `committed_` applies
   kraft::Offset deletable_{0};

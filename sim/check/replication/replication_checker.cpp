@@ -102,16 +102,18 @@ std::optional<Finding> ReplicationChecker::apply(const kraft_host::ReplicaUpdate
   return std::nullopt;
 }
 
-std::optional<Violation> ReplicationChecker::pending_recovery(const std::vector<kraft::NodeId>& healed) {
+std::optional<Finding> ReplicationChecker::pending_recovery(const std::vector<kraft::NodeId>& healed) {
   if (!unrecovered_) {
     unrecovered_.emplace();
     for (const auto& [id, partition] : partitions_) unrecovered_->insert(id);
   }
-  std::optional<Violation> first;
+  std::optional<Finding> first;
   std::erase_if(*unrecovered_, [&](const Id& id) {
     const auto partition = partitions_.find(id);
     const Broken reason = partition == partitions_.end() ? Broken() : partition->second.pending_recovery(healed);
-    if (reason && !first) first = violation_of(replication_checker::kIsrRecovers, *reason);
+    if (reason && (!first || first->signature)) {  // a known bug must not hide another partition's failure
+      first = {.card = &replication_checker::kIsrRecovers, .detail = *reason, .signature = partition->second.why_leaderless()};
+    }
     return !reason;
   });
   return first;

@@ -26,7 +26,7 @@ class ReplicationChecker {
                                                      const CommittedHistory& committed);
 
   /// The violation of IsrRecovers if time were up. Each partition that exists at the first call must recover once.
-  [[nodiscard]] std::optional<Violation> pending_recovery(const std::vector<kraft::NodeId>& healed);
+  [[nodiscard]] std::optional<Finding> pending_recovery(const std::vector<kraft::NodeId>& healed);
 
  private:
   using Id = kraft::metadata::TopicPartition;

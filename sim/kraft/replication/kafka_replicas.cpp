@@ -121,6 +121,11 @@ kraft::Time KafkaReplicas::wake_at() const {
   return process_->inbox.empty() ? process_->wake_at : kraft::Time{};
 }
 
+bool KafkaReplicas::holds_fetch_of(kraft::NodeId follower) const {
+  const auto is_its = [&](const auto& request) { return request.second.from.node == follower; };
+  return process_ && std::ranges::any_of(process_->requests, is_its);
+}
+
 void KafkaReplicas::publish(kraft::Time now, Effects& fx) {
   external::FieldWriter event = begin_event(ReplicationEvent::kPublish);
   call(now, event, fx);
@@ -206,7 +211,9 @@ void KafkaReplicas::apply(kraft::Time now, const external::Effect& effect, Effec
     case EffectKind::kPeerRequest: {
       const kraft::NodeId leader(in.i32());
       data::KafkaMessage request{.bytes = in.string()};
+      process_->leaders.erase(leader);
       if (request.bytes.empty()) return fx.hang_ups.push_back(leader);
+      process_->leaders.insert(leader);
       fx.requests.emplace_back(leader, data::Message{.body = std::move(request)});
       return;
     }

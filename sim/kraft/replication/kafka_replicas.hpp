@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+#include <set>
 
 #include "sim/data/replication_engine.hpp"
 #include "sim/external/engine_channel.hpp"
@@ -53,6 +54,10 @@ class KafkaReplicas final : public data::ReplicationEngine {
   void tick(kraft::Time now, Effects& fx) override;
   void end(kraft::Time now, const cluster::CrashFault& how) override;
   [[nodiscard]] bool runs() const override { return process_ != nullptr; }
+  [[nodiscard]] bool fetches_from(kraft::NodeId leader) const override {
+    return process_ && process_->leaders.contains(leader);
+  }
+  [[nodiscard]] bool holds_fetch_of(kraft::NodeId follower) const override;
   [[nodiscard]] kraft::Time wake_at() const override;
   [[nodiscard]] const Replica& replica(data::PartitionIndex partition) const override {
     return replicas_.at(static_cast<std::size_t>(partition.value()));
@@ -76,6 +81,7 @@ class KafkaReplicas final : public data::ReplicationEngine {
     data::ReplicaConfig config;
     std::vector<kraft::LeaderEpoch> led;  // by partition: the last epoch in which it has served as the leader
     std::deque<Input> inbox{};
+    std::set<kraft::NodeId> leaders{};  // see fetches_from
     std::map<std::int64_t, Request> requests{};  // by token
     std::int64_t last_token = 0;
     kraft::Time wake_at = kraft::kNever;

@@ -17,7 +17,7 @@ using BrokerList = kraft::InlineVector<NodeId, 4>;
 
 struct BrokerHealth {
   bool can_lead = true;        // clients can write to it
-  bool is_ready = true;        // it runs and has finished starting
+  bool is_ready = true;        // it runs and has started its fetchers
   bool can_append = true;      // its disk does not block it
   bool has_metadata = true;    // it has finished starting, but may be paused
   std::set<NodeId> cut_off{};  // the brokers and controllers that it cannot reach

@@ -56,12 +56,40 @@ TEST_CASE("an unexplained violation fails a swarm that allows known bugs") {
   CHECK(result.failures[1].is_fatal(true));
 }
 
-TEST_CASE("a seed generates the same scenario for kafka and kafka-raft") {
+TEST_CASE("a seed generates the same scenario, but for its requests, for kafka and kafka-raft") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Document document = generate(seed, SwarmEngine::kKafkaRaft);
     CHECK(engines_of(document) == std::set{Engine::kKafkaRaft});
-    document["engine"] = "kafka";
-    CHECK(document == generate(seed, SwarmEngine::kKafka, external::kReleases.back()));
+    const Document on_kafka = generate(seed, SwarmEngine::kKafka, external::kReleases.back());
+    for (const Document& change : Document::diff(document, on_kafka)) {
+      CHECK((change["path"] == "/engine" || change["value"] == "schema"));
+    }
+  }
+}
+
+TEST_CASE("most seeds avoid the triggers of known bugs, and most upgrades have clients") {
+  const std::vector<std::string> from{"4.1.1"};
+  int with_deletions = 0;
+  int with_clients = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const Document document = draw_scenario(seed, Coordination::kKraft, SwarmEngine::kKafka, "", from);
+    for (const Document& load : document["workload"]) {
+      with_deletions += load.contains("create_topics") && load["create_topics"]["keep"] <= 20 ? 1 : 0;
+      with_clients += load.contains("clients") ? 1 : 0;
+    }
+  }
+  CHECK(with_deletions > 10);
+  CHECK(with_deletions < 40);
+  CHECK(with_clients > 50);
+}
+
+TEST_CASE("the scenarios of kafka-full are valid, with and without an upgrade") {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const std::vector<std::string> from(seed % 2, "4.1.1");
+    const Document document = draw_scenario(seed, Coordination::kKraft, SwarmEngine::kKafkaFull, "", from);
+    const Scenario scenario = read_text(text_of(document), "generated");
+    CHECK(scenario.clusters.front().kafka_replication);
+    CHECK_FALSE(scenario.clusters.front().workload.data_clients.empty());
   }
 }
 

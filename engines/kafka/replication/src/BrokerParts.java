@@ -4,6 +4,7 @@ package org.kraftsim.engine.replication;
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricsRegistry;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class BrokerParts {
   final NodeClock clock;
   final Effects effects;
   final Timers timers;
+  final Map<String, String> stated; // the settings of the scenario
   final KafkaConfig config;
   final Metrics metrics;
   final BrokerTopicStats stats = new BrokerTopicStats(false);
@@ -56,8 +58,9 @@ final class BrokerParts {
   final Map<String, Gauge<?>> gauges = new HashMap<>(); // of the ReplicaManager
   private long brokerEpoch = -1;
 
-  BrokerParts(NodeContext node, KafkaConfig config, short alterPartitionVersion) {
-    this.config = config;
+  BrokerParts(NodeContext node, Map<String, String> stated, Path logDirectory, short alterPartitionVersion) {
+    this.stated = stated;
+    config = BrokerSettings.of(node.config(), stated, logDirectory);
     id = node.config().id();
     clock = node.clock();
     effects = node.effects();

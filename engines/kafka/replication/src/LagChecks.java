@@ -27,7 +27,7 @@ final class LagChecks {
   LagChecks(BrokerParts parts, ObservedReplica replica) {
     this.parts = parts;
     this.replica = replica;
-    maxLagMs = parts.config.getLong("replica.lag.time.max.ms");
+    maxLagMs = Long.parseLong(parts.stated.get("replica.lag.time.max.ms"));
   }
 
   void reset() {
@@ -40,6 +40,7 @@ final class LagChecks {
     long elapsed = Math.min(now - lastCheckMs, maxLagMs / 2); // the leader checks this often, unless it is paused
     lastCheckMs = now;
     var state = replica.partition.partitionState();
+    boolean isPending = state.isInflight() || parts.channel.hasRequest();
     Collection<Integer> isr = replica.isr();
     followers.keySet().retainAll(isr);
     for (int id : isr) {
@@ -49,7 +50,7 @@ final class LagChecks {
       Follower follower = followers.computeIfAbsent(id, any -> new Follower());
       boolean isAtEnd = fetched.logEndOffset() == replica.log.logEndOffset();
       if (isAtEnd && fetched.lastFetchTimeMs() == now) follower.fetchedAtEndMs = now;
-      boolean isStalled = !isAtEnd && fetched.logEndOffset() == follower.offset && !state.isInflight();
+      boolean isStalled = !isAtEnd && fetched.logEndOffset() == follower.offset && !isPending;
       follower.stalledMs = isStalled ? follower.stalledMs + elapsed : 0;
       follower.offset = fetched.logEndOffset();
       if (follower.stalledMs > 3 * maxLagMs) violated(id, "stays in the ISR after " + follower.stalledMs + " ms without progress");

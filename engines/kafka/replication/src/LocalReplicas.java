@@ -82,7 +82,7 @@ final class LocalReplicas {
     for (var topic : response.responses()) {
       for (var result : topic.partitions()) {
         ObservedReplica replica = get(parts.partition(topic.topic(), topic.topicId(), result.partitionIndex()));
-        if (replica != null && replica.leader() == leader) replica.onFetched(Errors.forCode(result.errorCode()));
+        if (replica != null && replica.leader() == leader) replica.onFetched(result);
       }
     }
   }

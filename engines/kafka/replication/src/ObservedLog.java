@@ -13,6 +13,7 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
@@ -144,7 +145,8 @@ final class ObservedLog {
       Utils.readFully(segment.file.channel(), bytes, segment.read);
       segment.read = size;
       MemoryRecords records = MemoryRecords.readableRecords(bytes.flip());
-      if (records.validBytes() != bytes.capacity()) malformed("a segment ends within a batch");
+      boolean isTorn = records.validBytes() != bytes.capacity();
+      if (isTorn && each == log.activeSegment()) malformed("its active segment ends within a batch");
       for (RecordBatch batch : records.batches()) {
         if (!batch.isValid()) malformed("the batch at offset " + batch.baseOffset() + " is corrupt");
         added.add(Stored.of(batch));
@@ -184,7 +186,12 @@ final class ObservedLog {
       int cached = log.leaderEpochCache().epochForOffset(offset).orElse(-1);
       // A crash before the checkpoint of the log start offset brings deleted records back, but not their epochs.
       if (cached == batch.epoch() || (cached == -1 && offset < loadedEnd)) continue;
-      malformed("offset " + offset + " has leader epoch " + batch.epoch() + ", but " + cached + " in the epoch cache");
+      PartitionRegistration state = parts.registration(log.topicPartition());
+      boolean leadsInPast = offset < loadedEnd && state.leader == parts.id && state.leaderEpoch <= batch.epoch();
+      Invariant.LOG_IS_WELL_FORMED.violated(parts.effects,
+          "offset " + offset + " of " + log.topicPartition() + " has leader epoch " + batch.epoch() + ", but " + cached
+              + " in the epoch cache",
+          leadsInPast ? "stale_leader_at_start" : "");
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import kafka.cluster.Partition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.kraftsim.engine.Effect;
@@ -28,6 +29,7 @@ final class ObservedReplica {
   private int epoch;
   private long kafkasHighWatermark;
   private long highWatermark; // the same, but for the known bug that lowers it
+  private long leaderStart;
   private Errors fetchError = Errors.NONE;
 
   /** {@code index} is its place among the partitions that clients use, or -1. */
@@ -96,6 +98,16 @@ final class ObservedReplica {
     if (highWatermark < log.logStartOffset() || highWatermark > log.logEndOffset()) {
       stored.malformed("its high watermark " + highWatermark + " is outside of its offsets");
     }
+  }
+
+  /** Whether it has records, and its last fetch has asked for the leader's log start offset. */
+  boolean endsWhereLeaderStarts() {
+    return log.logStartOffset() < leaderStart && log.logEndOffset() == leaderStart;
+  }
+
+  void onFetched(FetchResponseData.PartitionData result) {
+    leaderStart = result.logStartOffset();
+    onFetched(Errors.forCode(result.errorCode()));
   }
 
   /** An error that repeats is reported once. No backoff follows a fenced epoch. */

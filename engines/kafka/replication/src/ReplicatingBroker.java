@@ -63,7 +63,7 @@ public final class ReplicatingBroker implements Replication {
     long lostSince = in.i64();
     Optional<Random> tear = in.bool() ? Optional.of(random) : Optional.empty();
     if (lostSince != NodeClock.NEVER) disk.losePower(lostSince, tear);
-    parts = new BrokerParts(context, BrokerSettings.of(node, in.settings(), disk.logDirectory()), in.i16());
+    parts = new BrokerParts(context, in.settings(), disk.logDirectory(), in.i16());
     List<TopicPartition> inUse = in.list(() -> new TopicPartition(in.string(), in.i32()));
     replicas = new LocalReplicas(parts, disk, inUse);
     leaders = new LeaderConnections(parts.effects, parts.config, replicas::onFetched);
@@ -97,7 +97,7 @@ public final class ReplicatingBroker implements Replication {
 
   private void step(Runnable action) {
     systemTime = parts.clock;
-    EffectLogger.observeErrors((message, error) -> LoggedErrors.check(parts.effects, message, error));
+    EffectLogger.observeErrors((message, error) -> LoggedErrors.check(parts.effects, replicas, message, error));
     try {
       action.run();
     } finally {

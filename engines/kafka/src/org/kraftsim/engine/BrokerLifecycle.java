@@ -32,6 +32,7 @@ final class BrokerLifecycle {
   private final SteppedEventQueue queue;
   private final ControllerChannel channel;
   private final Optional<Replication> replication;
+  private final long registrationDeadline;
   private long appliedOffset = -1;
   private boolean hasFailedDirectory;
   private boolean directoryTimedOut;
@@ -64,6 +65,7 @@ final class BrokerLifecycle {
     this.effects = effects;
     this.settings = settings;
     this.channel = channel;
+    registrationDeadline = clock.afterMs(config.getInt("initial.broker.registration.timeout.ms"));
     manager = new LifecycleManager(config, clock, directories, () -> directoryTimedOut = true);
     queue = manager.takeOverQueue(clock);
     channel.observeRequests(this::checkRack);
@@ -98,8 +100,9 @@ final class BrokerLifecycle {
     boolean wasRunning = state() == BrokerState.RUNNING;
     channel.onArrival(peer, response);
     long nextEvent = channel.runWith(queue);
-    // The next heartbeat is then the only event in the queue.
-    if (wasRunning && state() == BrokerState.RUNNING && channel.hasSucceeded() && !hasFailedDirectory) {
+    // The queue then has only the next heartbeat, and the timeout of the registration, which Kafka never cancels.
+    boolean isHeartbeat = nextEvent - 1 != registrationDeadline;
+    if (wasRunning && state() == BrokerState.RUNNING && channel.hasSucceeded() && !hasFailedDirectory && isHeartbeat) {
       checkHeartbeatInterval(TimeUnit.NANOSECONDS.toMillis(nextEvent - clock.nanoseconds()));
     }
     reportState(nextEvent);

@@ -4,10 +4,12 @@ package org.kraftsim.engine.controller;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
@@ -21,15 +23,27 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.server.authorizer.AclCreateResult;
+import org.kraftsim.engine.Effects;
+import org.kraftsim.engine.Invariant;
+import org.kraftsim.engine.Reflection;
 
 final class AclRequests {
   private AclRequests() {}
 
   static CompletableFuture<CreateAclsResponseData> create(
-      Controller controller, ControllerRequestContext context, CreateAclsRequest request) {
+      Controller controller, ControllerRequestContext context, Effects effects, CreateAclsRequest request) {
     List<AclBinding> bindings = request.aclCreations().stream().map(CreateAclsRequest::aclBinding).toList();
     List<AclBinding> valid = bindings.stream().filter(AclRequests::hasValidName).toList();
-    return controller.createAcls(context, valid).thenApply(results -> {
+    Set<?> existing = (Set<?>) Reflection.get(Reflection.get(controller, "aclControlManager"), "existingAcls");
+    int before = existing.size();
+    CompletableFuture<List<AclCreateResult>> created = controller.createAcls(context, valid);
+    created.whenComplete((results, error) -> {
+      // Requests that were queued before this one can have added a few.
+      if (!(error instanceof PolicyViolationException) || existing.size() - before < valid.size() / 2) return;
+      Invariant.RESPONSES_MATCH_STATE.violated(effects,
+          "CreateAcls was rejected, but the controller has " + (existing.size() - before) + " more ACLs", "KAFKA-19347");
+    });
+    return created.thenApply(results -> {
       CreateAclsResponseData response = new CreateAclsResponseData();
       Iterator<AclCreateResult> next = results.iterator();
       for (AclBinding binding : bindings) {

@@ -91,7 +91,6 @@ final class MetricChecks implements MetadataPublisher {
   private void checkElections(TopicsDelta topics, long counted) {
     if (!topics.deletedTopicIds().isEmpty()) return;
     int unclean = 0;
-    int fromElr = 0;
     int added = 0;
     for (TopicDelta topic : topics.changedTopics().values()) {
       for (var change : topic.partitionChanges().entrySet()) {
@@ -102,17 +101,13 @@ final class MetricChecks implements MetadataPublisher {
         if (before.leaderRecoveryState == LeaderRecoveryState.RECOVERING) return;
         if (after.leaderRecoveryState == LeaderRecoveryState.RECOVERING) {
           unclean++;
-        } else if (Replicas.contains(before.elr, after.leader)) {
-          fromElr++;
-        } else if (!Replicas.contains(before.isr, after.leader)) {
+        } else if (!Replicas.contains(before.elr, after.leader) && !Replicas.contains(before.isr, after.leader)) {
           added++;
         }
       }
     }
     if (counted == unclean) return;
-    String knownBug = "";
-    if (counted == unclean + added + fromElr) knownBug = "KAFKA-18940";
-    if (counted == unclean + added) knownBug = "KAFKA-19212";
+    String knownBug = counted == unclean + added ? "KAFKA-19212" : "";
     Invariant.METRICS_MATCH_LOG.violated(effects,
         "UncleanLeaderElectionsPerSec counted " + counted + " elections, but " + unclean + " were unclean", knownBug);
   }

@@ -123,7 +123,7 @@ final class RequestDispatcher {
       case INCREMENTAL_ALTER_CONFIGS:
         return ConfigRequests.alter(controller, context, (IncrementalAlterConfigsRequestData) data);
       case ALTER_CLIENT_QUOTAS: return alterQuotas(context, (AlterClientQuotasRequest) request.body());
-      case CREATE_ACLS: return AclRequests.create(controller, context, (CreateAclsRequest) request.body());
+      case CREATE_ACLS: return AclRequests.create(controller, context, effects, (CreateAclsRequest) request.body());
       case DELETE_ACLS: return AclRequests.delete(controller, context, (DeleteAclsRequest) request.body());
       case ALTER_USER_SCRAM_CREDENTIALS:
         return controller.alterUserScramCredentials(context, (AlterUserScramCredentialsRequestData) data);

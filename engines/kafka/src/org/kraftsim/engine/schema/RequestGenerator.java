@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
@@ -34,6 +35,7 @@ public final class RequestGenerator {
   private static final Pattern CONCERNS_PARTITIONS =
       Pattern.compile("Topics|Partition|Leader|AlterConfigs|Records|Offsets|Produce$|Fetch");
   private static final int[] WEIGHTS = {0, 1, 1, 4};
+  private static final int MAX_RECORDS_PER_OPERATION = 10_000;
 
   private final long runSeed;
   private final Vocabulary vocabulary;
@@ -125,6 +127,18 @@ public final class RequestGenerator {
       Object element = value(api, path, type.arrayElementType().orElseThrow());
       elements.putIfAbsent(element instanceof Struct struct ? struct.get(struct.schema().get(0)) : element, element);
     }
-    return elements.values().toArray();
+    boolean exceedsLimit = api == ApiKeys.CREATE_ACLS && choiceOfRun(runSeed, path, 4) == 0 && vocabulary.chance(4);
+    return exceedsLimit ? beyondLimit((Struct) elements.values().iterator().next()) : elements.values().toArray();
+  }
+
+  /** Numbered copies of the element, whose records do not fit into one operation of the controller. */
+  private static Object[] beyondLimit(Struct element) {
+    return IntStream.rangeClosed(0, MAX_RECORDS_PER_OPERATION).mapToObj(number -> {
+      Struct copy = new Struct(element.schema());
+      for (BoundField field : element.schema().fields()) {
+        copy.set(field, field.def.name.endsWith("name") ? element.get(field) + "-" + number : element.get(field));
+      }
+      return copy;
+    }).toArray();
   }
 }

@@ -4,7 +4,6 @@ package org.kraftsim.engine.schema;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.kraftsim.engine.Reflection;
 import org.kraftsim.engine.ServerClasses;
 import org.kraftsim.engine.controller.ConfigSchema;
@@ -12,9 +11,9 @@ import org.kraftsim.engine.controller.ConfigSchema;
 /** Durations and sizes are small, so that they take effect within a short run. */
 final class TopicSettings {
   private static final ConfigDef DEFINITIONS = definitions();
-  /** The threads that load logs would draw the jitter from a generator that the engine cannot seed. */
-  private static final List<String> NAMES =
-      DEFINITIONS.names().stream().filter(name -> !name.equals("segment.jitter.ms")).sorted().toList();
+  /** Internal settings are for Kafka's tests. The jitter comes from a generator that the engine cannot seed. */
+  private static final List<String> NAMES = DEFINITIONS.configKeys().values().stream()
+      .filter(key -> !key.internalConfig && !key.name.equals("segment.jitter.ms")).map(key -> key.name).sorted().toList();
   private static final List<String> DECIDE_ELECTIONS = List.of("min.insync.replicas", "unclean.leader.election.enable");
   private static final List<String> NUMBERS =
       List.of("-1", "0", "0.5", "1", "2", "3", "500", "2000", "8000", "1048576", "2147483647");
@@ -31,13 +30,9 @@ final class TopicSettings {
     for (String name : DEFINITIONS.names()) Inputs.declare("setting " + name);
   }
 
-  static String anyName(Vocabulary choices) {
-    return choices.among(choices.chance(8) ? DECIDE_ELECTIONS : NAMES);
-  }
-
-  /** The key of the brokers' default. */
-  static String brokerName(String name) {
-    return ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.getOrDefault(name, name);
+  /** Few keys serve as defaults of all brokers, because the forwarding broker, which is modelled, validates those. */
+  static String anyName(Vocabulary choices, boolean isForBrokers) {
+    return choices.among(isForBrokers || choices.chance(8) ? DECIDE_ELECTIONS : NAMES);
   }
 
   static String validValue(String name, Vocabulary choices) {

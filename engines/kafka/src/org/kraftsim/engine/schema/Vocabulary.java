@@ -108,8 +108,8 @@ public final class Vocabulary {
 
   private String text(ApiKeys api, String path, String name, boolean isNullable) {
     if (path.endsWith("configs.name") || name.equals("configuration_keys")) {
-      setting = TopicSettings.anyName(this);
-      return isBrokerResource ? TopicSettings.brokerName(setting) : setting;
+      setting = TopicSettings.anyName(this, isBrokerResource);
+      return setting;
     }
     if (path.endsWith("configs.value")) return TopicSettings.validValue(setting, this);
     if (name.equals("transactional_id") || (isNullable && chance(4))) return null;
@@ -117,6 +117,7 @@ public final class Vocabulary {
     return switch (name) {
       case "resource_name" -> isBrokerResource ? "" : nextTopic(api);
       case "feature" -> among(List.of("group.version", "share.version", "streams.version", "transaction.version"));
+      case "principal" -> chance(8) ? "alice" : "User:alice";
       case "entity_type" -> among(List.of("user", "client-id", "ip"));
       case "key" -> among(List.of("producer_byte_rate", "request_percentage", "connection_creation_rate"));
       default -> among(List.of("User", "User:alice", "*"));
@@ -137,6 +138,8 @@ public final class Vocabulary {
       case "replicas", "broker_ids" -> broker();
       case "broker_id" -> ABSENT_BROKER + between(0, 1);
       case "replica_id" -> -1;
+      case "resource_pattern_type" -> between(3, 4);
+      case "resource_type", "operation", "permission_type" -> chance(8) ? 1 : between(2, 3);
       case "acks" -> between(-1, 1);
       case "timestamp" -> chance(3) ? logs.timeMs() - between(0, 20_000) : between(-4, -1);
       case "iterations" -> between(4_095, 4_098);
