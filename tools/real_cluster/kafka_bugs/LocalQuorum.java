@@ -109,7 +109,7 @@ final class LocalQuorum {
 
   /** Gives a stopped node an empty log directory with a new directory ID. */
   void replaceDisk(int node) throws IOException {
-    Files.move(logDirectory(node), directory.resolve("data-" + node + "-replaced"));
+    Files.move(logDirectory(node), directory.resolve("data-" + node + "-replaced-" + Uuid.randomUuid()));
     format(node, NO_VOTERS);
   }
 

@@ -9,14 +9,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 final class OneTopic {
   static final int CONTROLLER = 1;
@@ -32,10 +40,15 @@ final class OneTopic {
 
   /** Each partition has one replica, on this broker. */
   void create(int partitions, int broker) throws Exception {
+    create(partitions, List.of(broker), Map.of());
+  }
+
+  void create(int partitions, List<Integer> replicas, Map<String, String> configs) throws Exception {
     Map<Integer, List<Integer>> assignment = new HashMap<>();
-    for (int partition = 0; partition < partitions; partition++) assignment.put(partition, List.of(broker));
-    awaitListed(broker, true);
-    quorum.call(CONTROLLER, admin -> admin.createTopics(List.of(new NewTopic(NAME, assignment))).all().get());
+    for (int partition = 0; partition < partitions; partition++) assignment.put(partition, replicas);
+    for (int broker : replicas) awaitListed(broker, true);
+    var topic = new NewTopic(NAME, assignment).configs(configs);
+    quorum.call(CONTROLLER, admin -> admin.createTopics(List.of(topic)).all().get());
   }
 
   void delete() throws Exception {
@@ -50,13 +63,78 @@ final class OneTopic {
 
   /** Reassigns partition 0, or cancels its reassignment if there is no target. */
   void reassign(Optional<List<Integer>> target) throws Exception {
-    var request = Map.of(new TopicPartition(NAME, 0), target.map(NewPartitionReassignment::new));
+    reassign(0, target);
+  }
+
+  void reassign(int index, Optional<List<Integer>> target) throws Exception {
+    var request = Map.of(new TopicPartition(NAME, index), target.map(NewPartitionReassignment::new));
     quorum.call(CONTROLLER, admin -> admin.alterPartitionReassignments(request).all().get());
   }
 
   TopicPartitionInfo partition(int index) throws Exception {
+    return partitions().get(index);
+  }
+
+  List<Integer> leaderless() throws Exception {
+    return partitions().stream().filter(info -> info.leader() == null).map(TopicPartitionInfo::partition).toList();
+  }
+
+  private List<TopicPartitionInfo> partitions() throws Exception {
     var topics = quorum.call(CONTROLLER, admin -> admin.describeTopics(List.of(NAME)).allTopicNames().get());
-    return topics.get(NAME).partitions().get(index);
+    return topics.get(NAME).partitions();
+  }
+
+  boolean leads(int broker, int index) throws Exception {
+    Node leader = partition(index).leader();
+    return leader != null && leader.id() == broker;
+  }
+
+  void awaitLeader(int broker, int index) throws Exception {
+    Experiment.await("the election of broker " + broker, () -> leads(broker, index));
+  }
+
+  void awaitIsrSize(int size, int... indexes) throws Exception {
+    for (int index : indexes) Experiment.await("an ISR of size " + size, () -> partition(index).isr().size() == size);
+  }
+
+  void print(int... indexes) throws Exception {
+    for (int index : indexes) {
+      TopicPartitionInfo info = partition(index);
+      Experiment.observe("partition %d: leader %s, replicas %s, ISR %s, ELR %s", index,
+          info.leader() == null ? "none" : info.leader().id(), ids(info.replicas()), ids(info.isr()),
+          info.elr() == null ? "unknown" : ids(info.elr()));
+    }
+  }
+
+  void elect(ElectionType type, int index) throws Exception {
+    quorum.call(CONTROLLER, admin -> admin.electLeaders(type, Set.of(new TopicPartition(NAME, index))).all().get());
+  }
+
+  /** Writes batches of this many records to every partition, and waits for their acknowledgement. */
+  void write(int leader, String acks, int batches, int records) throws Exception {
+    // Idempotence and client metrics send requests to arbitrary brokers, which may be paused.
+    Map<String, Object> config = Map.of("bootstrap.servers", quorum.brokerAddress(leader), "acks", acks, "linger.ms",
+        60_000, "enable.idempotence", false, "enable.metrics.push", false);
+    try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      int partitions = producer.partitionsFor(NAME).size();
+      for (int batch = 0; batch < batches; batch++) {
+        var results = IntStream.range(0, records * partitions)
+                          .mapToObj(i -> producer.send(new ProducerRecord<>(NAME, i % partitions, null, "value")))
+                          .toList();
+        producer.flush();
+        for (var result : results) result.get();
+      }
+    }
+  }
+
+  void deleteRecords(int index, long before) throws Exception {
+    var request = Map.of(new TopicPartition(NAME, index), RecordsToDelete.beforeOffset(before));
+    quorum.call(CONTROLLER, admin -> admin.deleteRecords(request).all().get());
+  }
+
+  long offset(int index, OffsetSpec spec) throws Exception {
+    var id = new TopicPartition(NAME, index);
+    return quorum.call(CONTROLLER, admin -> admin.listOffsets(Map.of(id, spec)).partitionResult(id).get().offset());
   }
 
   /** Metadata responses list only unfenced brokers. */
@@ -71,6 +149,16 @@ final class OneTopic {
   void killAndAwaitFencing(int broker) throws Exception {
     quorum.kill(broker);
     awaitListed(broker, false);
+  }
+
+  void stopAndAwaitFencing(int broker) throws Exception {
+    quorum.stop(broker);
+    awaitListed(broker, false);
+  }
+
+  void startAndAwaitUnfencing(int broker) throws Exception {
+    quorum.start(broker);
+    awaitListed(broker, true);
   }
 
   /** Adds a log directory that the broker writes to every second, so that it soon notices a failure. */
