@@ -112,8 +112,8 @@ public final class Build {
     Files.createDirectories(outDir);
     // The excluded warnings concern the contents of the jars. Inline string concatenation shortens the start.
     List<String> options = List.of("--release", "17", "-proc:none", "-implicit:none", "-XDstringConcat=inline",
-        "-Xlint:all,-path,-classfile", "-sourcepath", "", "-cp", outDir + File.pathSeparator + String.join(File.pathSeparator, jars), "-d",
-        outDir.toString());
+        "-Xlint:all,-path,-classfile", "-sourcepath", "", "-cp",
+        outDir + File.pathSeparator + String.join(File.pathSeparator, jars), "-d", outDir.toString());
     StringWriter diagnostics = new StringWriter();
     if (!compiler.getTask(diagnostics, null, null, options, null, sources).call()) {
       throw new BuildException("the engine does not support the API of these Kafka jars:\n" + diagnostics);

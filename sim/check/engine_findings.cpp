@@ -10,7 +10,8 @@ namespace kraftsim::check {
 
 std::vector<Card> engine_invariants() {
   const auto card = [](const char* name, const char* statement, const char* source) {
-    return Card{.name = name, .promise = statement, .source = source, .kind = kDelta, .assumptions = assumes::kConsensus};
+    return Card{
+        .name = name, .promise = statement, .source = source, .kind = kDelta, .assumptions = assumes::kConsensus};
   };
   return {card("NoErrorLogged",
                "Kafka's replication code logs no error other than those that faults and invalid requests cause.",

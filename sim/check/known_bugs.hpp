@@ -1,4 +1,4 @@
-// The table of known bugs in Apache Kafka's Raft client and controller, by release.
+// The table of known bugs in Apache Kafka's Raft client, controller and replication, by release.
 // known_bugs/detector.hpp has their signatures, and docs/kafka_bugs.md their triggers and workarounds.
 #pragma once
 
@@ -62,6 +62,8 @@ enum class KnownBugId : std::uint8_t {
   kReplacedDiskNotElected,
   kLargeIndexPreventsStart,
   kStaleLeaderAtStart,
+  kClearedElrBlocksElection,
+  kDeletedRecordsReturn,
 };
 
 enum class BugEvidence : std::uint8_t {
@@ -86,7 +88,7 @@ struct KnownBug {
   /// It can commit wrong metadata or lose some. KnownBugHit::affects_safety says whether it did so in a run.
   bool affects_safety = false;
   BugEvidence evidence = BugEvidence::kSimulationOnly;
-  std::string_view scenario{};  // the built-in scenario that reproduces it
+  std::string_view scenario{};  // the built-in scenario that reproduces it; empty if only swarms do
   /// It is in code that the Kafka engine does not run, and that the native engine models with the bug.
   bool is_native = false;
   /// A run cannot be checked further after it, although no metadata are wrong.

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 #include <iterator>
+#include <utility>
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/upgrade_event.hpp"

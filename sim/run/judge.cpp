@@ -7,13 +7,13 @@
 #include "sim/check/broken_assumptions.hpp"
 #include "sim/check/checker.hpp"
 #include "sim/check/data/data_promises.hpp"
+#include "sim/check/engine_findings.hpp"
 #include "sim/check/ensemble/checker.hpp"
 #include "sim/check/metadata/linearizability.hpp"
 #include "sim/check/migration/checker.hpp"
+#include "sim/check/replication/replication_checker.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/migration/cluster.hpp"
-#include "sim/check/engine_findings.hpp"
-#include "sim/check/replication/replication_checker.hpp"
 
 namespace kraftsim::scenario {
 

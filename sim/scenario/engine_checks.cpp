@@ -12,8 +12,8 @@
 #include "sim/external/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_support.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/scenario/replication_checks.hpp"
+#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
 namespace engine_checks {
@@ -173,9 +173,9 @@ void check_full_engine(const ObjectView& root, const ClusterSpec& spec, Problems
   }
   for (const auto& [target, view] : node_entries(root)) {
     if (!view.has("engine") || parse_engine(view.text("engine")) == cluster::Engine::kKafka) continue;
-    view.wrong(problems, "engine",
-               fmt::format(R"(expected Kafka's code on every node of engine "kafka-full", got "{}")",
-                           view.text("engine")));
+    view.wrong(
+        problems, "engine",
+        fmt::format(R"(expected Kafka's code on every node of engine "kafka-full", got "{}")", view.text("engine")));
   }
   check_kafka_replication(root, spec, problems);
 }

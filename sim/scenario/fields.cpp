@@ -140,7 +140,7 @@ ObjectType scenario() {
            .what = "The KRaft implementation that the controllers run (kraft only). native: kraftsim's own; kafka: "
                    "Apache Kafka's Raft client and QuorumController, of the release in `kafka`; kafka-raft: Kafka's "
                    "Raft client under kraftsim's controller. With these, brokers are native unless `nodes` specifies an "
-                   "engine. kafka-full: kafka on every node, and brokers replicate with Kafka's code (4.1 and later)."},
+                   "engine. kafka-full: kafka on every node, and brokers replicate with Kafka's code (from 4.1)."},
           {.name = "profile", .fallback = "lan",
            .what = "Profile of latencies and service times: profiles/<name>.json next to the scenario, or a built-in "
                    "profile."},
@@ -413,7 +413,7 @@ ObjectType topics() {
            .what = "Topic-level min.insync.replicas. 0 uses the brokers' value."},
           {.name = "assignment",
            .what = "The numbers of the brokers that hold each partition, with the preferred leader first, such as "
-                   "\"1:2,2:3\" (kafka-topics.sh --replica-assignment). By default the controller places the replicas."},
+                   "\"1:2,2:3\" (kafka-topics.sh --replica-assignment). By default the controller chooses."},
           topic_size_field(),
       }};
 }

@@ -21,9 +21,9 @@
 #include "sim/swarm/draw_controller_load.hpp"
 #include "sim/swarm/draw_engine_upgrade.hpp"
 #include "sim/swarm/draw_quorum.hpp"
+#include "sim/swarm/draw_replication.hpp"
 #include "sim/swarm/drawn_faults.hpp"
 #include "sim/swarm/fault_generator.hpp"
-#include "sim/swarm/draw_replication.hpp"
 #include "sim/swarm/known_triggers.hpp"
 
 namespace kraftsim::scenario {

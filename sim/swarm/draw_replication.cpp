@@ -90,7 +90,7 @@ class Generator {
     }
     if (dice_.chance(1, 4)) {
       for (Document* config : {&controllers, &brokers}) {
-        (*config)["metadata.log.max.record.bytes.between.snapshots"] = 2'000;
+        (*config)[keys::kMetadataLogMaxRecordBytesBetweenSnapshots.name] = 2'000;
       }
     }
     const std::int64_t replication = brokers_ == 2 || dice_.chance(1, 5) ? 2 : 3;
@@ -151,7 +151,8 @@ class Generator {
     const std::string broker = std::exchange(others.back(), "coordinators");
     const std::string length = duration_value(dice_.in_ms(milliseconds(100), milliseconds(3 * kSessionMs)));
     const auto cut = [&](const std::vector<std::string>& peers) {
-      return std::pair("partition", Document{{"groups", Document::array({Document::array({broker}), peers})}, {"for", length}});
+      return std::pair("partition",
+                       Document{{"groups", Document::array({Document::array({broker}), peers})}, {"for", length}});
     };
     Document restart{{"node", broker}, {"restart_after", length}};
     switch (type) {

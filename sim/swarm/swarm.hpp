@@ -70,10 +70,10 @@ struct SwarmResult {
     std::uint64_t seed = 0;  // of the first of them
   };
   std::map<InconclusiveReason, Alike> inconclusive;
-  std::map<std::string, std::uint64_t> faults;        // runs by kind of fault they had
-  check::MarkerCounts markers{};                      // runs that met each
-  std::map<std::string, std::uint64_t> inputs{};      // runs that varied each input of Kafka's schemas, also if none did
-  std::vector<SwarmFailure> failures;                 // by seed
+  std::map<std::string, std::uint64_t> faults;    // runs by kind of fault they had
+  check::MarkerCounts markers{};                  // runs that met each
+  std::map<std::string, std::uint64_t> inputs{};  // runs that varied each input of Kafka's schemas, also if none did
+  std::vector<SwarmFailure> failures;             // by seed
   std::map<std::string, SwarmKnownBug> known_bugs{};  // by name
   bool of_file = false;                               // the cluster was given, and only its faults were generated
   std::vector<std::string> untested_limits{};         // those of FaultSearch

@@ -13,7 +13,8 @@ namespace kraftsim::scenario {
 std::optional<std::string> swarm_usage_error(cluster::Coordination coordination, SwarmEngine engine,
                                              std::string_view release, std::span<const std::string> upgrade_from) {
   if (!upgrade_from.empty() && (engine == SwarmEngine::kNative || engine == SwarmEngine::kMixed)) {
-    return fmt::format("upgrades from given releases require the engine kafka, kafka-raft or kafka-full, got '{}'", line(engine));
+    return fmt::format("upgrades from given releases require the engine kafka, kafka-raft or kafka-full, got '{}'",
+                       line(engine));
   }
   if (engine == SwarmEngine::kNative) {
     if (release.empty()) return std::nullopt;

@@ -22,8 +22,8 @@ enum class SwarmEngine : std::uint8_t {
 };
 
 /// The names that commands use, in the order of `SwarmEngine`.
-inline constexpr std::array<std::string_view, 5> kSwarmEngineNames{cluster::kEngineNames[0], cluster::kEngineNames[1],
-                                                                   cluster::kEngineNames[2], cluster::kEngineNames[3], "mixed"};
+inline constexpr std::array<std::string_view, 5> kSwarmEngineNames{
+    cluster::kEngineNames[0], cluster::kEngineNames[1], cluster::kEngineNames[2], cluster::kEngineNames[3], "mixed"};
 
 [[nodiscard]] inline std::string line(SwarmEngine engine) {
   return std::string(kSwarmEngineNames.at(static_cast<std::size_t>(engine)));

@@ -117,7 +117,8 @@ ControllerAudit::ControllerAudit(const kraft_host::KraftCluster& cluster) {
       std::ranges::count(controllers, cluster::Engine::kKafka, &cluster::NodeSpec::engine) == std::ssize(controllers);
   constexpr std::int16_t kOldestModelled = 17;  // 3.7-IV2; the native controller writes no older records
   // The model knows neither the settings of each release nor a topic policy.
-  has_model_ = all_run_kafka && !cluster.spec().workload.uses_schemas() && cluster.upgrades().initial_metadata_version >= kOldestModelled;
+  has_model_ = all_run_kafka && !cluster.spec().workload.uses_schemas() &&
+               cluster.upgrades().initial_metadata_version >= kOldestModelled;
 }
 
 ControllerAudit::Term ControllerAudit::begin_term(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,

@@ -97,8 +97,7 @@ void KnownBugDetector::attribute(KnownBugId bug, Violation& violation, Time now)
 bool KnownBugDetector::tolerates(KnownBugId bug, Violation& violation, Time now) {
   if (!applies(bug)) return false;
   // After an exception of the controller, the same request or task fails again on its successors.
-  if (known_bug(bug).affects_safety || violation.invariant == kNoControllerFault.name ||
-      known_bug(bug).ends_run) {
+  if (known_bug(bug).affects_safety || violation.invariant == kNoControllerFault.name || known_bug(bug).ends_run) {
     attribute(bug, violation, now);
     return false;
   }

@@ -30,6 +30,13 @@ void PartitionHistory::replay(const kraft::records::PartitionChangeRecord& recor
   const auto replace = [](std::vector<kraft::NodeId>& nodes, const auto& changed) {
     if (changed) nodes.assign(changed->begin(), changed->end());
   };
+  // The known bug unclean_cancellation: the cancellation of a reassignment elects a replica without marking that.
+  const bool is_unclean_cancellation =
+      record.replicas && record.isr && !adding_.empty() && std::ranges::all_of(isr_, [&](kraft::NodeId id) {
+        return contains(adding_, id) && !contains(*record.replicas, id);
+      });
+  if (is_unclean_cancellation) unclean_epoch_ = epoch_ + 1;
+  replace(adding_, record.adding_replicas);
   replace(assigned_, record.replicas);
   replace(isr_, record.isr);
   replace(elr_, record.eligible_leader_replicas);
@@ -47,7 +54,13 @@ void PartitionHistory::replay(const kraft::records::PartitionChangeRecord& recor
   leader_ = record.leader;
   epoch_ += 1;
   has_new_directory_ = false;
+  was_elr_cleared_ = was_elr_cleared_ && leader_ == kraft::records::kNoLeader;
   if (is_recovering_ && leader_ != kraft::records::kNoLeader) unclean_epoch_ = epoch_;
+}
+
+void PartitionHistory::clear_elr() {
+  elr_.clear();
+  was_elr_cleared_ = isr_.empty();
 }
 
 std::optional<Finding> PartitionHistory::apply(const ReplicaUpdate& update, const BrokerConditions& brokers) {
@@ -72,7 +85,8 @@ Broken PartitionHistory::dropped_records(const ReplicaUpdate& update, const Repl
   if (now.start > deletable_) {
     return failure("starts at ", now.start, ", but only the records before ", deletable_, " may be deleted");
   }
-  if (update.kind == ReplicaUpdate::Kind::kLoaded && !before.has_lost_writes && !before.batches.empty() && now.end < before.batches.back().end) {
+  if (update.kind == ReplicaUpdate::Kind::kLoaded && !before.has_lost_writes && !before.batches.empty() &&
+      now.end < before.batches.back().end) {
     return failure("ended at ", was.end, " before its restart, and ends at ", now.end);
   }
   if (was.leader != update.broker || now.leader != update.broker) return {};
@@ -91,6 +105,9 @@ std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, con
   const auto& now = update.position;
   const bool has_advanced =
       update.kind == ReplicaUpdate::Kind::kChanged && now.high_watermark > replica.position.high_watermark;
+  if (update.kind == ReplicaUpdate::Kind::kLoaded && now.start < replica.position.start) {
+    returned_until_ = std::max(returned_until_, replica.position.start);
+  }
   auto& batches = replica.batches;
   while (!batches.empty() && batches.back().end > update.kept) batches.pop_back();
   batches.insert(batches.end(), update.appended.begin(), update.appended.end());
@@ -101,8 +118,9 @@ std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, con
   if (now.leader == update.broker) return lead(update.broker, brokers);
   if (!has_advanced || unclean_epoch_ || now.epoch < first_epoch_) return std::nullopt;
   if (now.high_watermark <= high_watermark_) return check_agreement(update.broker, replica);
-  return partition_history::finding(kAgree, *failure(name_, " on n", update.broker, " has the high watermark ", now.high_watermark,
-                                       ", but its leaders have committed only up to ", high_watermark_));
+  return partition_history::finding(
+      kAgree, *failure(name_, " on n", update.broker, " has the high watermark ", now.high_watermark,
+                       ", but its leaders have committed only up to ", high_watermark_));
 }
 
 const StoredBatch* PartitionHistory::first_missing(Replica& replica) const {
@@ -119,10 +137,18 @@ const StoredBatch* PartitionHistory::first_missing(Replica& replica) const {
 std::optional<Finding> PartitionHistory::check_agreement(kraft::NodeId broker, Replica& replica) const {
   const StoredBatch* const missing = first_missing(replica);
   const auto& position = replica.position;
-  if (missing == nullptr || std::max({missing->base, position.start, start_}) >= position.high_watermark) return std::nullopt;
-  return partition_history::finding(kAgree, *failure(name_, " on n", broker, " has the high watermark ", position.high_watermark,
-                                       ", but other records than the committed ones of leader epoch ", missing->epoch,
-                                       " at offset ", missing->base));
+  if (missing == nullptr || std::max({missing->base, position.start, start_}) >= position.high_watermark)
+    return std::nullopt;
+  return Finding{.card = &kAgree,
+                 .detail = *failure(name_, " on n", broker, " has the high watermark ", position.high_watermark,
+                                    ", but other records than the committed ones of leader epoch ", missing->epoch,
+                                    " at offset ", missing->base),
+                 .signature = why_missing(broker, *missing)};
+}
+
+std::optional<KnownBugId> PartitionHistory::why_missing(kraft::NodeId broker, const StoredBatch& batch) const {
+  if (removed_in_elr_.contains(broker)) return KnownBugId::kEmptyReplicaElected;
+  return batch.base < returned_until_ ? std::optional(KnownBugId::kDeletedRecordsReturn) : std::nullopt;
 }
 
 /// Without ELR, the controller keeps the last member in the ISR whatever has happened to its disk.
@@ -157,14 +183,14 @@ std::optional<Finding> PartitionHistory::check_in_sync(const BrokerConditions& b
     for (const kraft::NodeId member : *members) {
       const bool was_removed = removed_in_elr_.contains(member);
       if (was_removed && members == &elr_) continue;  // that known bug does harm only if the member is elected
-      if ( brokers.unreported_loss.contains(member) || permits_loss_by(member, brokers)) continue;
+      if (brokers.unreported_loss.contains(member) || permits_loss_by(member, brokers)) continue;
       Replica& replica = replicas_[member];
       if (const StoredBatch* const missing = first_missing(replica)) {
         return Finding{.card = &kInSync,
                        .detail = *failure("n", member, " is in the ", members == &isr_ ? "ISR" : "ELR", " of ", name_,
                                           ", but lacks the committed records of leader epoch ", missing->epoch,
                                           " at offset ", missing->base, "; its log ends at ", replica.position.end),
-                       .signature = was_removed ? std::optional(KnownBugId::kEmptyReplicaElected) : std::nullopt};
+                       .signature = why_missing(member, *missing)};
       }
       replica.has_lost_writes = false;
     }
@@ -174,6 +200,8 @@ std::optional<Finding> PartitionHistory::check_in_sync(const BrokerConditions& b
 
 std::optional<KnownBugId> PartitionHistory::why_leaderless() const {
   if (leader_ != kraft::records::kNoLeader) return std::nullopt;
+  // A ClearElrRecord also clears the last known leader.
+  if (was_elr_cleared_) return KnownBugId::kClearedElrBlocksElection;
   // PartitionChangeBuilder.canElectLastKnownLeader requires an empty ELR.
   const auto is_assigned = [&](kraft::NodeId member) { return contains(assigned_, member); };
   if (!elr_.empty() && std::ranges::none_of(elr_, is_assigned)) return KnownBugId::kRemovedReplicaBlocksElection;

@@ -51,7 +51,7 @@ class PartitionHistory {
 
   void replay(const kraft::records::PartitionRecord& record);
   void replay(const kraft::records::PartitionChangeRecord& record);
-  void clear_elr() { elr_.clear(); }
+  void clear_elr();
 
   /// The known bug that keeps it from having a leader.
   [[nodiscard]] std::optional<KnownBugId> why_leaderless() const;
@@ -77,11 +77,14 @@ class PartitionHistory {
   [[nodiscard]] const kraft_host::StoredBatch* first_missing(Replica& replica) const;
   [[nodiscard]] std::optional<Finding> check_agreement(kraft::NodeId broker, Replica& replica) const;
   [[nodiscard]] std::optional<Finding> lead(kraft::NodeId broker, const BrokerConditions& brokers);
+  /// The known bug for which the replica can lack this committed batch.
+  [[nodiscard]] std::optional<KnownBugId> why_missing(kraft::NodeId broker, const kraft_host::StoredBatch& batch) const;
   [[nodiscard]] bool permits_loss_by(kraft::NodeId broker, const BrokerConditions& brokers);
 
   std::string name_ = "a partition without a log";
   // ---- from the metadata log ----
   std::vector<kraft::NodeId> assigned_;
+  std::vector<kraft::NodeId> adding_;
   std::vector<kraft::NodeId> isr_;
   std::vector<kraft::NodeId> elr_;
   std::set<kraft::NodeId> removed_in_elr_;  // a reassignment removed them, and they stayed in the ELR or were elected
@@ -89,6 +92,7 @@ class PartitionHistory {
   kraft::LeaderEpoch epoch_{0};
   bool is_recovering_ = false;
   bool has_new_directory_ = false;  // a replica was assigned to another log directory in this leader epoch
+  bool was_elr_cleared_ = false;    // since it last had a leader
   std::optional<kraft::LeaderEpoch> unclean_epoch_;  // no leader has served since this election
   // ---- from the replicas ----
   std::map<kraft::NodeId, Replica> replicas_;
@@ -97,6 +101,7 @@ class PartitionHistory {
   kraft::Offset high_watermark_{0};
   kraft::LeaderEpoch first_epoch_{0};  // in which `committed_` applies
   kraft::Offset deletable_{0};
+  kraft::Offset returned_until_{0};  // a replica has had deleted records before this offset again after a crash
   std::optional<kraft::Offset> recovery_target_;
 };
 

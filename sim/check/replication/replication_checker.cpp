@@ -40,7 +40,7 @@ kraft::Duration isr_recovery_allowance(const cluster::ClusterSpec& spec) {
 }
 
 std::optional<Finding> ReplicationChecker::after_event(std::span<const kraft_host::ReplicaUpdate> updates,
-                                                         const CommittedHistory& committed) {
+                                                       const CommittedHistory& committed) {
   std::set<Id> changed;
   for (const auto& batch : committed.between(std::exchange(replayed_, committed.end()), committed.end())) {
     const auto* const records = get_if<kraft::records::MetadataRecords>(&batch->records);
@@ -112,7 +112,9 @@ std::optional<Finding> ReplicationChecker::pending_recovery(const std::vector<kr
     const auto partition = partitions_.find(id);
     const Broken reason = partition == partitions_.end() ? Broken() : partition->second.pending_recovery(healed);
     if (reason && (!first || first->signature)) {  // a known bug must not hide another partition's failure
-      first = {.card = &replication_checker::kIsrRecovers, .detail = *reason, .signature = partition->second.why_leaderless()};
+      first = {.card = &replication_checker::kIsrRecovers,
+               .detail = *reason,
+               .signature = partition->second.why_leaderless()};
     }
     return !reason;
   });

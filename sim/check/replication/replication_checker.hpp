@@ -23,7 +23,7 @@ namespace kraftsim::check {
 class ReplicationChecker {
  public:
   [[nodiscard]] std::optional<Finding> after_event(std::span<const kraft_host::ReplicaUpdate> updates,
-                                                     const CommittedHistory& committed);
+                                                   const CommittedHistory& committed);
 
   /// The violation of IsrRecovers if time were up. Each partition that exists at the first call must recover once.
   [[nodiscard]] std::optional<Finding> pending_recovery(const std::vector<kraft::NodeId>& healed);

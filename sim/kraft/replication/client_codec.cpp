@@ -83,7 +83,8 @@ data::Body read_client_response(const data::Body& request, external::FieldReader
   }
   if (const auto* const fetch = get_if<data::FetchRequest>(&request)) {
     data::FetchResponse response{.interim = in.boolean()};
-    for (const data::FetchFrom& from : fetch->partitions) response.partitions.push_back(read_fetched(from.partition, in));
+    for (const data::FetchFrom& from : fetch->partitions)
+      response.partitions.push_back(read_fetched(from.partition, in));
     return response;
   }
   data::MetadataResponse response;

@@ -133,8 +133,8 @@ void KafkaReplicas::publish(kraft::Time now, Effects& fx) {
 
 void KafkaReplicas::receive(kraft::Time now, const data::Caller& from, const data::Message& message, Effects& fx) {
   if (holds_alternative<data::ApiVersionsRequest>(message.body)) {
-    fx.answers.emplace_back(from,
-                            data::Message{.id = message.id, .client = message.client, .body = data::ApiVersionsResponse{}});
+    fx.answers.emplace_back(
+        from, data::Message{.id = message.id, .client = message.client, .body = data::ApiVersionsResponse{}});
     return;
   }
   const auto* const kafka = get_if<data::KafkaMessage>(&message.body);
@@ -174,7 +174,8 @@ void KafkaReplicas::handle(kraft::Time now, const Input& input, Effects& fx) {
   } else if (const auto* const seed = get_if<std::uint64_t>(&input)) {
     call(now, begin_event(ReplicationEvent::kAdminister).i64(static_cast<std::int64_t>(*seed)), fx);
   } else {
-    for (std::int32_t index = 0; index < std::ssize(replicas_); ++index) note_leadership(data::PartitionIndex(index), fx);
+    for (std::int32_t index = 0; index < std::ssize(replicas_); ++index)
+      note_leadership(data::PartitionIndex(index), fx);
   }
 }
 
@@ -228,21 +229,23 @@ void KafkaReplicas::apply(kraft::Time now, const external::Effect& effect, Effec
 void KafkaReplicas::read_replica(kraft::Time now, external::FieldReader& in, Effects& fx) {
   using kraft::Offset;
   const data::PartitionIndex index(in.i32());
-  ReplicaUpdate& update = updates_.emplace_back(ReplicaUpdate{
-      .kind = static_cast<ReplicaUpdate::Kind>(in.i8()),
-      .broker = self_,
-      .id = {.topic_id = in.uuid(), .partition_id = kraft::PartitionId(in.i32())},
-      .name = in.string(),
-      .position = {.leader = kraft::NodeId(in.i32()),
-                   .epoch = kraft::LeaderEpoch(in.i32()),
-                   .start = Offset(in.i64()),
-                   .high_watermark = Offset(in.i64()),
-                   .end = Offset(in.i64())},
-      .deletable = Offset(in.i64()),
-      .kept = Offset(in.i64())});
+  ReplicaUpdate& update =
+      updates_.emplace_back(ReplicaUpdate{.kind = static_cast<ReplicaUpdate::Kind>(in.i8()),
+                                          .broker = self_,
+                                          .id = {.topic_id = in.uuid(), .partition_id = kraft::PartitionId(in.i32())},
+                                          .name = in.string(),
+                                          .position = {.leader = kraft::NodeId(in.i32()),
+                                                       .epoch = kraft::LeaderEpoch(in.i32()),
+                                                       .start = Offset(in.i64()),
+                                                       .high_watermark = Offset(in.i64()),
+                                                       .end = Offset(in.i64())},
+                                          .deletable = Offset(in.i64()),
+                                          .kept = Offset(in.i64())});
   for (std::int32_t left = in.i32(); left > 0; --left) {
-    update.appended.push_back(
-        {.base = Offset(in.i64()), .end = Offset(in.i64()), .epoch = kraft::LeaderEpoch(in.i32()), .checksum = in.i32()});
+    update.appended.push_back({.base = Offset(in.i64()),
+                               .end = Offset(in.i64()),
+                               .epoch = kraft::LeaderEpoch(in.i32()),
+                               .checksum = in.i32()});
   }
   if (update.kind == ReplicaUpdate::Kind::kChanged && !update.appended.empty()) fx.writes_records = true;
   if (index.value() < 0) return;

@@ -7,10 +7,10 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
-#include <set>
 
 #include "sim/data/replication_engine.hpp"
 #include "sim/external/engine_channel.hpp"
@@ -81,7 +81,7 @@ class KafkaReplicas final : public data::ReplicationEngine {
     data::ReplicaConfig config;
     std::vector<kraft::LeaderEpoch> led;  // by partition: the last epoch in which it has served as the leader
     std::deque<Input> inbox{};
-    std::set<kraft::NodeId> leaders{};  // see fetches_from
+    std::set<kraft::NodeId> leaders{};           // see fetches_from
     std::map<std::int64_t, Request> requests{};  // by token
     std::int64_t last_token = 0;
     kraft::Time wake_at = kraft::kNever;

@@ -151,7 +151,11 @@ def test_zookeeper_mode_stays_native_with_a_warning():
 @pytest.mark.parametrize(
     ("arguments", "code", "message"),
     [
-        (["run", SMALL, "--engine", "mixed"], 2, "--engine: expected one of native|kafka|kafka-raft|kafka-full, got 'mixed'"),
+        (
+            ["run", SMALL, "--engine", "mixed"],
+            2,
+            "--engine: expected one of native|kafka|kafka-raft|kafka-full, got 'mixed'",
+        ),
         (["run", SMALL, "--kafka", "banana"], 2, "--kafka: expected a release"),
         (["run", SMALL, "--engine", "kafka", "--kafka", "3.6"], 2, "that the Kafka engine supports"),
         (["run", SMALL, "--engine", "kafka", "--set", "/engine=native"], 2, "got both"),

@@ -32,7 +32,10 @@ def cluster(assignment, faults=(), controllers=None, brokers=None, actions=(), d
         "duration": duration,
         "warm_up": "1s",
         "cluster": {
-            "controllers": {"count": 1, "config": timers | {"broker.session.timeout.ms": session_ms} | (controllers or {})},
+            "controllers": {
+                "count": 1,
+                "config": timers | {"broker.session.timeout.ms": session_ms} | (controllers or {}),
+            },
             "brokers": {"count": 3, "config": timers | (brokers or {})},
             "topics": [topic],
         },
@@ -106,7 +109,9 @@ def test_a_new_replica_backs_off_if_its_leader_does_not_know_it_yet(engine):
         (entry,) = (each for each in result_of(scenario, engine)["story"] if "completes after" in each["text"])
         return entry["at_ns"] / 1e9
 
-    scenario = cluster("1", brokers={"replica.fetch.backoff.ms": 4000}, actions=[{"reassign": {"at": "2s", "replication": 2}}])
+    scenario = cluster(
+        "1", brokers={"replica.fetch.backoff.ms": 4000}, actions=[{"reassign": {"at": "2s", "replication": 2}}]
+    )
     slow = {"latency": "150ms", "from": "controller:1", "to": "broker:1"}
     assert 6 < completed(scenario | {"network": {"links": [slow]}}) < 8
 
@@ -122,8 +127,14 @@ def test_a_new_replica_backs_off_if_its_leader_does_not_know_it_yet(engine):
         ({"/cluster/topics/0/count": 2000}, "4000 replicas"),
         ({"/cluster/brokers/log_dirs": 2}, "several log directories"),
         ({"/cluster/nodes": {"broker:1": {"engine": "native"}}}, "every node"),
-        ({"/engine": "kafka", "/workload/-": {"administration": {"every": "1s", "requests": "schema"}}}, "without clients"),
-        *(({"/cluster/topics/0/assignment": text}, "different brokers") for text in ("", "1", "1:1", "1:4", "1:2,", "1:2,2:3", "a")),
+        (
+            {"/engine": "kafka", "/workload/-": {"administration": {"every": "1s", "requests": "schema"}}},
+            "without clients",
+        ),
+        *(
+            ({"/cluster/topics/0/assignment": text}, "different brokers")
+            for text in ("", "1", "1:1", "1:4", "1:2,", "1:2,2:3", "a")
+        ),
     ],
 )
 def test_an_unsupported_scenario_is_refused_with_the_reason(changes, reason):

@@ -45,8 +45,8 @@ final class BrokerApis {
     timers = parts.timers;
     KafkaRequestHandler.setBypassThreadCheck(true);
     var shards = List.of(new FetchSessionCacheShard(1000, 120_000, Integer.MAX_VALUE, 0));
-    Class<?> cache =
-        Reflection.requireClass("org.apache.kafka.server.FetchSession$FetchSessionCache", "kafka.server.FetchSessionCache");
+    Class<?> cache = Reflection.requireClass(
+        "org.apache.kafka.server.FetchSession$FetchSessionCache", "kafka.server.FetchSessionCache");
     Object sessions = Wiring.build(cache, shards, CollectionConverters.asScala(shards).toSeq());
     apis = Wiring.build(KafkaApis.class, new RequestChannel(1, parts.clock, METRICS), parts.replicas, parts.id,
         parts.config, parts.cache, parts.metrics, parts.quotas, parts.stats, clusterId, parts.clock,
@@ -57,16 +57,17 @@ final class BrokerApis {
 
   /** {@code onResponse} runs after Kafka's code has returned, with the response and its bytes. */
   void serve(ByteBuffer bytes, BiConsumer<AbstractResponse, ByteBuffer> onResponse) {
-    RequestContext context = new RequestContext(RequestHeader.parse(bytes), "", InetAddress.getLoopbackAddress(),
-        KafkaPrincipal.ANONYMOUS, Addresses.BROKER_LISTENER, SecurityProtocol.PLAINTEXT, ClientInformation.EMPTY, true) {
-      @Override
-      public Send buildResponseSend(AbstractResponse response) {
-        Send send = super.buildResponseSend(response);
-        ByteBuffer sent = bytesOf(send);
-        timers.soon(() -> onResponse.accept(response, sent));
-        return send;
-      }
-    };
+    RequestContext context =
+        new RequestContext(RequestHeader.parse(bytes), "", InetAddress.getLoopbackAddress(), KafkaPrincipal.ANONYMOUS,
+            Addresses.BROKER_LISTENER, SecurityProtocol.PLAINTEXT, ClientInformation.EMPTY, true) {
+          @Override
+          public Send buildResponseSend(AbstractResponse response) {
+            Send send = super.buildResponseSend(response);
+            ByteBuffer sent = bytesOf(send);
+            timers.soon(() -> onResponse.accept(response, sent));
+            return send;
+          }
+        };
     Determinism.seedThreadLocalRandom(); // for the ID of a fetch session
     Object request = Wiring.build(REQUEST, 0, context, MemoryPool.NONE, bytes, METRICS);
     Reflection.call(apis, "handle", request, RequestLocal.noCaching());

@@ -74,9 +74,11 @@ final class BrokerParts {
     Scheduler scheduler = timers.scheduler();
     LogDirFailureChannel failures = new LogDirFailureChannel(1);
     Method createLogs = Reflection.findMethod(Reflection.requireClass("kafka.log.LogManager"), "apply");
-    logs = Reflection.invoke(createLogs, null, Reflection.argumentsFor(createLogs, config, Set.of(),
-        CollectionConverters.asScala(List.of()), cache, scheduler, clock, stats, failures));
-    config.dynamicConfig().addBrokerReconfigurable(Wiring.build(DynamicLogConfig.class, logs, DirectoryEventHandler.NOOP));
+    logs = Reflection.invoke(createLogs, null,
+        Reflection.argumentsFor(createLogs, config, Set.of(), CollectionConverters.asScala(List.of()), cache, scheduler,
+            clock, stats, failures));
+    config.dynamicConfig().addBrokerReconfigurable(
+        Wiring.build(DynamicLogConfig.class, logs, DirectoryEventHandler.NOOP));
 
     channel = new ControllerChannel(
         clock, effects, node.raft(), config, Long.MAX_VALUE, Map.of(ApiKeys.ALTER_PARTITION, alterPartitionVersion));
@@ -86,8 +88,8 @@ final class BrokerParts {
         channel.asManager(NodeToControllerChannelManager.class), scheduler, clock, id, epoch, scalaEpoch);
     clearMetrics();
     Option<?> none = Option.empty();
-    replicas = (ReplicaManager) Reflection.construct(ReplicaManager.class, config, metrics, clock, scheduler, logs, none,
-        quotas, cache, failures, isrChanges, stats, new AtomicBoolean(), purgatory(), purgatory(), purgatory(),
+    replicas = (ReplicaManager) Reflection.construct(ReplicaManager.class, config, metrics, clock, scheduler, logs,
+        none, quotas, cache, failures, isrChanges, stats, new AtomicBoolean(), purgatory(), purgatory(), purgatory(),
         purgatory(), purgatory(), purgatory(), none, scalaEpoch, none, DirectoryEventHandler.NOOP,
         new DelayedActionQueue());
     KafkaYammerMetrics.defaultRegistry().allMetrics().forEach((name, metric) -> {

@@ -52,7 +52,8 @@ final class ClientRequests {
   private final Random random;
   private final Map<Long, BooleanSupplier> isDue = new TreeMap<>(); // for each unanswered request, by token
 
-  ClientRequests(BrokerParts parts, BrokerApis apis, LocalReplicas replicas, List<TopicPartition> inUse, Random random) {
+  ClientRequests(
+      BrokerParts parts, BrokerApis apis, LocalReplicas replicas, List<TopicPartition> inUse, Random random) {
     this.parts = parts;
     this.apis = apis;
     this.replicas = replicas;
@@ -75,7 +76,8 @@ final class ClientRequests {
   /** To be called when the broker is idle. */
   void checkUnanswered() {
     if (!isDue.values().removeIf(BooleanSupplier::getAsBoolean)) return;
-    Invariant.RESPONSES_MATCH_STATE.violated(parts.effects, "a client's request still waits although its records are committed");
+    Invariant.RESPONSES_MATCH_STATE.violated(
+        parts.effects, "a client's request still waits although its records are committed");
   }
 
   void produce(FieldReader in) {
@@ -92,8 +94,10 @@ final class ClientRequests {
         request.topicData().add(new ProduceRequestData.TopicProduceData().setName(topic));
       }
       MemoryRecords records = TestRecords.batch(random, parts.clock.milliseconds(), write.records());
-      request.topicData().find(topic, Uuid.ZERO_UUID).partitionData().add(
-          new ProduceRequestData.PartitionProduceData().setIndex(write.id().partition()).setRecords(records));
+      request.topicData()
+          .find(topic, Uuid.ZERO_UUID)
+          .partitionData()
+          .add(new ProduceRequestData.PartitionProduceData().setIndex(write.id().partition()).setRecords(records));
     }
     send(request, VERSION_WITH_NAMES, response -> respondToProduce(token, writes, byPartition(response)::get));
 
@@ -102,7 +106,8 @@ final class ClientRequests {
     if (request.acks() != 0) {
       isDue.put(token, () -> appended.stream().allMatch(write -> isCommitted(write.id(), write.epoch(), write.base())));
     } else if (appended.size() < writes.size()) { // Kafka closes the connection
-      var failed = new ProduceResponseData.PartitionProduceResponse().setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
+      var failed =
+          new ProduceResponseData.PartitionProduceResponse().setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
       respondToProduce(token, writes, id -> failed);
     }
   }
@@ -134,7 +139,8 @@ final class ClientRequests {
                           .setCurrentLeaderEpoch(read.epoch())
                           .setFetchOffset(read.offset())
                           .setPartitionMaxBytes(MAX_FETCH_BYTES);
-      request.topics().add(new FetchRequestData.FetchTopic().setTopic(read.id().topic()).setPartitions(List.of(partition)));
+      request.topics().add(
+          new FetchRequestData.FetchTopic().setTopic(read.id().topic()).setPartitions(List.of(partition)));
     }
     isDue.put(token, () -> reads.stream().anyMatch(read -> isCommitted(read.id(), read.epoch(), read.offset())));
     send(request, VERSION_WITH_NAMES, response -> {
@@ -155,7 +161,8 @@ final class ClientRequests {
   private void respondToFetch(long token, List<Read> reads, Map<TopicPartition, Object> results, boolean isInterim) {
     Effects out = parts.effects.begin(Effect.CLIENT_RESPONSE).i64(token).bool(isInterim);
     for (Read read : reads) {
-      writeFetched(out, read, (FetchResponseData.PartitionData) results.getOrDefault(read.id(), new FetchResponseData.PartitionData()));
+      writeFetched(out, read,
+          (FetchResponseData.PartitionData) results.getOrDefault(read.id(), new FetchResponseData.PartitionData()));
     }
     out.end();
   }
@@ -164,11 +171,17 @@ final class ClientRequests {
   private void writeFetched(Effects out, Read read, FetchResponseData.PartitionData result) {
     ObservedReplica replica = replicas.get(read.id());
     PartitionRegistration state = parts.registration(read.id());
-    boolean resets = result.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code() && replica != null && replica.partition.isLeader();
+    boolean resets =
+        result.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code() && replica != null && replica.partition.isLeader();
     long committed = replica == null ? 0 : replica.log.highWatermark();
-    out.i16(resets ? 0 : result.errorCode()).i32(state == null ? -1 : state.leader).i32(epochOf(read.id())).i64(committed);
+    out.i16(resets ? 0 : result.errorCode())
+        .i32(state == null ? -1 : state.leader)
+        .i32(epochOf(read.id()))
+        .i64(committed);
     out.i64(resets ? Math.max(replica.log.logStartOffset(), Math.min(read.offset(), endOf(read.id()))) : -1);
-    out.i32(result.preferredReadReplica()).bool(committed < endOf(read.id())).bool(replica != null && replica.isUnderMinIsr());
+    out.i32(result.preferredReadReplica())
+        .bool(committed < endOf(read.id()))
+        .bool(replica != null && replica.isUnderMinIsr());
     List<RecordBatch> batches = new ArrayList<>();
     FetchResponse.recordsOrFail(result).batches().forEach(batches::add);
     out.i32(batches.size());
@@ -179,7 +192,8 @@ final class ClientRequests {
 
   void describe(FieldReader in) {
     long token = in.i64();
-    MetadataRequest request = new MetadataRequest.Builder(inUse.stream().map(TopicPartition::topic).distinct().toList(), false).build();
+    MetadataRequest request =
+        new MetadataRequest.Builder(inUse.stream().map(TopicPartition::topic).distinct().toList(), false).build();
     send(request.data(), request.version(), response -> {
       Map<TopicPartition, Object> described = byPartition(response);
       var unknown = new MetadataResponseData.MetadataResponsePartition().setLeaderId(-1);

@@ -53,7 +53,8 @@ final class LagChecks {
       boolean isStalled = !isAtEnd && fetched.logEndOffset() == follower.offset && !isPending;
       follower.stalledMs = isStalled ? follower.stalledMs + elapsed : 0;
       follower.offset = fetched.logEndOffset();
-      if (follower.stalledMs > 3 * maxLagMs) violated(id, "stays in the ISR after " + follower.stalledMs + " ms without progress");
+      if (follower.stalledMs > 3 * maxLagMs)
+        violated(id, "stays in the ISR after " + follower.stalledMs + " ms without progress");
       if (state != lastState && state.isInflight() && !proposedIsr(state).contains(id)) onRemoval(id, follower);
     }
     lastState = state;
@@ -70,6 +71,7 @@ final class LagChecks {
   }
 
   private void violated(int id, String reason) {
-    Invariant.ISR_FOLLOWS_LAG.violated(parts.effects, "follower n" + id + " of " + replica.log.topicPartition() + " " + reason);
+    Invariant.ISR_FOLLOWS_LAG.violated(
+        parts.effects, "follower n" + id + " of " + replica.log.topicPartition() + " " + reason);
   }
 }

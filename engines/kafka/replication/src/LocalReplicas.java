@@ -61,7 +61,8 @@ final class LocalReplicas {
         removed.add(replicas.remove(id));
       }
       for (TopicImage topic : new TreeMap<>(parts.image().topics().topicsByName()).values()) {
-        for (int index : new TreeSet<>(topic.partitions().keySet())) follow(topic, new TopicPartition(topic.name(), index));
+        for (int index : new TreeSet<>(topic.partitions().keySet()))
+          follow(topic, new TopicPartition(topic.name(), index));
       }
     } catch (IOException e) {
       throw new HostException("cannot read a topic log", e);
@@ -76,7 +77,10 @@ final class LocalReplicas {
   /** {@code response} is null if the request has failed. */
   void onFetched(int leader, FetchResponseData response) {
     if (response == null) {
-      replicas.values().stream().filter(each -> each.leader() == leader).forEach(each -> each.onFetched(Errors.NETWORK_EXCEPTION));
+      replicas.values()
+          .stream()
+          .filter(each -> each.leader() == leader)
+          .forEach(each -> each.onFetched(Errors.NETWORK_EXCEPTION));
       return;
     }
     for (var topic : response.responses()) {
@@ -112,11 +116,13 @@ final class LocalReplicas {
 
   private void checkSettings(TopicPartition id, LogConfig config) {
     ConfigurationsImage configs = parts.image().configs();
-    Map<String, String> expected = new TreeMap<>(configs.configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, "")));
+    Map<String, String> expected =
+        new TreeMap<>(configs.configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, "")));
     expected.keySet().retainAll(Set.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG));
     expected.putAll(configs.configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, id.topic())));
     expected.forEach((key, value) -> {
-      if (config.typeOf(key) != null) expect(id, key, ConfigDef.parseType(key, value, config.typeOf(key)), config.values().get(key));
+      if (config.typeOf(key) != null)
+        expect(id, key, ConfigDef.parseType(key, value, config.typeOf(key)), config.values().get(key));
     });
   }
 
@@ -126,6 +132,7 @@ final class LocalReplicas {
 
   private void checkGauge(String name, Predicate<ObservedReplica> counts) {
     long expected = replicas.values().stream().filter(counts).count();
-    Invariant.METRICS_MATCH_LOG.expectEqual(parts.effects, name, expected, ((Number) parts.gauges.get(name).value()).longValue());
+    Invariant.METRICS_MATCH_LOG.expectEqual(
+        parts.effects, name, expected, ((Number) parts.gauges.get(name).value()).longValue());
   }
 }

@@ -9,11 +9,12 @@ import org.kraftsim.engine.Invariant;
 
 final class LoggedErrors {
   /** Kafka logs these as errors although they follow from a fault or from a client's request. */
-  private static final Pattern ROUTINE = Pattern.compile(String.join("|",
-      "Error processing append operation.*(NotEnoughReplicas|OutOfOrderSequence|InvalidTimestamp)",
-      "Unexpected error handling request.*clientId=client.*(InvalidRequest|UnsupportedVersion)Exception",
-      "Error getting offset for partition",
-      "Expected partition .* to exist, but it was missing"), Pattern.DOTALL);
+  private static final Pattern ROUTINE = Pattern.compile(
+      String.join("|", "Error processing append operation.*(NotEnoughReplicas|OutOfOrderSequence|InvalidTimestamp)",
+          "Unexpected error handling request.*clientId=client.*(InvalidRequest|UnsupportedVersion)Exception",
+          "Error while responding to offset request.*exceeds the configured maximum record size",
+          "Error getting offset for partition", "Expected partition .* to exist, but it was missing"),
+      Pattern.DOTALL);
 
   private static final Pattern UNEXPECTED_OFFSET =
       Pattern.compile("UnexpectedAppendOffsetException: Unexpected offset in append to (\\S+)-(\\d+)\\.");
@@ -22,7 +23,9 @@ final class LoggedErrors {
   private LoggedErrors() {}
 
   static void check(Effects effects, LocalReplicas replicas, String message, Throwable error) {
-    String text = error == null ? message : message.replaceFirst(" with context RequestContext.*", "") + ": " + error + Faults.kafkaFrames(error);
+    String text = error == null
+        ? message
+        : message.replaceFirst(" with context RequestContext.*", "") + ": " + error + Faults.kafkaFrames(error);
     if (!ROUTINE.matcher(text).find()) Invariant.NO_ERROR_LOGGED.violated(effects, text, knownBug(replicas, text));
   }
 

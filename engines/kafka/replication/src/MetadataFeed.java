@@ -48,12 +48,13 @@ final class MetadataFeed implements MetadataPublisher {
     this.onChange = onChange;
     raft = node.raft();
     FaultHandler faults = (message, cause) -> {
-      LoggerFactory.getLogger(LoggingFaultHandler.class).error("Encountered metadata publishing fault: " + message, cause);
+      LoggerFactory.getLogger(LoggingFaultHandler.class)
+          .error("Encountered metadata publishing fault: " + message, cause);
       return new FaultHandlerException(message, cause);
     };
-    var handlers = new scala.collection.immutable.Map.Map2<ConfigType, ConfigHandler>(
-        ConfigType.TOPIC, new TopicConfigHandler(parts.replicas, parts.config, parts.quotas),
-        ConfigType.BROKER, new BrokerConfigHandler(parts.config, parts.quotas));
+    var handlers = new scala.collection.immutable.Map.Map2<ConfigType, ConfigHandler>(ConfigType.TOPIC,
+        new TopicConfigHandler(parts.replicas, parts.config, parts.quotas), ConfigType.BROKER,
+        new BrokerConfigHandler(parts.config, parts.quotas));
     DelegationTokenManager tokens = new DelegationTokenManager(
         new DelegationTokenManagerConfigs(parts.config), new DelegationTokenCache(List.of()));
     publisher = Wiring.build(BrokerMetadataPublisher.class, parts.config, parts.cache, parts.logs, parts.replicas,

@@ -23,7 +23,8 @@ import org.kraftsim.engine.Reflection;
 /** Checks the invariant LogIsWellFormed. No step both truncates a segment and appends to it. */
 final class ObservedLog {
   /** {@code identity} is that of TestRecords. {@code end} is exclusive. */
-  record Stored(long base, long end, int epoch, int checksum, long identity, long timestamp, long producer, int sequence) {
+  record Stored(
+      long base, long end, int epoch, int checksum, long identity, long timestamp, long producer, int sequence) {
     static Stored of(RecordBatch batch) {
       return new Stored(batch.baseOffset(), batch.nextOffset(), batch.partitionLeaderEpoch(), (int) batch.checksum(),
           TestRecords.identityOf(batch), batch.maxTimestamp(), batch.producerId(), batch.baseSequence());
@@ -48,7 +49,7 @@ final class ObservedLog {
   private long recoveryPoint;
   private long deletable;
   private long loadedEnd;
-  private boolean mayHaveGap;
+  private long gapsEnd; // the simulator's invariants decide whether the records before it may be missing
 
   ObservedLog(BrokerParts parts, TopicDisk disk, UnifiedLog log) {
     this.parts = parts;
@@ -93,15 +94,17 @@ final class ObservedLog {
     loadedEnd = isLoaded ? end : Math.min(loadedEnd, kept);
     List<Stored> added = readSegments(isLoaded);
     if (!added.isEmpty()) kept = Math.min(kept, added.get(0).base());
-    boolean splitsBatch = at(kept) != null && at(kept).base() < kept;
+    // A truncation inside a batch removes the whole batch, but leaves the end offset. The leader has deleted that range.
+    if (at(kept) != null && at(kept).base() < kept) gapsEnd = Math.max(gapsEnd, kept);
+    // Deleted records that return after a crash need not have been synced, and an earlier gap may remain.
+    if (isLoaded) gapsEnd = end;
     batches.tailMap(kept, false).clear();
     batches.headMap(start, true).clear();
     added.stream().filter(batch -> batch.end() > start).forEach(this::append);
 
-    // A truncation inside a batch removes the whole batch, but leaves the end offset. The leader has deleted that range.
-    mayHaveGap = mayHaveGap || splitsBatch;
-    boolean isCovered = start == end || (at(start) != null && batches.lastKey() == end);
-    if (!isCovered && !mayHaveGap) malformed("its batches do not cover the offsets " + start + " to " + end);
+    long first = Math.max(start, gapsEnd);
+    if (first < end && (at(first) == null || batches.lastKey() != end))
+      malformed("its batches do not cover the offsets " + start + " to " + end);
     if (!batches.isEmpty()) checkEpochCache(batches.lastEntry().getValue());
     if (!isLoaded && log.recoveryPoint() > recoveryPoint) checkRecoveryPoint();
     recoveryPoint = log.recoveryPoint();
@@ -170,11 +173,14 @@ final class ObservedLog {
 
   private void append(Stored batch) {
     Stored last = batches.isEmpty() ? null : batches.lastEntry().getValue();
-    if (last != null && (last.end() > batch.base() || (last.end() < batch.base() && !mayHaveGap) || last.epoch() > batch.epoch())) {
+    if (last != null
+        && (last.end() > batch.base() || (last.end() < batch.base() && batch.base() > gapsEnd)
+            || last.epoch() > batch.epoch())) {
       malformed("offset " + batch.base() + " of leader epoch " + batch.epoch() + " follows offset " + (last.end() - 1)
           + " of epoch " + last.epoch());
     }
-    if (batch.producer() >= 0 && lastOf(batch.producer()).filter(own -> own.identity() == batch.identity()).isPresent()) {
+    if (batch.producer() >= 0
+        && lastOf(batch.producer()).filter(own -> own.identity() == batch.identity()).isPresent()) {
       malformed("the batch at offset " + batch.base() + " repeats the previous one of its idempotent producer");
     }
     checkEpochCache(batch);
@@ -199,7 +205,8 @@ final class ObservedLog {
     for (LogSegment each : log.logSegments()) {
       boolean isSynced = segments.get(each.baseOffset()).writes.syncedSize() >= each.size();
       if (isSynced || each.readNextOffset() <= start || each.readNextOffset() > log.recoveryPoint()) continue;
-      malformed("segment " + each.baseOffset() + " is before the recovery point " + log.recoveryPoint() + ", but not synced");
+      malformed(
+          "segment " + each.baseOffset() + " is before the recovery point " + log.recoveryPoint() + ", but not synced");
     }
   }
 

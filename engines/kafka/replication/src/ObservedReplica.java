@@ -47,6 +47,10 @@ final class ObservedReplica {
     return partition.leaderReplicaIdOpt().isEmpty() ? -1 : (Integer) partition.leaderReplicaIdOpt().get();
   }
 
+  long highWatermark() {
+    return highWatermark;
+  }
+
   Collection<Integer> isr() {
     return Wiring.elements(partition.inSyncReplicaIds());
   }

@@ -30,7 +30,17 @@ import org.kraftsim.engine.Replication;
 /** Each operation ends when no task is due, and the logs are observed after every task. */
 public final class ReplicatingBroker implements Replication {
   /** In the order of their codes. */
-  private enum Event { POLL, PUBLISH, PRODUCE, CONSUME, METADATA, PEER_REQUEST, PEER_RESPONSE, CONTROLLER_RESPONSE, ADMINISTER }
+  private enum Event {
+    POLL,
+    PUBLISH,
+    PRODUCE,
+    CONSUME,
+    METADATA,
+    PEER_REQUEST,
+    PEER_RESPONSE,
+    CONTROLLER_RESPONSE,
+    ADMINISTER
+  }
 
   private static final long RECORD_STREAM = 0x3c6ef372fe94f82bL; // separates this generator from the others of the node
   private static final int GENERATED_PER_EVENT = 2;

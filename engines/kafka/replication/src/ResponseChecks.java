@@ -63,13 +63,18 @@ final class ResponseChecks {
   /** Visits the partitions of the messages that have checks. */
   void forEachPartition(ApiMessage message, BiConsumer<TopicPartition, Object> visitor) {
     if (message instanceof ProduceRequestData m) {
-      m.topicData().forEach(t -> t.partitionData().forEach(p -> visitor.accept(parts.partition(t.name(), t.topicId(), p.index()), p)));
+      m.topicData().forEach(
+          t -> t.partitionData().forEach(p -> visitor.accept(parts.partition(t.name(), t.topicId(), p.index()), p)));
     } else if (message instanceof ProduceResponseData m) {
-      m.responses().forEach(t -> t.partitionResponses().forEach(p -> visitor.accept(parts.partition(t.name(), t.topicId(), p.index()), p)));
+      m.responses().forEach(t
+          -> t.partitionResponses().forEach(p -> visitor.accept(parts.partition(t.name(), t.topicId(), p.index()), p)));
     } else if (message instanceof FetchRequestData m) {
-      m.topics().forEach(t -> t.partitions().forEach(p -> visitor.accept(parts.partition(t.topic(), t.topicId(), p.partition()), p)));
+      m.topics().forEach(
+          t -> t.partitions().forEach(p -> visitor.accept(parts.partition(t.topic(), t.topicId(), p.partition()), p)));
     } else if (message instanceof FetchResponseData m) {
-      m.responses().forEach(t -> t.partitions().forEach(p -> visitor.accept(parts.partition(t.topic(), t.topicId(), p.partitionIndex()), p)));
+      m.responses().forEach(t
+          -> t.partitions().forEach(
+              p -> visitor.accept(parts.partition(t.topic(), t.topicId(), p.partitionIndex()), p)));
     } else if (message.apiKey() == ApiKeys.OFFSET_FOR_LEADER_EPOCH.id) {
       visitTopics(message, "topic", "partition", visitor);
     } else if (message.apiKey() == ApiKeys.LIST_OFFSETS.id || message.apiKey() == ApiKeys.DELETE_RECORDS.id
@@ -78,10 +83,12 @@ final class ResponseChecks {
     }
   }
 
-  private static void visitTopics(ApiMessage message, String name, String index, BiConsumer<TopicPartition, Object> visitor) {
+  private static void visitTopics(
+      ApiMessage message, String name, String index, BiConsumer<TopicPartition, Object> visitor) {
     for (Object topic : (Iterable<?>) Reflection.call(message, "topics")) {
       for (Object each : (Iterable<?>) Reflection.call(topic, "partitions")) {
-        visitor.accept(new TopicPartition((String) Reflection.call(topic, name), (Integer) Reflection.call(each, index)), each);
+        visitor.accept(
+            new TopicPartition((String) Reflection.call(topic, name), (Integer) Reflection.call(each, index)), each);
       }
     }
   }
@@ -91,7 +98,8 @@ final class ResponseChecks {
       return expectProduced(((ProduceRequestData) request).acks(), (MemoryRecords) produce.records(), replica);
     }
     if (asked instanceof DeleteRecordsRequestData.DeleteRecordsPartition deletion) {
-      long offset = deletion.offset() == DeleteRecordsRequest.HIGH_WATERMARK ? replica.log.highWatermark() : deletion.offset();
+      long offset =
+          deletion.offset() == DeleteRecordsRequest.HIGH_WATERMARK ? replica.log.highWatermark() : deletion.offset();
       if (replica.partition.isLeader()) replica.stored.permitDeletionBefore(offset);
       return result -> require(replica, replica.log.logStartOffset() >= offset, "DeleteRecords has left records");
     }
@@ -102,7 +110,8 @@ final class ResponseChecks {
     if (asked instanceof FetchRequestData.FetchPartition fetch) {
       return result -> checkFetched(fetch.fetchOffset(), (FetchResponseData.PartitionData) result, replica);
     }
-    if (asked instanceof ListOffsetsRequestData.ListOffsetsPartition list) return expectOffset(list.timestamp(), replica);
+    if (asked instanceof ListOffsetsRequestData.ListOffsetsPartition list)
+      return expectOffset(list.timestamp(), replica);
     return expectEpochEnd((Integer) Reflection.call(asked, "leaderEpoch"), replica);
   }
 
@@ -117,16 +126,18 @@ final class ResponseChecks {
       boolean isStored = batch != null && batch.base() == base && batch.identity() == identity;
       require(replica, isStored, "Produce has returned offset " + base + ", which does not hold its records");
       if (!isStored || acks != -1) return;
-      require(replica, batch.end() <= replica.log.highWatermark(), "acks=all has acknowledged uncommitted offset " + base);
+      require(
+          replica, batch.end() <= replica.log.highWatermark(), "acks=all has acknowledged uncommitted offset " + base);
     };
   }
 
   private void checkFetched(long offset, FetchResponseData.PartitionData result, ObservedReplica replica) {
-    long committed = replica.log.highWatermark();
+    long committed = replica.highWatermark();
     require(replica, result.highWatermark() <= committed, "Fetch has returned too large a high watermark");
     long next = offset;
     for (RecordBatch batch : FetchResponse.recordsOrFail(result).batches()) {
-      boolean isStored = next < replica.log.logStartOffset() || ObservedLog.Stored.of(batch).equals(replica.stored.at(next));
+      boolean isStored =
+          next < replica.log.logStartOffset() || ObservedLog.Stored.of(batch).equals(replica.stored.at(next));
       require(replica, isStored, "Fetch has returned other records than those at offset " + next);
       require(replica, batch.nextOffset() <= committed, "a consumer has read uncommitted offset " + batch.lastOffset());
       next = batch.nextOffset();
@@ -140,7 +151,8 @@ final class ResponseChecks {
     boolean hasDeletedSegment = replica.log.logSegments().stream().skip(1).anyMatch(next -> next.baseOffset() <= start);
     ObservedLog.Stored uncommitted = replica.stored.at(committed);
     boolean mayBeStale = uncommitted != null && uncommitted.epoch() < replica.partition.getLeaderEpoch();
-    long first = replica.stored.from(start).stream()
+    long first = replica.stored.from(start)
+                     .stream()
                      .filter(batch -> batch.timestamp() >= timestamp)
                      .mapToLong(batch -> Math.max(start, batch.base()))
                      .filter(offset -> offset < committed)
@@ -151,7 +163,8 @@ final class ResponseChecks {
       if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) expect(replica, "the earliest offset", start, found);
       if (timestamp >= 0 && found != first) {
         Invariant.RESPONSES_MATCH_STATE.violated(parts.effects,
-            "the offset of " + replica.log.topicPartition() + " for a timestamp: expected " + first + ", found " + found,
+            "the offset of " + replica.log.topicPartition() + " for a timestamp: expected " + first + ", found "
+                + found,
             found < 0 && hasDeletedSegment ? "timestamp_not_found_after_delete_records" : "");
       }
       if (timestamp != ListOffsetsRequest.LATEST_TIMESTAMP) return;
@@ -162,24 +175,34 @@ final class ResponseChecks {
 
   /** The end of an epoch is known only if the log has a batch that is no later. */
   private Consumer<Object> expectEpochEnd(int epoch, ObservedReplica replica) {
-    OptionalLong end = replica.stored.from(0).stream().filter(batch -> batch.epoch() <= epoch).mapToLong(ObservedLog.Stored::end).max();
+    OptionalLong end = replica.stored.from(0)
+                           .stream()
+                           .filter(batch -> batch.epoch() <= epoch)
+                           .mapToLong(ObservedLog.Stored::end)
+                           .max();
     if (end.isEmpty() || epoch > replica.partition.getLeaderEpoch()) return result -> {};
-    return result -> expect(replica, "the end of leader epoch " + epoch, end.getAsLong(), Reflection.call(result, "endOffset"));
+    return result
+        -> expect(replica, "the end of leader epoch " + epoch, end.getAsLong(), Reflection.call(result, "endOffset"));
   }
 
   private void checkDescription(TopicPartition id, Object described) {
     if ((Short) Reflection.call(described, "errorCode") != 0) return;
     PartitionRegistration state = parts.registration(id);
-    List<?> found = Stream.of("leaderId", "replicaNodes", "isrNodes").map(field -> Reflection.call(described, field)).toList();
-    List<?> expected = state == null ? null : List.of(state.leader, Replicas.toList(state.replicas), Replicas.toList(state.isr));
-    Invariant.RESPONSES_MATCH_STATE.expectEqual(parts.effects, "the leader, replicas and ISR of " + id, expected, found);
+    List<?> found =
+        Stream.of("leaderId", "replicaNodes", "isrNodes").map(field -> Reflection.call(described, field)).toList();
+    List<?> expected =
+        state == null ? null : List.of(state.leader, Replicas.toList(state.replicas), Replicas.toList(state.isr));
+    Invariant.RESPONSES_MATCH_STATE.expectEqual(
+        parts.effects, "the leader, replicas and ISR of " + id, expected, found);
   }
 
   private void expect(ObservedReplica replica, String what, Object expected, Object found) {
-    Invariant.RESPONSES_MATCH_STATE.expectEqual(parts.effects, what + " of " + replica.log.topicPartition(), expected, found);
+    Invariant.RESPONSES_MATCH_STATE.expectEqual(
+        parts.effects, what + " of " + replica.log.topicPartition(), expected, found);
   }
 
   private void require(ObservedReplica replica, boolean holds, String otherwise) {
-    if (!holds) Invariant.RESPONSES_MATCH_STATE.violated(parts.effects, replica.log.topicPartition() + ": " + otherwise);
+    if (!holds)
+      Invariant.RESPONSES_MATCH_STATE.violated(parts.effects, replica.log.topicPartition() + ": " + otherwise);
   }
 }

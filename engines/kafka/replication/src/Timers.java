@@ -21,7 +21,8 @@ final class Timers {
   private record Task(long due, long sequence, BooleanSupplier isObsolete, Runnable action) {}
 
   private final NodeClock clock;
-  private final TreeSet<Task> tasks = new TreeSet<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::sequence));
+  private final TreeSet<Task> tasks =
+      new TreeSet<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::sequence));
   private long nextSequence;
 
   Timers(NodeClock clock) {

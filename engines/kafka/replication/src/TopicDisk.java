@@ -52,7 +52,8 @@ final class TopicDisk {
     if (!root.toString().equals(previous)) Utils.delete(root.toFile());
     if (previous.isEmpty()) {
       Files.writeString(Files.createDirectories(logDirectory()).resolve("meta.properties"),
-          "version=1\ncluster.id=" + node.clusterId() + "\nnode.id=" + node.id() + "\ndirectory.id=" + node.directoryId());
+          "version=1\ncluster.id=" + node.clusterId() + "\nnode.id=" + node.id()
+              + "\ndirectory.id=" + node.directoryId());
       return;
     }
     Files.move(Path.of(previous), root);
@@ -92,7 +93,8 @@ final class TopicDisk {
 
   void save() throws IOException {
     StringBuilder text = new StringBuilder();
-    files.forEach((file, writes) -> writes.sizes.forEach((time, size) -> text.append(file + " " + time + " " + size + "\n")));
+    files.forEach(
+        (file, writes) -> writes.sizes.forEach((time, size) -> text.append(file + " " + time + " " + size + "\n")));
     Files.writeString(listing(), text);
   }
 

@@ -37,9 +37,11 @@ final class Wiring {
 
   /** Calls the longest constructor. Each parameter gets the first part of its type, or else one that does nothing. */
   static <T> T build(Class<T> type, Object... parts) {
-    Constructor<?> longest = Collections.max(List.of(type.getConstructors()), Comparator.comparing(Constructor::getParameterCount));
+    Constructor<?> longest =
+        Collections.max(List.of(type.getConstructors()), Comparator.comparing(Constructor::getParameterCount));
     try {
-      return type.cast(longest.newInstance(Arrays.stream(longest.getParameterTypes()).map(each -> pick(each, parts)).toArray()));
+      return type.cast(
+          longest.newInstance(Arrays.stream(longest.getParameterTypes()).map(each -> pick(each, parts)).toArray()));
     } catch (ReflectiveOperationException e) {
       throw new HostException("cannot call " + longest, e);
     }
@@ -54,7 +56,7 @@ final class Wiring {
 
   private static Object pick(Class<?> wanted, Object[] parts) {
     for (Object part : parts) {
-      if (wanted.isInstance(part) || (wanted == int.class && part instanceof Integer)) return part;
+      if (wanted.isInstance(part) || (wanted == int.class&& part instanceof Integer)) return part;
     }
     if (wanted == long.class) return 0L;
     if (wanted == Optional.class) return Optional.empty();

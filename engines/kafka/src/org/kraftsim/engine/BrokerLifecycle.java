@@ -38,8 +38,8 @@ final class BrokerLifecycle {
   private boolean directoryTimedOut;
 
   /** Handles the operation BrokerStart. Returns null, without any effect, if the jars lack the manager. */
-  static BrokerLifecycle start(
-      NodeConfig node, NodeClock clock, Effects effects, KafkaRaftClient<?> raft, Optional<Replication> replication, FieldReader in) {
+  static BrokerLifecycle start(NodeConfig node, NodeClock clock, Effects effects, KafkaRaftClient<?> raft,
+      Optional<Replication> replication, FieldReader in) {
     Map<String, String> settings = in.settings();
     long previousEpoch = in.i64();
     List<Uuid> directories = in.list(in::uuid);
@@ -50,7 +50,8 @@ final class BrokerLifecycle {
     AbstractConfig config = ServerClasses.config(node.id(), given);
     long retryTimeoutMs = Long.parseLong(settings.get("kraftsim.channel.timeout.ms"));
     ControllerChannel channel = new ControllerChannel(clock, effects, raft, config, retryTimeoutMs, versions);
-    BrokerLifecycle lifecycle = new BrokerLifecycle(clock, effects, settings, config, directories, channel, replication);
+    BrokerLifecycle lifecycle =
+        new BrokerLifecycle(clock, effects, settings, config, directories, channel, replication);
     OptionalLong previous = previousEpoch < 0 ? OptionalLong.empty() : OptionalLong.of(previousEpoch);
     if (replication.isPresent()) previous = replication.get().previousEpoch();
     lifecycle.manager.start(lifecycle::appliedOffset, channel, node.clusterId(), new ListenerCollection(), previous);

@@ -41,7 +41,8 @@ final class AclRequests {
       // Requests that were queued before this one can have added a few.
       if (!(error instanceof PolicyViolationException) || existing.size() - before < valid.size() / 2) return;
       Invariant.RESPONSES_MATCH_STATE.violated(effects,
-          "CreateAcls was rejected, but the controller has " + (existing.size() - before) + " more ACLs", "KAFKA-19347");
+          "CreateAcls was rejected, but the controller has " + (existing.size() - before) + " more ACLs",
+          "KAFKA-19347");
     });
     return created.thenApply(results -> {
       CreateAclsResponseData response = new CreateAclsResponseData();

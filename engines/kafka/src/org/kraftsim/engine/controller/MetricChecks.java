@@ -56,7 +56,7 @@ final class MetricChecks implements MetadataPublisher {
     long counted = UNCLEAN.count();
     publisher.onMetadataUpdate(delta, next, manifest);
     if (manifest instanceof LogDeltaManifest && delta.topicsDelta() != null) {
-      checkElections(delta.topicsDelta(),  UNCLEAN.count() - counted);
+      checkElections(delta.topicsDelta(), UNCLEAN.count() - counted);
     }
     image = next;
     if (delta.topicsDelta() != null || delta.clusterDelta() != null) checkGauges();

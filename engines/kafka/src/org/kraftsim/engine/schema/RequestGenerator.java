@@ -8,8 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
@@ -29,9 +31,11 @@ public final class RequestGenerator {
   private static final Pattern NOT_SERVED =
       Pattern.compile("Group|Txn|Transaction|Share|Coordinator|Heartbeat|Offset(Commit|Fetch|Delete)|ProducerId"
           + "|Sasl|Telemetry|Token|ApiVersions|ConfigResources|Acls");
-  private static final List<ApiKeys> BROKER_APIS = ApiKeys.brokerApis().stream()
-      .filter(api -> !api.forwardable && !api.clusterAction && !NOT_SERVED.matcher(api.name).find())
-      .toList();
+  private static final List<ApiKeys> BROKER_APIS =
+      ApiKeys.apisForListener(ApiMessageType.ListenerType.BROKER)
+          .stream()
+          .filter(api -> !api.forwardable && !api.clusterAction && !NOT_SERVED.matcher(api.name).find())
+          .toList();
   private static final Pattern CONCERNS_PARTITIONS =
       Pattern.compile("Topics|Partition|Leader|AlterConfigs|Records|Offsets|Produce$|Fetch");
   private static final int[] WEIGHTS = {0, 1, 1, 4};
@@ -45,7 +49,7 @@ public final class RequestGenerator {
     this.runSeed = runSeed;
     this.vocabulary = vocabulary;
     if (!Inputs.declare(ApiKeys.PRODUCE.name)) return;
-    for (ApiKeys api : ApiKeys.brokerApis()) Inputs.declare(api.name);
+    for (ApiKeys api : ApiKeys.apisForListener(ApiMessageType.ListenerType.BROKER)) Inputs.declare(api.name);
     TopicSettings.declare();
   }
 
@@ -56,15 +60,16 @@ public final class RequestGenerator {
 
   /** {@code carried} has the newest version of each API that the simulator can send to a controller. */
   public ByteBuffer forController(Map<ApiKeys, Short> carried) {
-    ApiKeys api = choose(carried.keySet().stream().filter(each -> each.forwardable).toList());
-    return generate(api, (short) Math.min(carried.get(api), api.latestVersion(false)));
+    List<ApiKeys> apis = carried.keySet().stream().filter(api -> api.forwardable).toList();
+    return generate(apis, api -> (short) Math.min(carried.get(api), api.latestVersion(false)));
   }
 
   /** In any version that the broker accepts. */
   public ByteBuffer forBroker() {
-    ApiKeys api = choose(BROKER_APIS);
-    short newest = api.latestVersion(false);
-    return generate(api, vocabulary.chance(2) ? newest : (short) vocabulary.between(api.oldestVersion(), newest));
+    return generate(BROKER_APIS, api -> {
+      short newest = api.latestVersion(false);
+      return vocabulary.chance(2) ? newest : (short) vocabulary.between(api.oldestVersion(), newest);
+    });
   }
 
   private ApiKeys choose(List<ApiKeys> apis) {
@@ -77,11 +82,13 @@ public final class RequestGenerator {
   }
 
   /** Repeats until Kafka can parse the request, because its socket server would close the connection otherwise. */
-  private ByteBuffer generate(ApiKeys api, short version) {
-    RequestHeader header = new RequestHeader(api, version, "schema", 0);
-    RequestContext context = new RequestContext(
-        header, "", null, KafkaPrincipal.ANONYMOUS, Addresses.LISTENER, SecurityProtocol.PLAINTEXT, null, false);
+  private ByteBuffer generate(List<ApiKeys> apis, Function<ApiKeys, Short> versions) {
     for (int attemptsLeft = 1000;; attemptsLeft--) {
+      ApiKeys api = attemptsLeft > 900 ? choose(apis) : vocabulary.among(apis);
+      short version = versions.apply(api);
+      RequestHeader header = new RequestHeader(api, version, "schema", 0);
+      RequestContext context = new RequestContext(
+          header, "", null, KafkaPrincipal.ANONYMOUS, Addresses.LISTENER, SecurityProtocol.PLAINTEXT, null, false);
       notes.clear();
       Struct body = struct(api, api.name, api.messageType.requestSchemas()[version]);
       ByteBuffer bytes = ByteBuffer.allocate(body.sizeOf());
@@ -133,12 +140,14 @@ public final class RequestGenerator {
 
   /** Numbered copies of the element, whose records do not fit into one operation of the controller. */
   private static Object[] beyondLimit(Struct element) {
-    return IntStream.rangeClosed(0, MAX_RECORDS_PER_OPERATION).mapToObj(number -> {
-      Struct copy = new Struct(element.schema());
-      for (BoundField field : element.schema().fields()) {
-        copy.set(field, field.def.name.endsWith("name") ? element.get(field) + "-" + number : element.get(field));
-      }
-      return copy;
-    }).toArray();
+    return IntStream.rangeClosed(0, MAX_RECORDS_PER_OPERATION)
+        .mapToObj(number -> {
+          Struct copy = new Struct(element.schema());
+          for (BoundField field : element.schema().fields()) {
+            copy.set(field, field.def.name.endsWith("name") ? element.get(field) + "-" + number : element.get(field));
+          }
+          return copy;
+        })
+        .toArray();
   }
 }

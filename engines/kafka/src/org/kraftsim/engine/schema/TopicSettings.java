@@ -12,8 +12,14 @@ import org.kraftsim.engine.controller.ConfigSchema;
 final class TopicSettings {
   private static final ConfigDef DEFINITIONS = definitions();
   /** Internal settings are for Kafka's tests. The jitter comes from a generator that the engine cannot seed. */
-  private static final List<String> NAMES = DEFINITIONS.configKeys().values().stream()
-      .filter(key -> !key.internalConfig && !key.name.equals("segment.jitter.ms")).map(key -> key.name).sorted().toList();
+  private static final List<String> NAMES =
+      DEFINITIONS.configKeys()
+          .values()
+          .stream()
+          .filter(key -> !key.internalConfig && !key.name.equals("segment.jitter.ms"))
+          .map(key -> key.name)
+          .sorted()
+          .toList();
   private static final List<String> DECIDE_ELECTIONS = List.of("min.insync.replicas", "unclean.leader.election.enable");
   private static final List<String> NUMBERS =
       List.of("-1", "0", "0.5", "1", "2", "3", "500", "2000", "8000", "1048576", "2147483647");

@@ -112,6 +112,7 @@ public final class Vocabulary {
       return setting;
     }
     if (path.endsWith("configs.value")) return TopicSettings.validValue(setting, this);
+    if (name.endsWith("principal_type")) return chance(8) ? "Group" : "User"; // a forwarding broker rejects null
     if (name.equals("transactional_id") || (isNullable && chance(4))) return null;
     if (name.startsWith("topic") || path.matches(".*\\.topic\\w*\\.name")) return nextTopic(api);
     return switch (name) {
