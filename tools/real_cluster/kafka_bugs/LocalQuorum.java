@@ -90,6 +90,15 @@ final class LocalQuorum {
     for (int node : ids) nodes.get(node).overrides().put(key, value);
   }
 
+  /** Binds a stopped node's controller listener to a new port, and returns it. The old port is still advertised. */
+  int moveControllerListener(int node) throws IOException {
+    int port = choosePort();
+    String broker = nodes.get(node).role() == Role.COMBINED ? ",PLAINTEXT://" + brokerAddress(node) : "";
+    configure("listeners", LISTENER + "://" + HOST + ":" + port + broker, node);
+    configure("advertised.listeners", LISTENER + "://" + address(node) + broker, node);
+    return port;
+  }
+
   /** Runs the node with other jars than this process, from its next start on. */
   void useJars(int node, Path jars) {
     classPaths.put(node, jars + "/*");

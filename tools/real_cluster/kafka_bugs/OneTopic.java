@@ -56,9 +56,12 @@ final class OneTopic {
   }
 
   void set(String key, String value) throws Exception {
+    set(new ConfigResource(ConfigResource.Type.TOPIC, NAME), key, value);
+  }
+
+  void set(ConfigResource resource, String key, String value) throws Exception {
     var change = List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
-    var topic = new ConfigResource(ConfigResource.Type.TOPIC, NAME);
-    quorum.call(CONTROLLER, admin -> admin.incrementalAlterConfigs(Map.of(topic, change)).all().get());
+    quorum.call(CONTROLLER, admin -> admin.incrementalAlterConfigs(Map.of(resource, change)).all().get());
   }
 
   /** Reassigns partition 0, or cancels its reassignment if there is no target. */

@@ -54,6 +54,8 @@ BUGS = {
     "follower_stuck_after_delete_records": Bug("FollowerStuckAfterDeleteRecords"),
     "empty_replica_elected": Bug("EmptyReplicaElected"),
     "removed_replica_blocks_election": Bug("RemovedReplicaBlocksElection"),
+    "cleared_elr_blocks_election": Bug("ClearedElrBlocksElection"),
+    "isr_expansion_forgotten": Bug("IsrExpansionForgotten"),
     "replaced_disk_not_elected": Bug("ReplacedDiskNotElected"),
     "timestamp_not_found_after_delete_records": Bug("TimestampNotFoundAfterDeleteRecords"),
     "large_index_prevents_start": Bug("LargeIndexPreventsStart"),
