@@ -547,6 +547,8 @@ class Topics(SpecObject):
     - partitions: Partitions per topic. Default: 1.
     - replication: Replication factor. Must not exceed the number of brokers. Default: 1.
     - min_insync_replicas: Topic-level min.insync.replicas. 0 uses the brokers' value. Default: 0.
+    - assignment: The numbers of the brokers that hold each partition, with the preferred leader first, such as
+      "1:2,2:3" (kafka-topics.sh --replica-assignment). By default the controller chooses.
     - size: Size of one copy of each topic, such as "10GB", divided evenly among its partitions. Retention keeps it
       constant. Turns the recovery model on.
     """
@@ -556,6 +558,7 @@ class Topics(SpecObject):
     partitions: int | None = None
     replication: int | None = None
     min_insync_replicas: int | None = None
+    assignment: str | None = None
     size: str | None = None
 
 
@@ -1633,17 +1636,19 @@ class Administration(Workload):
     - requests: `configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' defaults if
       there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in KRaft mode, also quotas,
       credentials, delegation tokens, features, and the partitions and replica assignments of created topics. A few
-      of those requests are invalid, and fail. `fuzz` (KRaft only, without producers): every controller API, often
-      with stale or invalid fields, for testing the controller. It reuses the topic names a to f, and registers
-      three brokers that have no process. `limits`: the same, but some requests have a number at the limit of its
-      type, and some registrations lack a finalized feature. Default: "all".
+      of those requests are invalid, and fail. `schema` (engines kafka and kafka-full): requests and topic settings
+      that are generated from the schemas of the running release, for the controller and for brokers. `fuzz` (KRaft
+      only, without producers): every controller API, often with stale or invalid fields, for testing the
+      controller. It reuses the topic names a to f, and registers three brokers that have no process. `limits`: the
+      same, but some requests have a number at the limit of its type, and some registrations lack a finalized
+      feature. Default: "all".
     - throttle_bytes: KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one
       request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's
       leader.replication.throttled.replicas (about eight per replica). Default: 0.
     """
 
     every: Duration
-    requests: Literal["all", "configs", "acls", "fuzz", "limits"] | None = None
+    requests: Literal["all", "configs", "acls", "fuzz", "limits", "schema"] | None = None
     throttle_bytes: int | None = None
     _kind = "administration"
 
@@ -2633,7 +2638,8 @@ class ScenarioFields(TypedDict, total=False):
       the build of that release in --kafka-home.
     - engine: The KRaft implementation that the controllers run (kraft only). native: kraftsim's own; kafka: Apache
       Kafka's Raft client and QuorumController, of the release in `kafka`; kafka-raft: Kafka's Raft client under
-      kraftsim's controller. Brokers are native unless `nodes` specifies an engine. Default: "native".
+      kraftsim's controller. With these, brokers are native unless `nodes` specifies an engine. kafka-full: kafka on
+      every node, and brokers replicate with Kafka's code (from 4.1). Default: "native".
     - profile: Profile of latencies and service times: profiles/<name>.json next to the scenario, or a built-in
       profile. Default: "lan".
     - cluster: Nodes and topics.
@@ -2672,7 +2678,7 @@ class ScenarioFields(TypedDict, total=False):
     coordination: Literal["kraft", "zookeeper", "migration"] | Sequence[Literal["kraft", "zookeeper", "migration"]]
     migration: Migration
     kafka: Literal["1.0", "1.1", "2.0", "2.1", "2.2", "2.3", "2.4", "2.5", "2.6", "2.7", "2.8", "3.0", "3.1", "3.2", "3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"] | str
-    engine: Literal["native", "kafka", "kafka-raft"]
+    engine: Literal["native", "kafka", "kafka-raft", "kafka-full"]
     profile: str
     cluster: Cluster
     deployment: Deployment

@@ -35,7 +35,8 @@ std::vector<Card> engine_invariants() {
                "Apache Kafka documentation, Monitoring")};
 }
 
-std::optional<Violation> check_engine_findings(const kraft_host::KraftCluster& cluster, KnownBugDetector& detector) {
+std::optional<Violation> check_engine_findings(const kraft_host::KraftCluster& cluster,
+                                               const ReplicationChecker& replication, KnownBugDetector& detector) {
   for (const external::Finding& finding : cluster.engine_findings()) {
     const std::vector<Card> cards = engine_invariants();
     const auto card = std::ranges::find_if(cards, [&](const Card& each) { return finding.invariant == each.name; });
@@ -46,7 +47,9 @@ std::optional<Violation> check_engine_findings(const kraft_host::KraftCluster& c
     const auto& hosts = cluster.hosts();
     const auto node = std::ranges::find(hosts, finding.node, &kraft_host::Host::id) - hosts.begin();
     const bool is_known = bug != known_bugs().end() && detector.applies(bug->id, static_cast<std::size_t>(node));
-    if (!is_known || !detector.tolerates(bug->id, violation, cluster.world().now())) return violation;
+    if (!is_known) return violation;
+    if (bug->id == KnownBugId::kDeletedRecordsReturn && !replication.has_returned_records()) return violation;
+    if (!detector.tolerates(bug->id, violation, cluster.world().now())) return violation;
   }
   return std::nullopt;
 }

@@ -7,6 +7,7 @@
 
 #include "sim/check/card.hpp"
 #include "sim/check/known_bugs/detector.hpp"
+#include "sim/check/replication/replication_checker.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::check {
@@ -15,6 +16,7 @@ namespace kraftsim::check {
 
 /// The first finding of the last event after which the run cannot continue.
 [[nodiscard]] std::optional<Violation> check_engine_findings(const kraft_host::KraftCluster& cluster,
+                                                             const ReplicationChecker& replication,
                                                              KnownBugDetector& detector);
 
 }  // namespace kraftsim::check

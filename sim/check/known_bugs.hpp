@@ -64,6 +64,9 @@ enum class KnownBugId : std::uint8_t {
   kStaleLeaderAtStart,
   kClearedElrBlocksElection,
   kDeletedRecordsReturn,
+  kIsrExpansionForgotten,
+  kHighWatermarkStopsFollower,
+  kLateHeartbeatUnfences,
 };
 
 enum class BugEvidence : std::uint8_t {

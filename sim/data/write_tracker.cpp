@@ -70,7 +70,8 @@ void WriteTracker::elected(kraft::Time now, PartitionIndex partition, const Part
   while (!unread.empty() && !log.holds(unread.back().epoch, unread.back().to - 1)) {
     Appended lost = unread.back();
     if (log.holds(lost.epoch, lost.from)) {
-      lost.from = unread.back().to = std::max(log.start(), log.end_of(lost.epoch).end);
+      const Offset first = std::max(lost.from, log.start());
+      lost.from = unread.back().to = log.holds(lost.epoch, first) ? log.end_of(lost.epoch).end : first;
     } else {
       unread.pop_back();
     }

@@ -45,7 +45,10 @@ void Judge::after_event(const cluster::ControlPlane& plane, const world::Happeni
   if (judges()) {
     const auto& cluster = static_cast<const kraft_host::KraftCluster&>(plane);
     if (!holds(promises_->kraft.after_event(cluster, happening))) return;
-    if (!cluster.engine_findings().empty() && !holds(check::check_engine_findings(cluster, known_bugs()))) return;
+    if (!cluster.engine_findings().empty() &&
+        !holds(check::check_engine_findings(cluster, promises_->replication, known_bugs()))) {
+      return;
+    }
     if (!spec_->kafka_replication) return;
     const auto finding = promises_->replication.after_event(cluster.replica_updates(), committed());
     if (finding) violated(*finding, plane);

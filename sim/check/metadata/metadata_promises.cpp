@@ -244,6 +244,15 @@ bool elects_and_assigns_directory(const Changed& p) {
   return std::ranges::any_of(p.written, [&](const auto& records) { return std::ranges::any_of(records, does_both); });
 }
 
+bool unfences_leader_in_shutdown(const Changed& p) {
+  const auto unfences = [&](const MetadataRecord& record) {
+    const auto* change = get_if<BrokerRegistrationChangeRecord>(&record);
+    return change != nullptr && change->broker_id == p.after.leader && static_cast<int>(change->fenced) < 0;
+  };
+  return std::ranges::any_of(p.written, [&](const auto& records) { return std::ranges::any_of(records, unfences); }) &&
+         p.image.brokers.find(p.after.leader)->in_controlled_shutdown;
+}
+
 std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
   // handleAssignReplicasToDirs accepts a leader by the directory that the replica had before the request.
   if (violated.name == kLeaderHasItsLog && elects_and_assigns_directory(p)) return KnownBugId::kFailedDirectoryLeads;
@@ -253,6 +262,8 @@ std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
     return KnownBugId::kFailedDirectoryLeads;
   }
   if (p.after.isr.size() != 1) return std::nullopt;
+  // ReplicationControlManager.handleBrokerUnfenced accepts the broker as a leader without checking its registration.
+  if (violated.name == kNobodyFencedJoins && unfences_leader_in_shutdown(p)) return KnownBugId::kLateHeartbeatUnfences;
   // If only added replicas are in sync, PartitionReassignmentRevert makes the first original replica the ISR.
   if ((violated.name == kNobodyFencedJoins || violated.name == kUncleanElectionClearsElr) && p.before.reassignment &&
       !p.after.reassignment && subset(p.before.isr, p.before.reassignment->adding) &&

@@ -108,6 +108,7 @@ std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, con
   if (update.kind == ReplicaUpdate::Kind::kLoaded && now.start < replica.position.start) {
     returned_until_ = std::max(returned_until_, replica.position.start);
   }
+  if (has_advanced && update.forgotten.value() >= 0) replicas_[update.forgotten].forgotten_until = now.high_watermark;
   auto& batches = replica.batches;
   while (!batches.empty() && batches.back().end > update.kept) batches.pop_back();
   batches.insert(batches.end(), update.appended.begin(), update.appended.end());
@@ -148,6 +149,7 @@ std::optional<Finding> PartitionHistory::check_agreement(kraft::NodeId broker, R
 
 std::optional<KnownBugId> PartitionHistory::why_missing(kraft::NodeId broker, const StoredBatch& batch) const {
   if (removed_in_elr_.contains(broker)) return KnownBugId::kEmptyReplicaElected;
+  if (batch.base < replicas_.at(broker).forgotten_until) return KnownBugId::kIsrExpansionForgotten;
   return batch.base < returned_until_ ? std::optional(KnownBugId::kDeletedRecordsReturn) : std::nullopt;
 }
 

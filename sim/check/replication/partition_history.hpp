@@ -53,6 +53,9 @@ class PartitionHistory {
   void replay(const kraft::records::PartitionChangeRecord& record);
   void clear_elr();
 
+  /// Whether a crash has brought deleted records back.
+  [[nodiscard]] bool has_returned_records() const { return returned_until_ > kraft::Offset(0); }
+
   /// The known bug that keeps it from having a leader.
   [[nodiscard]] std::optional<KnownBugId> why_leaderless() const;
 
@@ -69,6 +72,7 @@ class PartitionHistory {
     std::deque<kraft_host::StoredBatch> batches{};  // those that end after its start
     kraft::Offset verified{0};                      // it has the committed records before this offset
     bool has_lost_writes = false;                   // and has not been complete in the ISR since
+    kraft::Offset forgotten_until{0};  // a leader has committed up to here while it ignored its addition to the ISR
   };
 
   [[nodiscard]] std::optional<Finding> change(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);

@@ -102,6 +102,10 @@ std::optional<Finding> ReplicationChecker::apply(const kraft_host::ReplicaUpdate
   return std::nullopt;
 }
 
+bool ReplicationChecker::has_returned_records() const {
+  return std::ranges::any_of(partitions_, [](const auto& entry) { return entry.second.has_returned_records(); });
+}
+
 std::optional<Finding> ReplicationChecker::pending_recovery(const std::vector<kraft::NodeId>& healed) {
   if (!unrecovered_) {
     unrecovered_.emplace();

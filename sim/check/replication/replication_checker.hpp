@@ -28,6 +28,8 @@ class ReplicationChecker {
   /// The violation of IsrRecovers if time were up. Each partition that exists at the first call must recover once.
   [[nodiscard]] std::optional<Finding> pending_recovery(const std::vector<kraft::NodeId>& healed);
 
+  [[nodiscard]] bool has_returned_records() const;
+
  private:
   using Id = kraft::metadata::TopicPartition;
 

@@ -240,7 +240,8 @@ void KafkaReplicas::read_replica(kraft::Time now, external::FieldReader& in, Eff
                                                        .high_watermark = Offset(in.i64()),
                                                        .end = Offset(in.i64())},
                                           .deletable = Offset(in.i64()),
-                                          .kept = Offset(in.i64())});
+                                          .kept = Offset(in.i64()),
+                                          .forgotten = kraft::NodeId(in.i32())});
   for (std::int32_t left = in.i32(); left > 0; --left) {
     update.appended.push_back({.base = Offset(in.i64()),
                                .end = Offset(in.i64()),

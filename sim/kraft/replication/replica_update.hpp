@@ -50,6 +50,8 @@ struct ReplicaUpdate {
   kraft::Offset deletable{0};  // DeleteRecords or the retention settings permit a log start offset up to this one
   kraft::Offset kept{0};       // the earlier batches that end after it are gone
   std::vector<StoredBatch> appended{};
+  /// The follower whose pending addition to the ISR this leader has forgotten, which is a known bug, or -1.
+  kraft::NodeId forgotten{-1};
 };
 
 }  // namespace kraftsim::kraft_host

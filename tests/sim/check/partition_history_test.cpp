@@ -127,6 +127,20 @@ TEST_CASE("a removed member of the ELR is the signature of two known bugs") {
   CHECK((partition.found.value_or(Finding()).signature == KnownBugId::kEmptyReplicaElected));
 }
 
+TEST_CASE("an incomplete new member of the ISR is a known bug only if the leader had forgotten its addition") {
+  for (const bool has_forgotten : {false, true}) {
+    Partition partition;
+    partition.change({kA}, {});
+    ReplicaUpdate commit = partition.update(kA, "abc", 3, Kind::kChanged);
+    if (has_forgotten) commit.forgotten = kB;
+    CHECK(partition.apply({.kind = Kind::kStopped, .broker = kA}).empty());
+    CHECK(partition.apply(commit).empty());
+    partition.change({kA, kB}, {});
+    CHECK(partition.log(kB, "ab", 2) == "InSyncReplicasAreComplete");
+    CHECK((partition.found.value_or(Finding()).signature == KnownBugId::kIsrExpansionForgotten) == has_forgotten);
+  }
+}
+
 TEST_CASE("a partition has recovered when every replica knows that the leader's log is committed") {
   Partition partition;
   CHECK(partition.history.pending_recovery({kA, kB}));

@@ -24,6 +24,8 @@ class Case:
     ends_run: bool = False
     also_needs: tuple[str, ...] = ()  # the other releases of an upgrade
     trace: str = ""  # a pattern for a part of the trigger that only the trace or Kafka's log shows
+    engine: str = "kafka"
+    shared_scenario: str = ""  # it has requests from Kafka's schemas, which trigger several bugs
 
 
 ALL = ("4.4.0", "4.1.1", "3.9.0")
@@ -123,6 +125,20 @@ CASES = {
     ),
     "partition_count_overflow": Case(("3.9.0",), (), ends_run=True),
     "unknown_type_in_snapshot": Case(("3.9.2",), (), ends_run=True, also_needs=("4.1.1",)),
+    "empty_replica_elected": Case(("4.4.0",), (), ends_run=True, engine="kafka-full"),
+    "removed_replica_blocks_election": Case(("4.4.0",), (), ends_run=True, engine="kafka-full"),
+    "cleared_elr_blocks_election": Case(("4.4.0",), (), ends_run=True, engine="kafka-full"),
+    "replaced_disk_not_elected": Case(("4.4.0",), (), ends_run=True, engine="kafka-full"),
+    "follower_stuck_after_delete_records": Case(
+        ("4.4.0",), (), ends_run=True, engine="kafka-full", shared_scenario="delete_records"
+    ),
+    "timestamp_not_found_after_delete_records": Case(
+        ("4.4.0",), (), engine="kafka-full", shared_scenario="delete_records"
+    ),
+    "KAFKA-18061": Case(("4.1.1",), (ADDED,), unaffected=("4.2.0",)),
+    "KAFKA-19212": Case(("4.0.0",), ()),
+    "KAFKA-19347": Case(("4.0.0",), (), ends_run=True, shared_scenario="generated_requests"),
+    "KAFKA-19350": Case(("4.0.0",), (), ends_run=True, shared_scenario="generated_requests"),
     "KAFKA-20247": Case(
         ("4.1.1",),
         ("controller 3 is isolated",),
@@ -132,16 +148,25 @@ CASES = {
 }
 # The Kafka engine does not run the code of these bugs. tests/sim/migration has their cases.
 NATIVE_SCENARIOS = {"migration_znode_overwritten": "migration_znode_overwritten"}
+ONLY_IN_SWARMS = (
+    "isr_expansion_forgotten",
+    "deleted_records_return",
+    "high_watermark_inside_batch",
+    "high_watermark_stops_follower",
+    "large_index_prevents_start",
+    "stale_leader_at_start",
+    "late_heartbeat_unfences",
+)
 
 
 def scenario_of(bug: str) -> str:
-    return "kafka_bug_" + bug.removeprefix("KAFKA-")
+    return "kafka_bug_" + (CASES[bug].shared_scenario or bug.removeprefix("KAFKA-"))
 
 
 def documented_seeds(bug: str) -> int:
     """The number of seeds in the manual's command for the bug."""
     page = (ROOT / "docs/kafka_bugs.md").read_text()
-    return int(re.search(rf"kraftsim sweep {scenario_of(bug)} --engine kafka --seeds 1-(\d+)", page)[1])
+    return int(re.search(rf"kraftsim sweep {scenario_of(bug)} --engine {CASES[bug].engine} --seeds 1-(\d+)", page)[1])
 
 
 def run(bug: str, seed: int, release: str | None = None, changes: Json | None = None) -> Run:
@@ -150,7 +175,10 @@ def run(bug: str, seed: int, release: str | None = None, changes: Json | None = 
     if release is None:
         return simulate(scenario, seed)
     tracing = {"trace": True, "engine_log": "info"} if CASES[bug].trace else {}
-    result = simulate(scenario.with_engine("kafka", kafka=release), seed, **tracing)
+    scenario = scenario.with_engine(CASES[bug].engine, kafka=release)
+    if CASES[bug].shared_scenario:
+        scenario = scenario.with_({"/workload/0/administration/requests": "schema"})
+    result = simulate(scenario, seed, **tracing)
     assert result.passed or any(hit.affects_safety for hit in result.known_bugs), (seed, result.detail)
     return result
 
@@ -185,7 +213,7 @@ def hits(result: Json) -> dict[str, Json]:
 def test_every_known_bug_has_a_case_and_documentation() -> None:
     table = json.loads(kraftsim("list", "kafka-bugs", "--format", "json").stdout)
     scenarios = {bug: scenario_of(bug) for bug in CASES} | NATIVE_SCENARIOS
-    assert {row["name"]: row["scenario"] for row in table} == scenarios
+    assert {row["name"]: row["scenario"] for row in table} == scenarios | dict.fromkeys(ONLY_IN_SWARMS, "")
     page = (ROOT / "docs/kafka_bugs.md").read_text()
     assert [
         bug for bug, scenario in scenarios.items() if not re.search(f"kraftsim (run|sweep) {scenario} ", page)
@@ -197,7 +225,7 @@ def test_the_table_for_operators_lists_the_tested_releases() -> None:
     page = (ROOT / "docs/kafka_bugs.md").read_text()
     tested = dict(re.findall(r"^\| \[`?([\w-]+)`?\][^|]*\|[^|]*\|[^|]*\| ([^|]*) \|", page, re.MULTILINE))
     expected = {bug: ", ".join(sorted(case.affected)) for bug, case in CASES.items()}
-    assert tested == expected | dict.fromkeys(NATIVE_SCENARIOS, "None")
+    assert tested == expected | dict.fromkeys([*NATIVE_SCENARIOS, *ONLY_IN_SWARMS], "None")
 
 
 @pytest.mark.parametrize("bug", CASES)

@@ -53,6 +53,7 @@ BUGS = {
     "failed_directory_leads": Bug("FailedDirectoryLeads"),
     "follower_stuck_after_delete_records": Bug("FollowerStuckAfterDeleteRecords"),
     "empty_replica_elected": Bug("EmptyReplicaElected"),
+    "high_watermark_stops_follower": Bug("HighWatermarkStopsFollower"),
     "removed_replica_blocks_election": Bug("RemovedReplicaBlocksElection"),
     "cleared_elr_blocks_election": Bug("ClearedElrBlocksElection"),
     "isr_expansion_forgotten": Bug("IsrExpansionForgotten"),

@@ -54,6 +54,7 @@ final class LocalReplicas {
   }
 
   void onMetadata() {
+    replicas.values().forEach(replica -> replica.forgotten.onMetadata());
     try {
       for (TopicPartition id : List.copyOf(replicas.keySet())) {
         if (parts.registration(id) != null && parts.replicas.localLog(id).contains(get(id).log)) continue;

@@ -16,9 +16,10 @@ final class LoggedErrors {
           "Error getting offset for partition", "Expected partition .* to exist, but it was missing"),
       Pattern.DOTALL);
 
-  private static final Pattern UNEXPECTED_OFFSET =
-      Pattern.compile("UnexpectedAppendOffsetException: Unexpected offset in append to (\\S+)-(\\d+)\\.");
-  private static final Pattern INDEX_TOO_LARGE = Pattern.compile("logs loading.*newPosition > limit.*AbstractIndex");
+  private static final Pattern FETCHER_ERROR = Pattern.compile(
+      "processing data for partition (\\S+)-(\\d+) .*(?:(UnexpectedAppendOffset)|Cannot increment the log start)");
+  private static final Pattern INDEX_TOO_LARGE =
+      Pattern.compile("logs loading.*(newPosition > limit.*AbstractIndex|append to a full time index)");
 
   private LoggedErrors() {}
 
@@ -30,11 +31,13 @@ final class LoggedErrors {
   }
 
   private static String knownBug(LocalReplicas replicas, String text) {
-    java.util.regex.Matcher append = UNEXPECTED_OFFSET.matcher(text);
-    if (append.find()) {
-      ObservedReplica replica = replicas.get(new TopicPartition(append.group(1), Integer.parseInt(append.group(2))));
-      if (replica != null && replica.endsWhereLeaderStarts()) return "follower_stuck_after_delete_records";
-    }
-    return INDEX_TOO_LARGE.matcher(text).find() ? "large_index_prevents_start" : "";
+    if (INDEX_TOO_LARGE.matcher(text).find()) return "large_index_prevents_start";
+    var error = FETCHER_ERROR.matcher(text);
+    if (!error.find()) return "";
+    ObservedReplica replica = replicas.get(new TopicPartition(error.group(1), Integer.parseInt(error.group(2))));
+    if (replica == null) return "";
+    if (error.group(3) == null) return replica.leaderStartsAfterHighWatermark() ? "high_watermark_stops_follower" : "";
+    // The simulator, which sees the leader's log, accepts the second name only if deleted records have returned.
+    return replica.endsWhereLeaderStarts() ? "follower_stuck_after_delete_records" : "deleted_records_return";
   }
 }

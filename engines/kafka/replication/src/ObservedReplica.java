@@ -25,11 +25,13 @@ final class ObservedReplica {
   private final int index;
   private final Uuid topicId;
   private final LagChecks lag;
+  final ForgottenExpansion forgotten;
   private int leader;
   private int epoch;
   private long kafkasHighWatermark;
   private long highWatermark; // the same, but for the known bug that lowers it
   private long leaderStart;
+  private long leaderHighWatermark;
   private Errors fetchError = Errors.NONE;
 
   /** {@code index} is its place among the partitions that clients use, or -1. */
@@ -41,6 +43,7 @@ final class ObservedReplica {
     topicId = log.topicId().orElse(Uuid.ZERO_UUID);
     stored = new ObservedLog(parts, disk, log);
     lag = new LagChecks(parts, this);
+    forgotten = new ForgottenExpansion(partition);
   }
 
   int leader() {
@@ -63,6 +66,7 @@ final class ObservedReplica {
   void observe() throws IOException {
     boolean hasNewRole = leader() != leader || partition.getLeaderEpoch() != epoch;
     if (hasNewRole) lag.reset();
+    forgotten.observe();
     if (hasNewRole || log.highWatermark() != kafkasHighWatermark || stored.hasChanged()) report(Change.CHANGED);
     if (leader == parts.id) lag.check();
   }
@@ -79,7 +83,7 @@ final class ObservedReplica {
     Effects out = parts.effects.begin(Effect.REPLICA).i32(index).i8(change.ordinal());
     out.uuid(topicId).i32(partition.partitionId()).string(log.topicPartition().toString()).i32(leader).i32(epoch);
     out.i64(log.logStartOffset()).i64(highWatermark).i64(log.logEndOffset()).i64(stored.deletable()).i64(kept);
-    out.i32(added.size());
+    out.i32(forgotten.follower()).i32(added.size());
     added.forEach(batch -> out.i64(batch.base()).i64(batch.end()).i32(batch.epoch()).i32(batch.checksum()));
     out.i32(replicas.length);
     for (int replica : replicas) out.i32(replica);
@@ -109,8 +113,13 @@ final class ObservedReplica {
     return log.logStartOffset() < leaderStart && log.logEndOffset() == leaderStart;
   }
 
+  boolean leaderStartsAfterHighWatermark() {
+    return leaderHighWatermark < leaderStart;
+  }
+
   void onFetched(FetchResponseData.PartitionData result) {
     leaderStart = result.logStartOffset();
+    leaderHighWatermark = result.highWatermark();
     onFetched(Errors.forCode(result.errorCode()));
   }
 

@@ -147,8 +147,6 @@ final class ResponseChecks {
   private Consumer<Object> expectOffset(long timestamp, ObservedReplica replica) {
     long start = replica.log.logStartOffset();
     long committed = replica.log.highWatermark();
-    // UnifiedLog.searchOffsetInLocalLog searches only one segment, even if that lies before the log start offset.
-    boolean hasDeletedSegment = replica.log.logSegments().stream().skip(1).anyMatch(next -> next.baseOffset() <= start);
     ObservedLog.Stored uncommitted = replica.stored.at(committed);
     boolean mayBeStale = uncommitted != null && uncommitted.epoch() < replica.partition.getLeaderEpoch();
     long first = replica.stored.from(start)
@@ -165,12 +163,22 @@ final class ResponseChecks {
         Invariant.RESPONSES_MATCH_STATE.violated(parts.effects,
             "the offset of " + replica.log.topicPartition() + " for a timestamp: expected " + first + ", found "
                 + found,
-            found < 0 && hasDeletedSegment ? "timestamp_not_found_after_delete_records" : "");
+            found < 0 && searchesWrongSegment(replica, timestamp) ? "timestamp_not_found_after_delete_records" : "");
       }
       if (timestamp != ListOffsetsRequest.LATEST_TIMESTAMP) return;
       expect(replica, "the latest offset", committed, found);
       require(replica, !mayBeStale, "ListOffsets has returned a high watermark from before the leader's epoch");
     };
+  }
+
+  /** UnifiedLog.searchOffsetInLocalLog searches only one segment, which can be deleted or lack a largest timestamp. */
+  private static boolean searchesWrongSegment(ObservedReplica replica, long timestamp) {
+    for (var segment : replica.log.logSegments()) {
+      if ((Long) Reflection.call(segment, "largestTimestamp") < timestamp) continue;
+      boolean hasNoTimestamp = (Long) Reflection.call(segment, "maxTimestampSoFar") < 0;
+      return hasNoTimestamp || segment.baseOffset() < replica.log.logStartOffset();
+    }
+    return false;
   }
 
   /** The end of an epoch is known only if the log has a batch that is no later. */
@@ -181,6 +189,8 @@ final class ResponseChecks {
                            .mapToLong(ObservedLog.Stored::end)
                            .max();
     if (end.isEmpty() || epoch > replica.partition.getLeaderEpoch()) return result -> {};
+    // ObservedLog permits a missing epoch only for deleted records that have returned after a crash.
+    if (replica.log.leaderEpochCache().epochForOffset(end.getAsLong() - 1).isEmpty()) return result -> {};
     return result
         -> expect(replica, "the end of leader epoch " + epoch, end.getAsLong(), Reflection.call(result, "endOffset"));
   }
