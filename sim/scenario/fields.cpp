@@ -139,8 +139,8 @@ ObjectType scenario() {
           {.name = "engine", .kind = Kind::kChoice, .choices = engines(), .fallback = "native",
            .what = "The KRaft implementation that the controllers run (kraft only). native: kraftsim's own; kafka: "
                    "Apache Kafka's Raft client and QuorumController, of the release in `kafka`; kafka-raft: Kafka's "
-                   "Raft client under kraftsim's controller. With these, brokers are native unless `nodes` specifies an "
-                   "engine. kafka-full: kafka on every node, and brokers replicate with Kafka's code (from 4.1)."},
+                   "Raft client under kraftsim's controller. With these, brokers are native unless `nodes` specifies "
+                   "an engine. kafka-full: kafka on every node, and brokers replicate with Kafka's code (from 4.1)."},
           {.name = "profile", .fallback = "lan",
            .what = "Profile of latencies and service times: profiles/<name>.json next to the scenario, or a built-in "
                    "profile."},

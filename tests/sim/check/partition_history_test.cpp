@@ -32,7 +32,8 @@ struct Partition {
     created.leader = kA;
     created.leader_epoch = epoch;
     history.replay(created);
-    REQUIRE((log(kB, "ab", 0) + log(kA, "ab", 2)).empty());
+    REQUIRE(log(kB, "ab", 0).empty());
+    REQUIRE(log(kA, "ab", 2).empty());
   }
 
   /// Returns the name of the violated invariant.

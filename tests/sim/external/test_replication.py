@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import random
+import re
 import signal
 import subprocess
 import sys
@@ -107,13 +108,13 @@ def test_the_outage_of_a_partition_is_that_of_its_producers(engine):
 def test_a_new_replica_backs_off_if_its_leader_does_not_know_it_yet(engine):
     def completed(scenario):
         (entry,) = (each for each in result_of(scenario, engine)["story"] if "completes after" in each["text"])
-        return entry["at_ns"] / 1e9
+        return float(re.search(r"completes after ([\d.]+) s", entry["text"])[1])
 
     scenario = cluster(
         "1", brokers={"replica.fetch.backoff.ms": 4000}, actions=[{"reassign": {"at": "2s", "replication": 2}}]
     )
     slow = {"latency": "150ms", "from": "controller:1", "to": "broker:1"}
-    assert 6 < completed(scenario | {"network": {"links": [slow]}}) < 8
+    assert 4 < completed(scenario | {"network": {"links": [slow]}}) < 6
 
 
 @pytest.mark.parametrize(

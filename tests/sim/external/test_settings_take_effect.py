@@ -75,7 +75,8 @@ def test_the_manual_lists_every_key_that_kafka_receives():
         re.findall(r'(k\w+)\{\s*(?:\.name = )?"([a-z.]+)"', "".join(map(read, (ROOT / "sim/cluster/keys").iterdir())))
     )
     senders = ["external/start_request.cpp", "external/controller_settings.cpp", "external/lifecycle_adapter.cpp"]
-    source = "".join(read(ROOT / "sim" / name) for name in [*senders, "kraft/external_nodes.cpp"])
+    senders += ["kraft/external_nodes.cpp", "kraft/replication/kafka_replicas.cpp"]
+    source = "".join(read(ROOT / "sim" / name) for name in senders)
     sent = {names[constant] for constant in re.findall(r"keys::(k\w+)", source)}
     sent |= set(re.findall(r'"((?:delegation|broker)\.[a-z.]+)"', source))
     assert sent == set(documented_checks())

@@ -130,7 +130,8 @@ def test_an_unsupported_release_is_reported_at_its_restart(tmp_path):
 
 
 def test_the_example_of_the_manual_finalizes_its_upgrade(tmp_path):
-    example = re.search(r"```json\n(.*?)```", (ROOT / "docs/kafka_engine.md").read_text(), re.DOTALL)[1]
+    examples = re.findall(r"```json\n(.*?)```", (ROOT / "docs/kafka_engine.md").read_text(), re.DOTALL)
+    (example,) = (each for each in examples if "rolling_restart" in each)
     (tmp_path / "example.json").write_text(example)
     done = kraftsim("run", tmp_path / "example.json")
     assert done.returncode == 0 and "metadata.version is set to 4.4 (completed" in done.stdout, done.stdout

@@ -30,6 +30,7 @@ final class ObservedReplica {
   private int epoch;
   private long kafkasHighWatermark;
   private long highWatermark; // the same, but for the known bug that lowers it
+  private long committedEnd;
   private long leaderStart;
   private long leaderHighWatermark;
   private Errors fetchError = Errors.NONE;
@@ -52,6 +53,11 @@ final class ObservedReplica {
 
   long highWatermark() {
     return highWatermark;
+  }
+
+  /** The highest high watermark since the last truncation. A follower's high watermark can fall without one. */
+  long committedEnd() {
+    return Math.max(committedEnd, log.highWatermark());
   }
 
   Collection<Integer> isr() {
@@ -77,6 +83,7 @@ final class ObservedReplica {
     leader = exists ? leader() : -1;
     epoch = partition.getLeaderEpoch();
     if (exists) readHighWatermark();
+    committedEnd = Math.max(Math.min(committedEnd, kept), highWatermark);
     Collection<ObservedLog.Stored> added = exists ? stored.from(kept) : List.of();
     int[] replicas = exists ? parts.registration(log.topicPartition()).replicas : new int[0];
 

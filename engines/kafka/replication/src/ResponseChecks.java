@@ -98,10 +98,7 @@ final class ResponseChecks {
       return expectProduced(((ProduceRequestData) request).acks(), (MemoryRecords) produce.records(), replica);
     }
     if (asked instanceof DeleteRecordsRequestData.DeleteRecordsPartition deletion) {
-      long offset =
-          deletion.offset() == DeleteRecordsRequest.HIGH_WATERMARK ? replica.log.highWatermark() : deletion.offset();
-      if (replica.partition.isLeader()) replica.stored.permitDeletionBefore(offset);
-      return result -> require(replica, replica.log.logStartOffset() >= offset, "DeleteRecords has left records");
+      return expectDeleted(deletion.offset(), replica);
     }
     int epoch = (Integer) Reflection.call(asked, "currentLeaderEpoch");
     if (epoch >= 0 && epoch != replica.partition.getLeaderEpoch()) {
@@ -113,6 +110,22 @@ final class ResponseChecks {
     if (asked instanceof ListOffsetsRequestData.ListOffsetsPartition list)
       return expectOffset(list.timestamp(), replica);
     return expectEpochEnd((Integer) Reflection.call(asked, "leaderEpoch"), replica);
+  }
+
+  /** Only followers that stay in the ISR throughout are certain to be awaited. */
+  private Consumer<Object> expectDeleted(long asked, ObservedReplica replica) {
+    long offset = asked == DeleteRecordsRequest.HIGH_WATERMARK ? replica.log.highWatermark() : asked;
+    if (replica.partition.isLeader()) replica.stored.permitDeletionBefore(offset);
+    int partitionEpoch = replica.partition.getPartitionEpoch();
+    List<Integer> awaited = replica.isr().stream().filter(id -> id != parts.id && parts.cache.hasAliveBroker(id)).toList();
+    return result -> {
+      require(replica, replica.log.logStartOffset() >= offset, "DeleteRecords has left records");
+      if (replica.partition.getPartitionEpoch() != partitionEpoch) return;
+      for (int id : awaited) {
+        long start = replica.partition.getReplica(id).get().stateSnapshot().logStartOffset();
+        require(replica, start >= offset, "DeleteRecords has left records on follower n" + id);
+      }
+    };
   }
 
   private Consumer<Object> expectProduced(short acks, MemoryRecords records, ObservedReplica replica) {
@@ -127,7 +140,7 @@ final class ResponseChecks {
       require(replica, isStored, "Produce has returned offset " + base + ", which does not hold its records");
       if (!isStored || acks != -1) return;
       require(
-          replica, batch.end() <= replica.log.highWatermark(), "acks=all has acknowledged uncommitted offset " + base);
+          replica, batch.end() <= replica.committedEnd(), "acks=all has acknowledged uncommitted offset " + base);
     };
   }
 
