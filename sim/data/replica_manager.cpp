@@ -598,7 +598,8 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
     report_backoff(result.partition, leader, result.error, fx);
     if (result.error != Error::kNone) {
       // A long backoff must not carry the creation of the initial topics into the measured part of the run.
-      const Duration most = partition.was_replicated ? config_.fetch_backoff : kStartupBackoff;
+      const bool is_new = !partition.was_replicated && partition.state.version <= 0;
+      const Duration most = is_new ? kStartupBackoff : config_.fetch_backoff;
       // AbstractFetcherThread.onPartitionFenced waits for the new epoch.
       const bool is_fenced = result.error == Error::kFencedLeaderEpoch;
       delayed_[result.partition] = is_fenced ? kraft::kNever : now + std::min(config_.fetch_backoff, most);

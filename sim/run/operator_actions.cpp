@@ -7,6 +7,7 @@
 
 #include "core/base/error.hpp"
 #include "sim/cluster/health.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
 #include "sim/run/due.hpp"
 #include "sim/run/replica_plan.hpp"
 
@@ -41,6 +42,22 @@ std::vector<NodeId> serving_brokers(const cluster::ControlPlane& plane, const cl
 bool needs_election(const OperatorAction& action, const cluster::PartitionStatus& status) {
   return action.kind == OperatorAction::Kind::kUncleanElection ? !status.leader
                                                                : status.leader != status.replicas.front();
+}
+
+/// The replicas already equal the target while a reassignment that only adds replicas is in progress. A KRaft
+/// controller records its end. ZooKeeper's controller ends it when every replica is in sync.
+bool is_adding_replicas(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec,
+                        const cluster::PartitionStatus& status) {
+  if (status.isr.size() == status.replicas.size()) return false;
+  if (spec.coordination != cluster::Coordination::kKraft) return true;
+  const auto& cluster = static_cast<const kraft_host::KraftCluster&>(plane);
+  const auto active = std::ranges::find_if(cluster.hosts(), [&](const kraft_host::Host& host) {
+    return host.id == cluster.active_controller() && host.controller() != nullptr;
+  });
+  if (active == cluster.hosts().end()) return true;
+  const auto* const topic = active->controller()->committed_image()->topic(status.topic);
+  const auto* const partition = topic != nullptr ? topic->partitions.find(kraft::PartitionId(status.index)) : nullptr;
+  return partition != nullptr && partition->reassignment;
 }
 
 /// Empty: every topic, including those of a continuous load.
@@ -207,10 +224,17 @@ void OperatorActions::observe(const cluster::Observation& observation, world::Wo
 void OperatorActions::note_completions(const cluster::ControlPlane& plane) {
   const kraft::Time at = std::exchange(changed_at_, std::nullopt).value_or(plane.world().now());
   if (targets_.empty()) return;
+  std::set<Partition> resized;
+  for (const Request& request : requests_) {
+    if (request.result.change.replication > 0) resized.insert(request.remaining.begin(), request.remaining.end());
+  }
   decltype(targets_) incomplete;
   plane.visit_partitions([&](const cluster::PartitionStatus& status, const cluster::EligibleReplicas&) {
     auto target = targets_.extract({status.topic, status.index});
-    if (target && !std::ranges::is_permutation(target.mapped(), status.replicas)) incomplete.insert(std::move(target));
+    if (!target) return;
+    const bool is_adding = resized.contains(target.key()) && is_adding_replicas(plane, *spec_, status);
+    if (is_adding || !std::ranges::is_permutation(target.mapped(), status.replicas))
+      incomplete.insert(std::move(target));
   });
   targets_ = std::move(incomplete);
   for (Request& request : requests_) {

@@ -28,10 +28,11 @@ std::vector<std::vector<kraft::NodeId>> read_assignment(const ObjectView& topics
     if (separator == ',') assignment.push_back(std::exchange(replicas, {}));
     if (std::ssize(assignment) == partitions && (in >> std::ws).eof()) return assignment;
   }
-  topics.wrong(problems, "assignment",
-               fmt::format("expected {} comma-separated lists (\"partitions\") of {} different brokers "
-                           "(\"replication\") from 1 to {}, in the form \"1:2,2:3\", got '{}'",
-                           partitions, replication, brokers, shown(topics.text("assignment"))));
+  topics.wrong(
+      problems, "assignment",
+      fmt::format("expected {} different brokers (\"replication\") from 1 to {} for each of {} \"partitions\", "
+                  "with ':' between brokers and ',' between partitions, got '{}'",
+                  replication, brokers, partitions, shown(topics.text("assignment"))));
   return {};
 }
 

@@ -297,6 +297,8 @@ std::string type_text(const Field& field) {
         if (field.name == "migration") return "migration driver state";
         if (field.name == "metadata_version" || field.name == "release_version") return "metadata.version";
         if (field.name == "state") return "[node state](faults.md#conditions)";
+        if (field.name == "requests") return "request mix";
+        if (field.name == "each") return "part of the cluster";
         return field.shape == Shape::kList ? "coverage markers" : "coverage marker";
       case Kind::kConfig: return "configuration keys";
       case Kind::kService: return "latencies by operation";

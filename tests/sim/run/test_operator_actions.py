@@ -1,5 +1,7 @@
 """An operator's actions change the final state as Kafka's tools do, or get Kafka's error."""
 
+import re
+
 import pytest
 from degraded_cases import (
     MIN_ISR,
@@ -34,6 +36,21 @@ def test_an_unclean_election_trades_records_for_a_leader(mode):
     assert 30 <= result["metrics"]["records_lost"] <= 42
     text = timeline(result)
     assert text.index("partitions move to broker 2") < text.index("broker 2 rejoins")
+
+
+@both_modes
+def test_a_higher_replication_factor_is_complete_only_when_the_new_replica_is_in_sync(mode):
+    scenario = {
+        "version": 1,
+        "description": "Test.",
+        "coordination": mode,
+        "duration": "30s",
+        "cluster": {"brokers": {"count": 2}, "topics": [{"partitions": 1, "replication": 1}]},
+        "workload": [{"clients": {"producers": 1}}, {"reassign": {"at": "2s", "replication": 2}}],
+        "faults": [{"at": "1s", "partition": {"links": [["broker:1", "broker:2"]], "for": "6s"}}],
+    }
+    seconds = re.search(r"completes after ([\d.]+) s", timeline(run(scenario)))
+    assert seconds and float(seconds[1]) >= 5
 
 
 @both_modes

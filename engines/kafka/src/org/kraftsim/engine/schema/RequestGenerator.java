@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.BoundField;
+import org.apache.kafka.common.protocol.types.Field;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.TaggedFields;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.kraftsim.engine.Addresses;
 import org.kraftsim.engine.HostException;
+import org.kraftsim.engine.Reflection;
 
 /** A new API or field is generated without a change here. Each run favours some APIs and omits others. */
 public final class RequestGenerator {
@@ -108,7 +110,8 @@ public final class RequestGenerator {
     Struct struct = new Struct(schema);
     for (BoundField field : schema.fields()) {
       if (field.def.type instanceof TaggedFields tagged) {
-        new TreeMap<>(tagged.fields()).values().forEach(each -> Inputs.declare(path + "." + each.name));
+        Map<?, ?> fields = (Map<?, ?>) Reflection.get(tagged, "fields"); // 3.9 has no accessor
+        new TreeMap<>(fields).values().forEach(each -> Inputs.declare(path + "." + ((Field) each).name));
         struct.set(field, new TreeMap<Integer, Object>());
       } else {
         struct.set(field, value(api, path + "." + field.def.name, field.def.type));
