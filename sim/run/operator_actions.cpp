@@ -150,6 +150,12 @@ void OperatorActions::request_partitions(const cluster::ControlPlane& plane, Req
   for (const auto& [topic, index, replicas] : operation.assignments) {
     if (action.moves_replicas()) targets_[request.remaining.emplace_back(topic, index)] = replicas;
   }
+  if (action.replication > 0) {
+    plane.visit_partitions([&](const cluster::PartitionStatus& status, const cluster::EligibleReplicas&) {
+      const auto target = targets_.find({status.topic, status.index});
+      if (target != targets_.end() && target->second.size() > status.replicas.size()) growing_.insert(target->first);
+    });
+  }
   steps.operations.push_back(std::move(operation));
 }
 
@@ -224,19 +230,16 @@ void OperatorActions::observe(const cluster::Observation& observation, world::Wo
 void OperatorActions::note_completions(const cluster::ControlPlane& plane) {
   const kraft::Time at = std::exchange(changed_at_, std::nullopt).value_or(plane.world().now());
   if (targets_.empty()) return;
-  std::set<Partition> resized;
-  for (const Request& request : requests_) {
-    if (request.result.change.replication > 0) resized.insert(request.remaining.begin(), request.remaining.end());
-  }
   decltype(targets_) incomplete;
   plane.visit_partitions([&](const cluster::PartitionStatus& status, const cluster::EligibleReplicas&) {
     auto target = targets_.extract({status.topic, status.index});
     if (!target) return;
-    const bool is_adding = resized.contains(target.key()) && is_adding_replicas(plane, *spec_, status);
+    const bool is_adding = growing_.contains(target.key()) && is_adding_replicas(plane, *spec_, status);
     if (is_adding || !std::ranges::is_permutation(target.mapped(), status.replicas))
       incomplete.insert(std::move(target));
   });
   targets_ = std::move(incomplete);
+  std::erase_if(growing_, [&](const Partition& partition) { return !targets_.contains(partition); });
   for (Request& request : requests_) {
     const auto is_complete = [&](const Partition& partition) { return !targets_.contains(partition); };
     if (std::erase_if(request.remaining, is_complete) == 0 || !request.remaining.empty()) continue;

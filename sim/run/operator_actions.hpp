@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -56,6 +57,7 @@ class OperatorActions {
   const cluster::ClusterSpec* spec_;
   std::vector<Request> requests_;
   std::map<Partition, std::vector<kraft::NodeId>> targets_;  // of the reassignments in progress
+  std::set<Partition> growing_;                              // of those, the ones that gain replicas
   std::map<kraft::NodeId, cluster::CatchUp> catch_ups_;      // in progress, by broker
   std::optional<kraft::Time> changed_at_;                    // the latest change, while a check is scheduled
 };

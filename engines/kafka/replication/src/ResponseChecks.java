@@ -117,7 +117,8 @@ final class ResponseChecks {
     long offset = asked == DeleteRecordsRequest.HIGH_WATERMARK ? replica.log.highWatermark() : asked;
     if (replica.partition.isLeader()) replica.stored.permitDeletionBefore(offset);
     int partitionEpoch = replica.partition.getPartitionEpoch();
-    List<Integer> awaited = replica.isr().stream().filter(id -> id != parts.id && parts.cache.hasAliveBroker(id)).toList();
+    List<Integer> awaited =
+        replica.isr().stream().filter(id -> id != parts.id && parts.cache.hasAliveBroker(id)).toList();
     return result -> {
       require(replica, replica.log.logStartOffset() >= offset, "DeleteRecords has left records");
       if (replica.partition.getPartitionEpoch() != partitionEpoch) return;
@@ -139,8 +140,7 @@ final class ResponseChecks {
       boolean isStored = batch != null && batch.base() == base && batch.identity() == identity;
       require(replica, isStored, "Produce has returned offset " + base + ", which does not hold its records");
       if (!isStored || acks != -1) return;
-      require(
-          replica, batch.end() <= replica.committedEnd(), "acks=all has acknowledged uncommitted offset " + base);
+      require(replica, batch.end() <= replica.committedEnd(), "acks=all has acknowledged uncommitted offset " + base);
     };
   }
 
