@@ -51,6 +51,7 @@ def measure(engine: str, seeds: range) -> Round:
 def measure_swarm(seeds: range) -> None:
     result = kraftsim.swarm(seeds=seeds, engine="kafka-full", jobs=1, allow_known_bugs=True)
     print(result)
+    print("unexplained failures:", [failure.seed for failure in result.failures if not failure.known_bug])
     print(f"kafka-full: {cpu_seconds() / len(seeds):.2f} CPU s per seed, {peak_mib():.0f} MiB at most")
 
 

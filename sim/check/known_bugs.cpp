@@ -418,6 +418,11 @@ std::span<const KnownBug> known_bugs() {
        .invariant = "NobodyFencedJoins",
        .releases = {{.first = "3.9.0"}},
        .ends_run = true},
+      {.id = KnownBugId::kControllerMetricsDrift,
+       .name = "controller_metrics_drift",
+       .summary = "A controller's gauges skip a metadata delta that both registers and unregisters a broker.",
+       .invariant = "MetricsMatchLog",
+       .releases = {{.first = "4.1.0"}}},
   };
   return kBugs;
 }

@@ -67,6 +67,7 @@ enum class KnownBugId : std::uint8_t {
   kIsrExpansionForgotten,
   kHighWatermarkStopsFollower,
   kLateHeartbeatUnfences,
+  kControllerMetricsDrift,
 };
 
 enum class BugEvidence : std::uint8_t {

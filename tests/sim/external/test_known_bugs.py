@@ -156,6 +156,7 @@ ONLY_IN_SWARMS = (
     "large_index_prevents_start",
     "stale_leader_at_start",
     "late_heartbeat_unfences",
+    "controller_metrics_drift",
 )
 
 

@@ -31,10 +31,17 @@ final class MetricChecks implements MetadataPublisher {
   private final ControllerMetadataMetrics metrics = new ControllerMetadataMetrics(Optional.empty());
   private final ControllerMetadataMetricsPublisher publisher;
   private MetadataImage image = MetadataImage.EMPTY;
+  private boolean hasTransientBroker; // the current delta registers and unregisters it
+  private boolean hasSkippedDelta;
 
   MetricChecks(Effects effects, ControllerFaults faults) {
     this.effects = effects;
-    publisher = new ControllerMetadataMetricsPublisher(metrics, faults::onNonFatal);
+    publisher = new ControllerMetadataMetricsPublisher(metrics, (message, cause) -> {
+      if (!(hasTransientBroker && cause instanceof NullPointerException known))
+        return faults.onNonFatal(message, cause);
+      hasSkippedDelta = true;
+      return known;
+    });
     Reflection.set(metrics, "uncleanLeaderElectionMeter", Optional.of(UNCLEAN));
   }
 
@@ -54,8 +61,15 @@ final class MetricChecks implements MetadataPublisher {
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage next, LoaderManifest manifest) {
     long counted = UNCLEAN.count();
+    hasTransientBroker = delta.clusterDelta() != null
+        && delta.clusterDelta().changedBrokers().entrySet().stream().anyMatch(
+            change -> change.getValue().isEmpty() && image.cluster().broker(change.getKey()) == null);
+    hasSkippedDelta = false;
     publisher.onMetadataUpdate(delta, next, manifest);
-    if (manifest instanceof LogDeltaManifest && delta.topicsDelta() != null) {
+    if (hasSkippedDelta) {
+      Invariant.METRICS_MATCH_LOG.violated(effects, "the metrics have skipped a delta", "controller_metrics_drift");
+      Reflection.call(publisher, "publishSnapshot", next); // so that later deltas can be checked
+    } else if (manifest instanceof LogDeltaManifest && delta.topicsDelta() != null) {
       checkElections(delta.topicsDelta(), UNCLEAN.count() - counted);
     }
     image = next;
