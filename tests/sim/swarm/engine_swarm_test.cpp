@@ -103,6 +103,10 @@ TEST_CASE("generated scenarios pass on the native engine and cover the Raft feat
     if (document["cluster"].contains("nodes")) {
       for (Document& node : document["cluster"]["nodes"]) node.erase("engine");
     }
+    for (Document& load : document["workload"]) {
+      // Only Kafka's jars have the schemas.
+      if (load.front().value("requests", "") == "schema") load.front()["requests"] = "fuzz";
+    }
     const RunResult run = run_document(document, "generated.json", {});
     CHECK_MESSAGE((run.verdict != Verdict::kViolated || known_bug_of(run) == "two_voter_deadlock"), run.detail);
     for (std::size_t i = 0; i < check::kMarkers; ++i) hits[i] += run.markers[i];

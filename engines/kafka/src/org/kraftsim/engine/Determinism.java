@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 public final class Determinism {
   private static final String ADVICE = "; start the engine with its jvm.options on a supported JDK";
+  private static final long THREAD_ID = 1; // of the main thread in JDK 17; later JDKs reserve it
 
   private static Object unsafe;
   private static Random entropy;
@@ -43,13 +44,12 @@ public final class Determinism {
     }
   }
 
-  /** Determines this thread's next draw from ThreadLocalRandom, whose increment depends on the thread's ID. */
-  @SuppressWarnings("deprecation") // JDK 17 lacks Thread.threadId
+  /** Determines this thread's draws from ThreadLocalRandom. They depend on its ID, which differs between JDKs. */
   public static void seedThreadLocalRandom() {
     ThreadLocalRandom.current();
     Thread thread = Thread.currentThread();
-    Object offset = unsafe("objectFieldOffset", Thread.class, "threadLocalRandomSeed");
-    unsafe("putLong", thread, offset, entropy.nextLong() - 2 * thread.getId());
+    unsafe("putLong", thread, unsafe("objectFieldOffset", Thread.class, "tid"), THREAD_ID);
+    unsafe("putLong", thread, unsafe("objectFieldOffset", Thread.class, "threadLocalRandomSeed"), entropy.nextLong());
   }
 
   /** Calls a method of the JDK's internal Unsafe. Of several overloads it calls the one with the most parameters. */
