@@ -81,6 +81,10 @@ final class LocalQuorum {
     return HOST + ":" + nodes.get(node).brokerPort();
   }
 
+  Path logDirectory(int node) {
+    return directory.resolve("data-" + node);
+  }
+
   Path metadataDirectory(int node) {
     return logDirectory(node).resolve("__cluster_metadata-0");
   }
@@ -231,10 +235,6 @@ final class LocalQuorum {
 
   private String address(int node) {
     return HOST + ":" + port(node);
-  }
-
-  private Path logDirectory(int node) {
-    return directory.resolve("data-" + node);
   }
 
   private Path serverLog(int node) {

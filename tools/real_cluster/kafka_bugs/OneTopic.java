@@ -3,6 +3,7 @@
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,6 +18,8 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
@@ -24,6 +27,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 final class OneTopic {
@@ -115,10 +119,7 @@ final class OneTopic {
 
   /** Writes batches of this many records to every partition, and waits for their acknowledgement. */
   void write(int leader, String acks, int batches, int records) throws Exception {
-    // Idempotence and client metrics send requests to arbitrary brokers, which may be paused.
-    Map<String, Object> config = Map.of("bootstrap.servers", quorum.brokerAddress(leader), "acks", acks, "linger.ms",
-        60_000, "enable.idempotence", false, "enable.metrics.push", false);
-    try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+    try (var producer = producer(leader, acks)) {
       int partitions = producer.partitionsFor(NAME).size();
       for (int batch = 0; batch < batches; batch++) {
         var results = IntStream.range(0, records * partitions)
@@ -128,6 +129,63 @@ final class OneTopic {
         for (var result : results) result.get();
       }
     }
+  }
+
+  /** Writes one batch to each of the given partitions, and waits for the acknowledgements. */
+  void write(int leader, String acks, Map<Integer, Integer> recordsByPartition) throws Exception {
+    try (var producer = producer(leader, acks)) {
+      var results = recordsByPartition.entrySet()
+                        .stream()
+                        .flatMap(entry -> Collections.nCopies(entry.getValue(), entry.getKey()).stream())
+                        .map(index -> producer.send(new ProducerRecord<>(NAME, index, null, "value")))
+                        .toList();
+      producer.flush();
+      for (var result : results) result.get();
+    }
+  }
+
+  private KafkaProducer<String, String> producer(int leader, String acks) {
+    // Idempotence and client metrics send requests to arbitrary brokers, which may be paused.
+    Map<String, Object> config = Map.of("bootstrap.servers", quorum.brokerAddress(leader), "acks", acks, "linger.ms",
+        60_000, "enable.idempotence", false, "enable.metrics.push", false);
+    return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+  }
+
+  /** Consumes a partition from its beginning to the leader's high watermark. */
+  List<ConsumerRecord<String, String>> read(int index) throws Exception {
+    return read(index, "", Experiment.WAIT_LIMIT);
+  }
+
+  /** The same with a client.rack. Returns the records so far when the time limit expires. */
+  List<ConsumerRecord<String, String>> read(int index, String rack, Duration limit) throws Exception {
+    Map<String, Object> config = Map.of("bootstrap.servers", quorum.brokerAddress(CONTROLLER), "client.rack", rack,
+        "auto.offset.reset", "earliest", "enable.metrics.push", false);
+    var id = new TopicPartition(NAME, index);
+    long end = offset(index, OffsetSpec.latest());
+    List<ConsumerRecord<String, String>> records = new ArrayList<>();
+    try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      consumer.assign(List.of(id));
+      Experiment.holdsWithin(limit, () -> {
+        consumer.poll(Duration.ofMillis(500)).forEach(records::add);
+        return consumer.position(id) >= end;
+      });
+    }
+    return records;
+  }
+
+  /** The partition's entry in a checkpoint file of the broker's first log directory, or 0 if there is none. */
+  long checkpointed(int broker, String fileName, int index) throws IOException {
+    String prefix = NAME + " " + index + " ";
+    var entry = Files.readAllLines(quorum.logDirectory(broker).resolve(fileName))
+                    .stream()
+                    .filter(line -> line.startsWith(prefix));
+    return entry.mapToLong(line -> Long.parseLong(line.substring(prefix.length()))).findAny().orElse(0);
+  }
+
+  /** The entries of a replica's leader-epoch-checkpoint file, each an epoch and its start offset. */
+  List<String> leaderEpochs(int broker, int index) throws IOException {
+    Path file = quorum.logDirectory(broker).resolve(NAME + "-" + index).resolve("leader-epoch-checkpoint");
+    return Files.readAllLines(file).stream().skip(2).toList(); // the version and the number of entries
   }
 
   void deleteRecords(int index, long before) throws Exception {
