@@ -57,6 +57,7 @@ BUGS = {
     "removed_replica_blocks_election": Bug("RemovedReplicaBlocksElection"),
     "cleared_elr_blocks_election": Bug("ClearedElrBlocksElection"),
     "isr_expansion_forgotten": Bug("IsrExpansionForgotten"),
+    "raised_min_isr_unknown_to_leader": Bug("RaisedMinIsrUnknownToLeader"),
     "replaced_disk_not_elected": Bug("ReplacedDiskNotElected"),
     "timestamp_not_found_after_delete_records": Bug("TimestampNotFoundAfterDeleteRecords"),
     "large_index_prevents_start": Bug("LargeIndexPreventsStart"),
