@@ -60,7 +60,7 @@ class Scout {
       place_at_messages(Candidate::Trigger::kSend, now,
                         [&](const world::MessageInFlight& message) { return message.id > earlier; });
     }
-    if (is_ranked) rarity.rank(found_.placements);
+    if (is_ranked) rarity.rank(found_.placements, catalog_.candidates());
     found_.ended_early = run_.is_over();
     return std::move(found_);
   }
