@@ -78,6 +78,7 @@ std::string line(const Fact& fact) {
           [](const MetadataPropagated& f) { return "all live brokers applied a commit in " + kraft::line(f.took); },
           [](const MetadataApplied&) { return std::string("metadata applied"); },
           [](const FollowsUnregistered&) { return std::string("follows its leaders before its registration"); },
+          [](const LogsFlushed&) { return std::string("logs flushed"); },
           [](const UnmodelledRelease& f) { return "not modelled: " + std::string(describe(f.gap).mechanism); },
           [](const CommitAdvanced&) { return std::string("commit"); },
           [](const PartitionStands& f) {

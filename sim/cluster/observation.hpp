@@ -90,6 +90,8 @@ struct MetadataPropagated {
 struct MetadataApplied {};
 /// A KRaft broker that has restarted within its session follows its leaders, although it cannot register yet.
 struct FollowsUnregistered {};
+/// A broker that shuts down has synced its topic logs.
+struct LogsFlushed {};
 /// The run depends on a change between Kafka releases that the node's release lacks, and that is not modelled.
 struct UnmodelledRelease {
   ReleaseGap gap{};
@@ -333,8 +335,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
                             UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied, DeletionAwaits,
                             GroupChanged, RecordsReread, BufferLimitsRate, FetcherStalled, FetcherResumed,
-                            FeatureChanged,
-                            FollowsUnregistered>;
+                            FeatureChanged, FollowsUnregistered, LogsFlushed>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

@@ -403,7 +403,10 @@ std::uint64_t KraftCluster::name_of_process(const Host& host) {
 void KraftCluster::leave(Host& host) {
   if (host.replicas && !close_kafka_replicas(host)) return;
   // A clean end flushes what the page cache still held.
-  if (host.broker() != nullptr && data_->close_logs(host.id)) host.clean_shutdown = host.broker()->broker_epoch();
+  if (host.broker() != nullptr && data_->close_logs(host.id)) {
+    host.clean_shutdown = host.broker()->broker_epoch();
+    emit(host.id, cluster::LogsFlushed{});
+  }
   if (host.process.writing) host.disk.perform(host.process.writing->writes, true, world_->now());
   host.disk.perform({}, true, world_->now());
   if (host.beside_zookeeper) {

@@ -22,6 +22,7 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
   for (const cluster::DataClients& each : inputs_.clients) rate += each.reads ? 0 : each.rate;
   inputs_.clients_carry_rate = spec.recovery && spec.recovery->produce_rate == rate;
   inputs_.models_recovery = spec.recovery != nullptr;
+  inputs_.replicates_with_kafka = spec.kafka_replication;
   inputs_.reassigns = std::ranges::any_of(spec.workload.actions, &cluster::OperatorAction::moves_replicas);
   inputs_.has_auto_join = std::ranges::any_of(spec.coordinators, [](const cluster::NodeSpec& node) {
     return keys::kQuorumAutoJoinEnable.enabled(node.config);

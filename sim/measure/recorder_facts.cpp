@@ -79,6 +79,10 @@ template <> void Recorder::on(const Observation& observation, const cluster::Fol
   look_at_broker(observation.node, observation.at);
 }
 
+template <> void Recorder::on(const Observation& observation, const cluster::LogsFlushed&) {
+  availability_->logs_flushed(observation.node, observation.at);
+}
+
 When Recorder::when() const {
   if (inputs_.faults.empty()) return When::kBefore;
   return standing_ > 0 || command_.lost_since() ? When::kDuring : When::kAfter;

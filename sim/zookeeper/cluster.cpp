@@ -459,7 +459,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   world_->note_digest(fingerprint);
 
   if (fx.stop) {
-    data_->close_logs(node);
+    if (data_->close_logs(node) && cluster::is_broker(node)) observe(node, cluster::LogsFlushed{});
     world_->stop(node);
     ended(node);
     return;

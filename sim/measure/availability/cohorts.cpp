@@ -149,8 +149,12 @@ void PartitionCohorts::note_isr_change(Cohort& cohort, const PartitionLeadership
 
 void PartitionCohorts::lose_storage(NodeId broker, LossCause cause) {
   all_changed_ = true;
+  Time synced_until = now_ - data::kWritebackDelay;
+  if (const auto flush = flushed_.find(broker); flush != flushed_.end()) {
+    synced_until = std::max(synced_until, flush->second);
+  }
   for (Cohort& cohort : cohorts_) {
-    const bool is_flushed = cohort.outage.condition && now_ - cohort.outage.from >= data::kWritebackDelay;
+    const bool is_flushed = cohort.outage.condition && cohort.outage.from <= synced_until;
     const auto replica = std::ranges::find(cohort.complete, broker);
     if (replica == cohort.complete.end() || (cause == LossCause::kPowerLoss && is_flushed)) continue;
     cohort.complete.erase(replica);

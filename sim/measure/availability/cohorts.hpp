@@ -75,6 +75,7 @@ class PartitionCohorts {
   /// The simulated fetcher lacks a record that was written at `since`; none: it has fetched it. A stall that no
   /// partition waits for is forgotten, because a follower that joins an ISR or gets a new leader fetches again.
   void set_stall(Fetcher fetcher, std::optional<Time> since);
+  void flush(NodeId broker) { flushed_[broker] = now_; }
   void lose_storage(NodeId broker, LossCause cause);
   void set_controller_view(NodeId controller, std::int64_t offline, bool is_withheld) {
     controller_ = controller;
@@ -135,6 +136,7 @@ class PartitionCohorts {
   std::set<NodeId> stale_;
   NodeId controller_{-1};
   std::map<NodeId, Time> stopped_following_;                 // when each broker last did
+  std::map<NodeId, Time> flushed_;                           // when each broker last synced all its logs
   std::map<std::pair<NodeId, NodeId>, Time> blocked_links_;  // until when, by client and server
   std::set<Time> deadlines_;                                 // at which a blocked link or an awaited follower expires
   std::map<Fetcher, Stall> stalls_;

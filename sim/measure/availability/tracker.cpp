@@ -172,6 +172,11 @@ void AvailabilityTracker::fetcher_changed(Fetcher fetcher, std::optional<Time> s
   cohorts_.set_stall(fetcher, stalled_since);
 }
 
+void AvailabilityTracker::logs_flushed(NodeId broker, Time at) {
+  advance(at);
+  cohorts_.flush(broker);
+}
+
 void AvailabilityTracker::storage_lost(NodeId broker, LossCause cause, Time at) {
   advance(at);
   cohorts_.lose_storage(broker, cause);

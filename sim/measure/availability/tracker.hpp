@@ -26,6 +26,7 @@ class AvailabilityTracker {
   void link_blocked(NodeId client, NodeId server, Time at, Time until);
   /// See PartitionCohorts::set_stall.
   void fetcher_changed(Fetcher fetcher, std::optional<Time> stalled_since, Time at);
+  void logs_flushed(NodeId broker, Time at);
   /// The broker has lost its page cache or its disk.
   void storage_lost(NodeId broker, LossCause cause, Time at);
 

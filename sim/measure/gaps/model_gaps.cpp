@@ -132,6 +132,12 @@ std::string small_buffer_text(const RunInputs& seen, const cluster::BufferLimits
          "throttled or fail.";
 }
 
+/// The advice to enable the recovery model with these keys.
+std::string recovery_advice(const RunInputs& seen, std::string_view object, std::string_view keys) {
+  const std::string engine = seen.replicates_with_kafka ? "use another engine than kafka-full, and " : "";
+  return " To simulate " + std::string(object) + ", " + engine + "set " + std::string(keys) + ".";
+}
+
 GapId gap_id(cluster::ReleaseGap gap) {
   switch (gap) {
     case cluster::ReleaseGap::kIsrWrittenByLeader: return GapId::kIsrWrittenByLeader;
@@ -191,9 +197,8 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
   }
   if (seen.reassigns && !seen.models_recovery) {
     found.push_back({.mechanism = GapId::kReassignmentCopy,
-                     .text =
-                         "the time that a reassignment needs to copy its replicas, and so its throttle. To simulate "
-                         "it, set cluster.topics[].size."});
+                     .text = "the time that a reassignment needs to copy its replicas, and so its throttle." +
+                             recovery_advice(seen, "it", "cluster.topics[].size")});
   }
   if (seen.has_zookeeper_disk_size) {
     found.push_back({.mechanism = GapId::kZookeeperDiskSize,
@@ -236,9 +241,10 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
       if (!fault.action || !is_one_of<cluster::SlowDiskFault>(fault) || !limits_disk(fault, end)) continue;
       std::ranges::copy_if(fault.nodes, std::back_inserter(limited), cluster::is_broker);
     }
-    note(GapId::kDataDisk, limited, "appends to the slow disk of ",
-         "They block once the page cache is full, while the broker remains leader. To simulate that, set "
-         "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache.");
+    note(
+        GapId::kDataDisk, limited, "appends to the slow disk of ",
+        "They block once the page cache is full, while the broker remains leader." +
+            recovery_advice(seen, "that", "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache"));
   }
   const Episode* unsimulated_overload = nullptr;
   for (const Episode& overload : episodes.all({Kind::kReplicationOverloaded})) {
@@ -265,11 +271,11 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
        "Lost records are counted only in partitions that producers use, and only once these have a new leader.");
   if (!seen.models_recovery) {
     note(GapId::kLogRecovery, restarted_brokers(episodes, true), "log recovery after the unclean shutdown of ",
-         "It can keep a real broker offline for minutes. To simulate it, set cluster.topics[].size or add "
-         "\"recovery\": {}.");
+         "It can keep a real broker offline for minutes." +
+             recovery_advice(seen, "it", R"(cluster.topics[].size or add "recovery": {})"));
     note(GapId::kReplicaCatchUp, restarted_brokers(episodes, false), "replica catch-up after the restart of ",
-         "Real replicas stay out of the ISR until they have fetched the records they missed. To simulate that, set "
-         "workload[].clients.rate or add \"recovery\": {}.");
+         "Real replicas stay out of the ISR until they have fetched the records they missed." +
+             recovery_advice(seen, "that", R"(workload[].clients.rate or add "recovery": {})"));
   } else if (unsimulated_overload != nullptr) {
     const auto& overload = unsimulated_overload->as<cluster::ReplicationOverloaded>();
     note(GapId::kThroughput, {unsimulated_overload->node}, "the throughput limit of ",

@@ -82,6 +82,28 @@ def test_a_power_loss_discards_only_the_writes_since_a_clean_shutdown(engine):
     assert lost("crash") >= 160
 
 
+@pytest.mark.parametrize(("first_fault", "loses"), [("stop", False), ("crash", True)])
+def test_a_partition_loses_nothing_that_a_clean_shutdown_has_synced(engine, first_fault, loses):
+    """Broker 2 stays down, so nothing is acknowledged after its exit."""
+    faults = [
+        fault(2, "crash", 2, wipe=True),
+        fault(5, first_fault, 1, restart_after="3s"),
+        fault(11, "crash", 1, **POWER_LOSS),
+    ]
+    metrics = result_of(cluster("1:2", faults, MIN_ISR | NO_ELR, MIN_ISR, duration="17s"), engine)["metrics"]
+    assert (metrics["records_lost"] > 0, metrics["partitions_with_loss"]) == (loses, int(loses))
+
+
+@pytest.mark.engine
+def test_a_report_does_not_suggest_a_model_that_the_engine_refuses(kafka_engine):
+    kafka_engine("4.4.0")
+    scenario = cluster("1:2", [fault(1, "crash", 2, restart_after="1s")], duration="4s")
+    for engine, is_named in (("native", False), ("kafka-full", True)):
+        report = " ".join(str(kraftsim.run(scenario, engine=engine)).split())
+        assert "To simulate" in report
+        assert ("use another engine than kafka-full" in report) == is_named
+
+
 @pytest.mark.parametrize("seed", [1, 2])
 def test_a_restarted_follower_fetches_before_it_can_register(engine, seed):
     downtime = random.Random(seed).randint(1000, 3000)
@@ -153,6 +175,31 @@ def test_topic_logs_outlive_an_upgrade(kafka_engine):
     assert [build["release"] for build in result["engine_builds"]] == ["4.1.1", "4.4.0"]
     assert (result["engine"], result["metrics"]["records_lost"]) == ("kafka-full", 0)
     assert 2 < seconds(result, "writing") < 5.5
+
+
+@pytest.mark.nightly
+def test_a_broker_that_is_rolled_back_too_late_stays_out_without_a_violation(kafka_engine):
+    kafka_engine("4.1.1")
+    kafka_engine("4.4.0")
+    finalize = {"finalize": {"at": "1s", "metadata_version": "4.4"}}
+    scenario = cluster("1:2", [fault(3, "restart", 2, kafka="4.1.1", restart_after="3s")], actions=[finalize])
+    scenario["cluster"]["metadata_version"] = "4.1"
+    run = kraftsim.run(scenario, engine="kafka-full", trace=True, engine_log="warn")
+    assert run.passed, run.detail
+    assert any("Unsupported metadata version" in text for text in run.trace["text"])
+
+
+@pytest.mark.nightly
+def test_most_seeds_with_elr_do_not_change_the_minimum_isr(kafka_engine):
+    def changes(elr, seed):
+        scenario = cluster("1:2", controllers={"eligible.leader.replicas.version": elr}, duration="4s")
+        scenario["workload"] = [{"administration": {"every": "5ms", "requests": "schema"}}]
+        run = kraftsim.run(scenario | {"engine": "kafka"}, seed, trace=True, engine_log="info")
+        return any("name='t0-0') which set configuration min.insync.replicas" in text for text in run.trace["text"])
+
+    kafka_engine("4.4.0")
+    without_elr, with_elr = (sum(changes(elr, seed) for seed in range(1, 13)) for elr in (0, 1))
+    assert 0 < with_elr <= without_elr / 2
 
 
 @pytest.mark.engine
