@@ -118,7 +118,7 @@ void check_throttles(const ObjectView& root, const ClusterSpec& spec, Problems& 
     const std::int32_t bytes = administration.count("throttle_bytes");
     if (bytes <= kMaxThrottleBytes) continue;
     administration.wrong(problems, "throttle_bytes",
-                         fmt::format("expected at most {} on engine \"kafka\", got {}: Kafka cannot encode a longer "
+                         fmt::format("expected at most {} on a Kafka engine, got {}: Kafka cannot encode a longer "
                                      "configuration value; use more topics for a request of the same size",
                                      kMaxThrottleBytes, bytes));
   }

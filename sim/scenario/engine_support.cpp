@@ -97,13 +97,13 @@ std::optional<std::string> engine_refuses_key(cluster::Engine engine, std::strin
   if (fixed == value) return std::nullopt;
   if (known->declared->simulator_only) {
     return fmt::format(
-        "{} is not a Kafka key, so engine \"{}\" cannot honour it: expected {}, the behaviour of Kafka {}, got {}", key,
-        line(engine), fixed, full, value);
+        "{} is not a Kafka key, so a Kafka engine cannot honour it: expected {}, the behaviour of Kafka {}, got {}",
+        key, fixed, full, value);
   }
   const std::string_view since = first_release_of_key(key);
   if (since.empty() || version_number(full) >= version_number(since)) return std::nullopt;
-  return fmt::format("{} requires Kafka {} or later on engine \"{}\": expected {}, the behaviour of Kafka {}, got {}",
-                     key, since, line(engine), fixed, full, value);
+  return fmt::format("{} requires Kafka {} or later on a Kafka engine: expected {}, the behaviour of Kafka {}, got {}",
+                     key, since, fixed, full, value);
 }
 
 std::optional<std::string> engine_refuses_quorum(const cluster::ClusterSpec& spec) {

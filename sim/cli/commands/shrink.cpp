@@ -45,13 +45,15 @@ int shrink_main(const Arguments& arguments) {
       first_mode_of(scenario::read_text(text, path, {.overrides = engine_overrides(arguments), .only = {}}));
   const OutputFile file(out, "--out");
   scenario::Document document = scenario::parse_document(text);
+  std::string command = "kraftsim shrink " + scenario::shell_word(path);
   if (arguments.contains("seed")) {
     scenario::set_replay_seed(document, arguments["seed"].as<Seed>().value);
+    command += fmt::format(" --seed {}", arguments["seed"].as<Seed>().value);
   }
   if (document.contains("coordination")) document["coordination"] = line(scenario.coordination.front());
   scenario::write_engine(scenario, document);
 
-  announce(arguments, fmt::format("kraftsim shrink {}{}", scenario::shell_word(path), engine_arguments(arguments)));
+  announce(arguments, command + engine_arguments(arguments));
   watch_for_interrupt();
   prepare_engines(arguments, {&scenario});
   using Clock = std::chrono::steady_clock;

@@ -23,14 +23,14 @@ std::string fold_omitted(std::vector<Entry>& story, const std::vector<bool>& sho
   std::map<Series, std::size_t> representative;  // the last shown entry of each series
   for (std::size_t i = 0; i < story.size(); ++i) {
     // The entries of a rolling restart's progress differ from each other.
-    if (shown[i] && story[i].kind != measure::Kind::kRoll) representative[series_of(story[i])] = i;
+    if (shown[i] && story[i].kind != measure::Kind::kRoll) representative[series_of(story, story[i])] = i;
   }
   std::map<std::size_t, measure::Repetitions> repetitions;
   std::map<measure::Kind, std::uint64_t> others;
   measure::Repetitions all_others;
   for (std::size_t i = 0; i < story.size(); ++i) {
     if (shown[i]) continue;
-    if (const auto found = representative.find(series_of(story[i])); found != representative.end()) {
+    if (const auto found = representative.find(series_of(story, story[i])); found != representative.end()) {
       repetitions[found->second].add(story[i].at);
     } else {
       ++others[story[i].kind];

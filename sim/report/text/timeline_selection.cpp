@@ -49,7 +49,7 @@ std::vector<bool> with_priority(const std::vector<Entry>& story) {
     bool has_priority = entry.kind == Kind::kMove || entry.kind == Kind::kMoveState;
     if (is_kill(entry)) has_priority = ++kills <= kMostOfOneKind;
     if (entry.kind == Kind::kFault) {
-      const bool is_first = faults.insert(series_of(entry)).second && std::ssize(faults) <= kMostOfOneKind;
+      const bool is_first = faults.insert(series_of(story, entry)).second && std::ssize(faults) <= kMostOfOneKind;
       has_priority = is_first || (is_roll_step(entry) ? entry.total <= kMostRollSteps : all_faults_fit);
     }
     if (entry.kind == Kind::kNeverStruck) has_priority = ++pending_faults <= kMostOfOneKind;
@@ -82,8 +82,9 @@ std::vector<std::size_t> by_relevance(const std::vector<Entry>& story) {
 
 }  // namespace
 
-Series series_of(const Entry& entry) {
-  return {entry.kind, entry.client, entry.kind == Kind::kFault ? entry.planned : std::nullopt, is_kill(entry)};
+Series series_of(const std::vector<Entry>& story, const Entry& entry) {
+  const Entry& fault = entry.kind == Kind::kFaultOver && entry.cause ? story[*entry.cause] : entry;
+  return {entry.kind, entry.client, fault.kind == Kind::kFault ? fault.planned : std::nullopt, is_kill(entry)};
 }
 
 std::vector<bool> select_entries(const std::vector<Entry>& story) {

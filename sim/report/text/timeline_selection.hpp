@@ -13,7 +13,7 @@ namespace kraftsim::report {
 
 /// Entries of one series repeat each other. They have the same kind, clients and fault of the scenario.
 using Series = std::tuple<measure::Kind, std::optional<std::int32_t>, std::optional<std::size_t>, bool>;
-[[nodiscard]] Series series_of(const measure::Entry& entry);
+[[nodiscard]] Series series_of(const std::vector<measure::Entry>& story, const measure::Entry& entry);
 
 /// Whether each entry is shown. Up to twelve faults, twelve new controllers and the steps of a migration or a rolling
 /// restart always are. Twelve further lines go to the longest and most severe effects, and to their causes.
