@@ -40,7 +40,7 @@ class Generator {
       : seed_(seed), release_(release), target_(target), dice_(seed, "swarm engine") {}
 
   Document generate() {
-    const bool avoids_known_bugs = Dice(seed_, "swarm known triggers").chance(2, 3);
+    const bool avoids_known_bugs = avoids_known_triggers(seed_);
     for_controller_ = dice_.chance(1, 2);
     if (for_controller_) {
       voters_ = dice_.weighted<std::int64_t>({{3, 6}, {2, 1}, {1, 2}});
@@ -233,6 +233,9 @@ Document draw_engine_scenario(std::uint64_t seed, SwarmEngine engine, std::strin
   } else {
     document["engine"] = line(engine);
     if (engine == SwarmEngine::kKafka) engine_scenario::use_schemas(Dice(seed, "swarm schemas"), document);
+    if (engine == SwarmEngine::kKafka && !upgrade_from.empty() && avoids_known_triggers(seed)) {
+      avoid_triggers_of_restarts(document);
+    }
     // Controllers register only in a cluster with a given metadata.version.
     if (upgrade_from.empty() && dice.chance(1, 3)) {
       document["cluster"]["metadata_version"] = first.substr(0, first.rfind('.'));

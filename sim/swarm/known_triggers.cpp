@@ -48,6 +48,19 @@ void change_voters_before_faults(Document& document) {
 }  // namespace
 }  // namespace known_triggers
 
+bool avoids_known_triggers(std::uint64_t seed) { return seed % 3 != 0; }
+
+/// deleted_topic_keeps_config needs a deleted topic, which the generated requests of these seeds omit. The default
+/// requests replace credentials (lost_scram_credentials) and configure groups (unknown_type_in_snapshot).
+void avoid_triggers_of_restarts(Document& document) {
+  for (Document& load : document["workload"]) {
+    if (!load.contains("administration")) continue;
+    Document& administration = load["administration"];
+    const bool is_fuzzed = administration.contains("requests");
+    administration["requests"] = is_fuzzed ? "schema" : "configs";
+  }
+}
+
 void avoid_known_triggers(const GeneratedScenario& scenario) {
   known_triggers::avoid_stale_indexes(scenario.document);
   known_triggers::keep_two_voters(scenario);

@@ -19,6 +19,7 @@ import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -96,12 +97,14 @@ public final class RequestGenerator {
       ByteBuffer bytes = ByteBuffer.allocate(body.sizeOf());
       body.writeTo(bytes);
       try {
-        ByteBuffer request = context.parseRequest(bytes.flip()).request.serializeWithHeader(header);
+        AbstractRequest parsed = context.parseRequest(bytes.flip()).request;
+        if (KnownTriggers.areAvoided(runSeed) && KnownTriggers.include(parsed.data(), vocabulary.hasElr())) continue;
+        ByteBuffer request = parsed.serializeWithHeader(header);
         Inputs.use(api.name);
         notes.forEach(Runnable::run);
         return request;
       } catch (RuntimeException e) {
-        if (attemptsLeft == 0) throw new HostException("cannot generate a request of " + api.name, e);
+        if (attemptsLeft <= 0) throw new HostException("cannot generate a request of " + api.name, e);
       }
     }
   }

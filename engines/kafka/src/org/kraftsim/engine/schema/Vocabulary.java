@@ -56,6 +56,10 @@ public final class Vocabulary {
     topics = image.topics().topicsByName().keySet().stream().sorted().toList();
   }
 
+  boolean hasElr() {
+    return image.features().finalizedVersions().getOrDefault("eligible.leader.replicas.version", (short) 0) > 0;
+  }
+
   boolean chance(int oneIn) {
     return random.nextInt(oneIn) == 0;
   }
