@@ -68,6 +68,10 @@ enum class KnownBugId : std::uint8_t {
   kHighWatermarkStopsFollower,
   kLateHeartbeatUnfences,
   kControllerMetricsDrift,
+  kFollowerMissesHighWatermark,
+  kRecreatedTopicKeepsStartOffset,
+  kRaisedMinIsrUnknownToLeader,
+  kFullIndexStopsFollower,
 };
 
 enum class BugEvidence : std::uint8_t {

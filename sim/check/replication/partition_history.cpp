@@ -61,6 +61,7 @@ void PartitionHistory::replay(const kraft::records::PartitionChangeRecord& recor
 void PartitionHistory::clear_elr() {
   elr_.clear();
   was_elr_cleared_ = isr_.empty();
+  has_min_isr_changed_ = true;
 }
 
 std::optional<Finding> PartitionHistory::apply(const ReplicaUpdate& update, const BrokerConditions& brokers) {
@@ -109,12 +110,16 @@ std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, con
     returned_until_ = std::max(returned_until_, replica.position.start);
   }
   if (has_advanced && update.forgotten.value() >= 0) replicas_[update.forgotten].forgotten_until = now.high_watermark;
+  if (has_advanced && now.leader == update.broker && has_min_isr_changed_ && !update.is_under_min_isr) {
+    for (const kraft::NodeId member : elr_) replicas_[member].outdated_min_isr_until = now.high_watermark;
+  }
   auto& batches = replica.batches;
   while (!batches.empty() && batches.back().end > update.kept) batches.pop_back();
   batches.insert(batches.end(), update.appended.begin(), update.appended.end());
   while (!batches.empty() && batches.front().end <= now.start) batches.pop_front();
   replica.verified = std::min(replica.verified, update.kept);
   replica.position = now;
+  replica.ignored_high_watermark = update.ignored_high_watermark;
 
   if (now.leader == update.broker) return lead(update.broker, brokers);
   if (!has_advanced || unclean_epoch_ || now.epoch < first_epoch_) return std::nullopt;
@@ -125,7 +130,9 @@ std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, con
 }
 
 const StoredBatch* PartitionHistory::first_missing(Replica& replica) const {
-  const kraft::Offset from = std::max({replica.verified, replica.position.start, start_});
+  // A replica need not have deleted records, but its log must not end before them: it would reuse their offsets.
+  const kraft::Offset deleted = std::min(start_, replica.position.end);
+  const kraft::Offset from = std::max({replica.verified, replica.position.start, deleted});
   for (auto batch = std::ranges::upper_bound(committed_, from, {}, &StoredBatch::end); batch != committed_.end();
        ++batch) {
     const auto own = std::ranges::lower_bound(replica.batches, batch->base, {}, &StoredBatch::base);
@@ -150,6 +157,7 @@ std::optional<Finding> PartitionHistory::check_agreement(kraft::NodeId broker, R
 std::optional<KnownBugId> PartitionHistory::why_missing(kraft::NodeId broker, const StoredBatch& batch) const {
   if (removed_in_elr_.contains(broker)) return KnownBugId::kEmptyReplicaElected;
   if (batch.base < replicas_.at(broker).forgotten_until) return KnownBugId::kIsrExpansionForgotten;
+  if (batch.base < replicas_.at(broker).outdated_min_isr_until) return KnownBugId::kRaisedMinIsrUnknownToLeader;
   return batch.base < returned_until_ ? std::optional(KnownBugId::kDeletedRecordsReturn) : std::nullopt;
 }
 
@@ -211,20 +219,31 @@ std::optional<KnownBugId> PartitionHistory::why_leaderless() const {
   return has_new_directory_ ? std::optional(KnownBugId::kReplacedDiskNotElected) : std::nullopt;
 }
 
-Broken PartitionHistory::pending_recovery(const std::vector<kraft::NodeId>& healed) {
+std::optional<Finding> PartitionHistory::pending_recovery(const std::vector<kraft::NodeId>& healed) {
   const auto is_healed = [&](kraft::NodeId broker) { return contains(healed, broker); };
-  if (!std::ranges::all_of(assigned_, is_healed)) return {};
-  if (leader_ == kraft::records::kNoLeader) return failure(name_, " has no leader");
+  if (!std::ranges::all_of(assigned_, is_healed)) return std::nullopt;
+  if (leader_ == kraft::records::kNoLeader) {
+    return Finding{.card = &kRecovers, .detail = name_ + " has no leader", .signature = why_leaderless()};
+  }
   const kraft::Offset end = replicas_[leader_].position.end;
   recovery_target_ = std::min(end, recovery_target_.value_or(end));
+  std::optional<Finding> known;  // must not hide another replica's failure
   for (const kraft::NodeId broker : assigned_) {
-    if (!contains(isr_, broker)) return failure("n", broker, " is not in the ISR of ", name_);
-    const auto& position = replicas_[broker].position;
+    if (!contains(isr_, broker)) {
+      return partition_history::finding(kRecovers, *failure("n", broker, " is not in the ISR of ", name_));
+    }
+    const Replica& replica = replicas_[broker];
+    const auto& position = replica.position;
     if (position.epoch == epoch_ && position.high_watermark >= *recovery_target_) continue;
-    return failure(name_, " on n", broker, " has the high watermark ", position.high_watermark, " in leader epoch ",
-                   position.epoch, ", expected ", *recovery_target_, " in epoch ", epoch_);
+    Finding behind =
+        partition_history::finding(kRecovers, *failure(name_, " on n", broker, " has the high watermark ",
+                                                       position.high_watermark, " in leader epoch ", position.epoch,
+                                                       ", expected ", *recovery_target_, " in epoch ", epoch_));
+    if (position.epoch != epoch_ || replica.ignored_high_watermark < *recovery_target_) return behind;
+    behind.signature = KnownBugId::kFollowerMissesHighWatermark;
+    known = std::move(behind);
   }
-  return {};
+  return known;
 }
 
 }  // namespace kraftsim::check

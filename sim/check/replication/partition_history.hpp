@@ -48,6 +48,14 @@ class PartitionHistory {
       .source = "KIP-107; KIP-207",
       .kind = kDelta,
       .assumptions = assumes::kConsensus};
+  static constexpr Card kRecovers{
+      .name = "IsrRecovers",
+      .promise =
+          "With Kafka's replication code, a partition whose replicas are all healed regains a leader and a full ISR, "
+          "and every replica learns that the leader's records are committed.",
+      .source = "Apache Kafka documentation, Replication",
+      .kind = PromiseKind::kLiveness,
+      .assumptions = assumes::kRecoverableQuorum};
 
   void replay(const kraft::records::PartitionRecord& record);
   void replay(const kraft::records::PartitionChangeRecord& record);
@@ -56,15 +64,12 @@ class PartitionHistory {
   /// Whether a crash has brought deleted records back.
   [[nodiscard]] bool has_returned_records() const { return returned_until_ > kraft::Offset(0); }
 
-  /// The known bug that keeps it from having a leader.
-  [[nodiscard]] std::optional<KnownBugId> why_leaderless() const;
-
   /// `update` concerns one of its replicas or a whole broker.
   [[nodiscard]] std::optional<Finding> apply(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
   [[nodiscard]] std::optional<Finding> check_in_sync(const BrokerConditions& brokers);
 
   /// Why it has not recovered, if these healed nodes include all its replicas. To be called until there is no reason.
-  [[nodiscard]] Broken pending_recovery(const std::vector<kraft::NodeId>& healed);
+  [[nodiscard]] std::optional<Finding> pending_recovery(const std::vector<kraft::NodeId>& healed);
 
  private:
   struct Replica {
@@ -73,6 +78,8 @@ class PartitionHistory {
     kraft::Offset verified{0};                      // it has the committed records before this offset
     bool has_lost_writes = false;                   // and has not been complete in the ISR since
     kraft::Offset forgotten_until{0};  // a leader has committed up to here while it ignored its addition to the ISR
+    kraft::Offset outdated_min_isr_until{0};  // likewise, while it was in the ELR by a raised min.insync.replicas
+    kraft::Offset ignored_high_watermark{-1};
   };
 
   [[nodiscard]] std::optional<Finding> change(const kraft_host::ReplicaUpdate& update, const BrokerConditions& brokers);
@@ -83,6 +90,8 @@ class PartitionHistory {
   [[nodiscard]] std::optional<Finding> lead(kraft::NodeId broker, const BrokerConditions& brokers);
   /// The known bug for which the replica can lack this committed batch.
   [[nodiscard]] std::optional<KnownBugId> why_missing(kraft::NodeId broker, const kraft_host::StoredBatch& batch) const;
+  /// The known bug that keeps it from having a leader.
+  [[nodiscard]] std::optional<KnownBugId> why_leaderless() const;
   [[nodiscard]] bool permits_loss_by(kraft::NodeId broker, const BrokerConditions& brokers);
 
   std::string name_ = "a partition without a log";
@@ -97,6 +106,7 @@ class PartitionHistory {
   bool is_recovering_ = false;
   bool has_new_directory_ = false;  // a replica was assigned to another log directory in this leader epoch
   bool was_elr_cleared_ = false;    // since it last had a leader
+  bool has_min_isr_changed_ = false;
   std::optional<kraft::LeaderEpoch> unclean_epoch_;  // no leader has served since this election
   // ---- from the replicas ----
   std::map<kraft::NodeId, Replica> replicas_;

@@ -8,24 +8,10 @@
 #include "sim/data/config.hpp"
 
 namespace kraftsim::check {
-namespace replication_checker {
-namespace {
-
-constexpr Card kIsrRecovers{
-    .name = "IsrRecovers",
-    .promise =
-        "With Kafka's replication code, a partition whose replicas are all healed regains a leader and a full ISR, and "
-        "every replica learns that the leader's records are committed.",
-    .source = "Apache Kafka documentation, Replication",
-    .kind = PromiseKind::kLiveness,
-    .assumptions = assumes::kRecoverableQuorum};
-
-}  // namespace
-}  // namespace replication_checker
 
 std::vector<Card> replication_invariants() {
   return {PartitionHistory::kInSync, PartitionHistory::kAgree, PartitionHistory::kRetained,
-          replication_checker::kIsrRecovers};
+          PartitionHistory::kRecovers};
 }
 
 kraft::Duration isr_recovery_allowance(const cluster::ClusterSpec& spec) {
@@ -89,17 +75,28 @@ std::optional<Finding> ReplicationChecker::apply(const kraft_host::ReplicaUpdate
     case Kind::kStopped: brokers_.open.erase(update.broker); break;
     case Kind::kLostWrites:
     case Kind::kWiped: brokers_.unreported_loss.insert(update.broker); break;
-    default: {
-      const auto partition = partitions_.find(update.id);
-      changed.insert(update.id);
-      return partition == partitions_.end() ? std::nullopt : partition->second.apply(update, brokers_);
-    }
+    default: changed.insert(update.id); return apply_to_replica(update);
   }
   for (auto& [id, partition] : partitions_) {
     changed.insert(id);
     if (auto violation = partition.apply(update, brokers_)) return violation;
   }
   return std::nullopt;
+}
+
+std::optional<Finding> ReplicationChecker::apply_to_replica(const kraft_host::ReplicaUpdate& update) {
+  const kraft::TopicId first_topic =
+      start_offsets_.try_emplace({update.broker, update.name, update.position.start}, update.id.topic_id).first->second;
+  const auto partition = partitions_.find(update.id);
+  if (partition == partitions_.end()) return std::nullopt;
+  std::optional<Finding> finding = partition->second.apply(update, brokers_);
+  // The checkpoint of the log start offsets identifies a partition by its name.
+  const bool has_former_start = update.kind == kraft_host::ReplicaUpdate::Kind::kLoaded &&
+                                update.position.start > kraft::Offset(0) && first_topic != update.id.topic_id;
+  if (finding && finding->card == &PartitionHistory::kRetained && has_former_start) {
+    finding->signature = KnownBugId::kRecreatedTopicKeepsStartOffset;
+  }
+  return finding;
 }
 
 bool ReplicationChecker::has_returned_records() const {
@@ -114,13 +111,9 @@ std::optional<Finding> ReplicationChecker::pending_recovery(const std::vector<kr
   std::optional<Finding> first;
   std::erase_if(*unrecovered_, [&](const Id& id) {
     const auto partition = partitions_.find(id);
-    const Broken reason = partition == partitions_.end() ? Broken() : partition->second.pending_recovery(healed);
-    if (reason && (!first || first->signature)) {  // a known bug must not hide another partition's failure
-      first = {.card = &replication_checker::kIsrRecovers,
-               .detail = *reason,
-               .signature = partition->second.why_leaderless()};
-    }
-    return !reason;
+    const auto pending = partition == partitions_.end() ? std::nullopt : partition->second.pending_recovery(healed);
+    if (pending && (!first || first->signature)) first = pending;  // a known bug must not hide another failure
+    return !pending;
   });
   return first;
 }

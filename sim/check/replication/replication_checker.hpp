@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "sim/check/committed_history.hpp"
@@ -35,9 +36,12 @@ class ReplicationChecker {
 
   void replay(const kraft::records::MetadataRecord& record, std::set<Id>& changed);
   [[nodiscard]] std::optional<Finding> apply(const kraft_host::ReplicaUpdate& update, std::set<Id>& changed);
+  [[nodiscard]] std::optional<Finding> apply_to_replica(const kraft_host::ReplicaUpdate& update);
 
   std::map<Id, PartitionHistory> partitions_;
   std::map<std::string, kraft::TopicId> topics_;
+  /// By broker, partition name and log start offset: the first topic whose replica has had that offset.
+  std::map<std::tuple<kraft::NodeId, std::string, kraft::Offset>, kraft::TopicId> start_offsets_;
   BrokerConditions brokers_;
   kraft::Offset replayed_{0};
   std::optional<std::set<Id>> unrecovered_;

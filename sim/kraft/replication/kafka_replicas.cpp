@@ -241,7 +241,9 @@ void KafkaReplicas::read_replica(kraft::Time now, external::FieldReader& in, Eff
                                                        .end = Offset(in.i64())},
                                           .deletable = Offset(in.i64()),
                                           .kept = Offset(in.i64()),
-                                          .forgotten = kraft::NodeId(in.i32())});
+                                          .forgotten = kraft::NodeId(in.i32()),
+                                          .ignored_high_watermark = Offset(in.i64()),
+                                          .is_under_min_isr = in.boolean()});
   for (std::int32_t left = in.i32(); left > 0; --left) {
     update.appended.push_back({.base = Offset(in.i64()),
                                .end = Offset(in.i64()),

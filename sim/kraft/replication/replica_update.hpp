@@ -52,6 +52,9 @@ struct ReplicaUpdate {
   std::vector<StoredBatch> appended{};
   /// The follower whose pending addition to the ISR this leader has forgotten, which is a known bug, or -1.
   kraft::NodeId forgotten{-1};
+  /// That of this follower's last Fetch response, if it has ignored the response, which is a known bug, or -1.
+  kraft::Offset ignored_high_watermark{-1};
+  bool is_under_min_isr = false;  // it leads, and its ISR is too small for the settings that its broker has applied
 };
 
 }  // namespace kraftsim::kraft_host

@@ -43,6 +43,13 @@ struct Partition {
     return found ? found->card->name : "";
   }
 
+  /// The known bug that keeps it from recovering. It must not have recovered.
+  std::optional<KnownBugId> pending_bug() {
+    const std::optional<Finding> pending = history.pending_recovery({kA, kB});
+    REQUIRE(pending);
+    return pending.value_or(Finding()).signature;
+  }
+
   /// Each letter is a batch of one record.
   [[nodiscard]] ReplicaUpdate update(NodeId broker, std::string_view records, std::int64_t committed, Kind kind) const {
     ReplicaUpdate result{.kind = kind, .broker = broker, .name = "t-0"};
@@ -120,9 +127,9 @@ TEST_CASE("a removed member of the ELR is the signature of two known bugs") {
   partition.change({kA}, {kB}, false, {kA});
   CHECK(partition.apply({.kind = Kind::kRemoved, .broker = kB}).empty());
   partition.change({}, {kA, kB}, false, {kA});
-  CHECK_FALSE(partition.history.why_leaderless());
+  CHECK_FALSE(partition.pending_bug());
   partition.change({}, {kB}, false, {kA});
-  CHECK((partition.history.why_leaderless() == KnownBugId::kRemovedReplicaBlocksElection));
+  CHECK((partition.pending_bug() == KnownBugId::kRemovedReplicaBlocksElection));
   partition.change({kB}, {});
   CHECK(partition.log(kB, "", 0, Kind::kCreated) == "InSyncReplicasAreComplete");
   CHECK((partition.found.value_or(Finding()).signature == KnownBugId::kEmptyReplicaElected));
@@ -142,6 +149,34 @@ TEST_CASE("an incomplete new member of the ISR is a known bug only if the leader
   }
 }
 
+TEST_CASE("an incomplete member of the ELR is a known bug only if the leader has an outdated minimum ISR") {
+  for (const bool has_changed : {false, true}) {
+    for (const bool is_under_min_isr : {false, true}) {
+      Partition partition;
+      if (has_changed) partition.history.clear_elr();
+      partition.change({kA}, {kB});
+      ReplicaUpdate commit = partition.update(kA, "abc", 3, Kind::kChanged);
+      commit.is_under_min_isr = is_under_min_isr;
+      CHECK(partition.apply({.kind = Kind::kStopped, .broker = kA}).empty());
+      CHECK(partition.apply(commit) == "InSyncReplicasAreComplete");
+      const bool is_known = partition.found.value_or(Finding()).signature == KnownBugId::kRaisedMinIsrUnknownToLeader;
+      CHECK(is_known == (has_changed && !is_under_min_isr));
+    }
+  }
+}
+
+TEST_CASE("the log of a member of the ISR does not end among deleted records") {
+  Partition partition;
+  ReplicaUpdate deletion = partition.update(kA, "ab", 2, Kind::kChanged);
+  deletion.kept = deletion.deletable = deletion.position.start = Offset(2);
+  deletion.appended.clear();
+  CHECK(partition.apply(deletion).empty());
+  partition.change({kA}, {});
+  CHECK(partition.log(kB, "", 0).empty());
+  partition.change({kA, kB}, {});
+  CHECK(partition.log(kB, "", 0) == "InSyncReplicasAreComplete");
+}
+
 TEST_CASE("a partition has recovered when every replica knows that the leader's log is committed") {
   Partition partition;
   CHECK(partition.history.pending_recovery({kA, kB}));
@@ -150,6 +185,16 @@ TEST_CASE("a partition has recovered when every replica knows that the leader's 
   CHECK_FALSE(partition.history.pending_recovery({kA, kB}));
   partition.change({kA}, {});
   CHECK(partition.history.pending_recovery({kA, kB}));
+}
+
+TEST_CASE("a follower's high watermark is behind by a known bug only if it has ignored the current one") {
+  Partition partition;
+  ReplicaUpdate truncation = partition.update(kB, "ab", 0, Kind::kChanged);
+  for (const std::int64_t ignored : {-1, 1, 2}) {
+    truncation.ignored_high_watermark = Offset(ignored);
+    CHECK(partition.apply(truncation).empty());
+    CHECK((partition.pending_bug() == KnownBugId::kFollowerMissesHighWatermark) == (ignored == 2));
+  }
 }
 
 }  // namespace kraftsim::check::partition_history_test

@@ -157,6 +157,10 @@ ONLY_IN_SWARMS = (
     "stale_leader_at_start",
     "late_heartbeat_unfences",
     "controller_metrics_drift",
+    "full_index_stops_follower",
+    "raised_min_isr_unknown_to_leader",
+    "follower_misses_high_watermark",
+    "recreated_topic_keeps_start_offset",
 )
 
 

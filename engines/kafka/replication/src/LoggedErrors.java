@@ -20,6 +20,10 @@ final class LoggedErrors {
       "processing data for partition (\\S+)-(\\d+) .*(?:(UnexpectedAppendOffset)|Cannot increment the log start)");
   private static final Pattern INDEX_TOO_LARGE =
       Pattern.compile("logs loading.*(newPosition > limit.*AbstractIndex|append to a full time index)");
+  private static final Pattern INDEX_OVERFLOWS =
+      Pattern.compile("processing data for partition.*Attempt to append to a full (time )?index");
+  private static final Pattern DELETED_TOPIC_CLEARED =
+      Pattern.compile("NullPointerException.*\\(at TopicDelta.replay, TopicsDelta.maybeReplayClearElrRecord,");
 
   private LoggedErrors() {}
 
@@ -32,6 +36,8 @@ final class LoggedErrors {
 
   private static String knownBug(LocalReplicas replicas, String text) {
     if (INDEX_TOO_LARGE.matcher(text).find()) return "large_index_prevents_start";
+    if (INDEX_OVERFLOWS.matcher(text).find()) return "full_index_stops_follower";
+    if (DELETED_TOPIC_CLEARED.matcher(text).find()) return "KAFKA-19497";
     var error = FETCHER_ERROR.matcher(text);
     if (!error.find()) return "";
     ObservedReplica replica = replicas.get(new TopicPartition(error.group(1), Integer.parseInt(error.group(2))));

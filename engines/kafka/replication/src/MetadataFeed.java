@@ -25,6 +25,7 @@ import org.kraftsim.engine.NodeClock;
 import org.kraftsim.engine.NodeContext;
 import org.kraftsim.engine.Reflection;
 import org.kraftsim.engine.SteppedEventQueue;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The loader's thread runs when the simulator has charged a broker for applying the same records. */
@@ -41,17 +42,14 @@ final class MetadataFeed implements MetadataPublisher {
   private final Runnable onChange;
   private long wakeAt = NodeClock.NEVER;
   private long publishedOffset = -1;
+  private boolean isTooOld;
 
   /** {@code onChange} runs after each delta that concerns topics or settings, and after the first. */
   MetadataFeed(NodeContext node, BrokerParts parts, Runnable onChange) {
     this.parts = parts;
     this.onChange = onChange;
     raft = node.raft();
-    FaultHandler faults = (message, cause) -> {
-      LoggerFactory.getLogger(LoggingFaultHandler.class)
-          .error("Encountered metadata publishing fault: " + message, cause);
-      return new FaultHandlerException(message, cause);
-    };
+    FaultHandler faults = this::handleFault;
     var handlers = new scala.collection.immutable.Map.Map2<ConfigType, ConfigHandler>(ConfigType.TOPIC,
         new TopicConfigHandler(parts.replicas, parts.config, parts.quotas), ConfigType.BROKER,
         new BrokerConfigHandler(parts.config, parts.quotas));
@@ -69,6 +67,19 @@ final class MetadataFeed implements MetadataPublisher {
     queue = new SteppedEventQueue(loader, "eventQueue", parts.clock);
     loader.installPublishers(List.of(this));
     node.raft().register(loader);
+  }
+
+  /** A broker that was rolled back after a finalization cannot load the metadata. The controller keeps it out. */
+  private RuntimeException handleFault(String message, Throwable cause) {
+    isTooOld |= cause != null && String.valueOf(cause.getMessage()).startsWith("Unsupported metadata version");
+    Logger log = LoggerFactory.getLogger(LoggingFaultHandler.class);
+    String text = "Encountered metadata publishing fault: " + message;
+    if (isTooOld) {
+      log.warn(text, cause);
+    } else {
+      log.error(text, cause);
+    }
+    return new FaultHandlerException(message, cause);
   }
 
   long publishedOffset() {

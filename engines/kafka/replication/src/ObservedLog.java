@@ -13,7 +13,6 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
@@ -49,6 +48,8 @@ final class ObservedLog {
   private long recoveryPoint;
   private long deletable;
   private long loadedEnd;
+  private long epochsStart; // a crash brings deleted records back before this offset, but not their leader epochs
+  private boolean hasLedAtStart; // before anything was appended
   private long gapsEnd; // the simulator's invariants decide whether the records before it may be missing
 
   ObservedLog(BrokerParts parts, TopicDisk disk, UnifiedLog log) {
@@ -92,6 +93,9 @@ final class ObservedLog {
     long kept = Math.min(end, log.logEndOffset());
     end = log.logEndOffset();
     loadedEnd = isLoaded ? end : Math.min(loadedEnd, kept);
+    if (isLoaded) epochsStart = log.leaderEpochCache().earliestEntry().map(ObservedLog::startOf).orElse(end);
+    epochsStart = Math.min(epochsStart, loadedEnd);
+    hasLedAtStart |= end == loadedEnd && parts.registration(log.topicPartition()).leader == parts.id;
     List<Stored> added = readSegments(isLoaded);
     if (!added.isEmpty()) kept = Math.min(kept, added.get(0).base());
     // A truncation inside a batch removes the whole batch, but leaves the end offset. The leader has deleted that range.
@@ -105,7 +109,9 @@ final class ObservedLog {
     long first = Math.max(start, gapsEnd);
     if (first < end && (at(first) == null || batches.lastKey() != end))
       malformed("its batches do not cover the offsets " + start + " to " + end);
-    if (!batches.isEmpty()) checkEpochCache(batches.lastEntry().getValue());
+    for (Stored last : new Stored[] {at(loadedEnd - 1), at(end - 1)}) {
+      if (last != null) checkEpochCache(last);
+    }
     if (!isLoaded && log.recoveryPoint() > recoveryPoint) checkRecoveryPoint();
     recoveryPoint = log.recoveryPoint();
     return kept;
@@ -187,17 +193,19 @@ final class ObservedLog {
     batches.put(batch.end(), batch);
   }
 
+  /** EpochEntry has an accessor only in newer releases. */
+  private static long startOf(Object epochEntry) {
+    return (Long) Reflection.get(epochEntry, "startOffset");
+  }
+
   private void checkEpochCache(Stored batch) {
     for (long offset : new long[] {Math.max(start, batch.base()), batch.end() - 1}) {
       int cached = log.leaderEpochCache().epochForOffset(offset).orElse(-1);
-      // A crash before the checkpoint of the log start offset brings deleted records back, but not their epochs.
-      if (cached == batch.epoch() || (cached == -1 && offset < loadedEnd)) continue;
-      PartitionRegistration state = parts.registration(log.topicPartition());
-      boolean leadsInPast = offset < loadedEnd && state.leader == parts.id && state.leaderEpoch <= batch.epoch();
+      if (cached == batch.epoch() || (cached == -1 && offset < epochsStart)) continue;
       Invariant.LOG_IS_WELL_FORMED.violated(parts.effects,
           "offset " + offset + " of " + log.topicPartition() + " has leader epoch " + batch.epoch() + ", but " + cached
               + " in the epoch cache",
-          leadsInPast ? "stale_leader_at_start" : "");
+          offset < loadedEnd && hasLedAtStart ? "stale_leader_at_start" : "");
     }
   }
 

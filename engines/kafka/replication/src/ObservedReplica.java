@@ -8,6 +8,7 @@ import kafka.cluster.Partition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.kraftsim.engine.Effect;
 import org.kraftsim.engine.Effects;
@@ -33,6 +34,8 @@ final class ObservedReplica {
   private long committedEnd;
   private long leaderStart;
   private long leaderHighWatermark;
+  private long ignoredHighWatermark = -1;
+  private long reportedIgnored = -1;
   private Errors fetchError = Errors.NONE;
 
   /** {@code index} is its place among the partitions that clients use, or -1. */
@@ -73,7 +76,8 @@ final class ObservedReplica {
     boolean hasNewRole = leader() != leader || partition.getLeaderEpoch() != epoch;
     if (hasNewRole) lag.reset();
     forgotten.observe();
-    if (hasNewRole || log.highWatermark() != kafkasHighWatermark || stored.hasChanged()) report(Change.CHANGED);
+    boolean hasNewHighWatermark = log.highWatermark() != kafkasHighWatermark || ignoredHighWatermark != reportedIgnored;
+    if (hasNewRole || hasNewHighWatermark || stored.hasChanged()) report(Change.CHANGED);
     if (leader == parts.id) lag.check();
   }
 
@@ -83,6 +87,7 @@ final class ObservedReplica {
     leader = exists ? leader() : -1;
     epoch = partition.getLeaderEpoch();
     if (exists) readHighWatermark();
+    reportedIgnored = ignoredHighWatermark;
     committedEnd = Math.max(Math.min(committedEnd, kept), highWatermark);
     Collection<ObservedLog.Stored> added = exists ? stored.from(kept) : List.of();
     int[] replicas = exists ? parts.registration(log.topicPartition()).replicas : new int[0];
@@ -90,7 +95,7 @@ final class ObservedReplica {
     Effects out = parts.effects.begin(Effect.REPLICA).i32(index).i8(change.ordinal());
     out.uuid(topicId).i32(partition.partitionId()).string(log.topicPartition().toString()).i32(leader).i32(epoch);
     out.i64(log.logStartOffset()).i64(highWatermark).i64(log.logEndOffset()).i64(stored.deletable()).i64(kept);
-    out.i32(forgotten.follower()).i32(added.size());
+    out.i32(forgotten.follower()).i64(ignoredHighWatermark).bool(exists && isUnderMinIsr()).i32(added.size());
     added.forEach(batch -> out.i64(batch.base()).i64(batch.end()).i32(batch.epoch()).i32(batch.checksum()));
     out.i32(replicas.length);
     for (int replica : replicas) out.i32(replica);
@@ -127,6 +132,7 @@ final class ObservedReplica {
   void onFetched(FetchResponseData.PartitionData result) {
     leaderStart = result.logStartOffset();
     leaderHighWatermark = result.highWatermark();
+    ignoredHighWatermark = FetchResponse.isDivergingEpoch(result) ? leaderHighWatermark : -1;
     onFetched(Errors.forCode(result.errorCode()));
   }
 
