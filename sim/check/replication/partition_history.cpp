@@ -31,16 +31,20 @@ void PartitionHistory::replay(const kraft::records::PartitionChangeRecord& recor
     if (changed) nodes.assign(changed->begin(), changed->end());
   };
   // The known bug unclean_cancellation: the cancellation of a reassignment elects a replica without marking that.
-  const bool is_unclean_cancellation =
-      record.replicas && record.isr && !adding_.empty() && std::ranges::all_of(isr_, [&](kraft::NodeId id) {
-        return contains(adding_, id) && !contains(*record.replicas, id);
-      });
+  const auto is_dropped = [&](kraft::NodeId id) {
+    return contains(adding_, id) && record.replicas && !contains(*record.replicas, id);
+  };
+  const auto is_ineligible = [&](kraft::NodeId id) { return !contains(elr_, id); };
+  const bool is_unclean_cancellation = (record.adding_replicas || record.removing_replicas) && record.isr &&
+                                       std::ranges::all_of(isr_, is_dropped) &&
+                                       std::ranges::any_of(*record.isr, is_ineligible);
   if (is_unclean_cancellation) unclean_epoch_ = epoch_ + 1;
   replace(adding_, record.adding_replicas);
   replace(assigned_, record.replicas);
   replace(isr_, record.isr);
   replace(elr_, record.eligible_leader_replicas);
-  std::erase_if(removed_in_elr_, [&](kraft::NodeId id) { return id != record.leader && !contains(elr_, id); });
+  const kraft::NodeId leader = record.leader == kraft::records::kNoLeaderChange ? leader_ : record.leader;
+  std::erase_if(removed_in_elr_, [&](kraft::NodeId id) { return id != leader && !contains(elr_, id); });
   for (const kraft::NodeId member : elr_) {
     if (!contains(assigned_, member)) removed_in_elr_.insert(member);
   }

@@ -111,6 +111,19 @@ TEST_CASE("only an unclean election, or the last replica's power loss without EL
   }
 }
 
+TEST_CASE("cancelling the reassignment of an offline partition is an unclean election, unless it uses the ELR") {
+  for (const bool is_in_elr : {false, true}) {
+    Partition partition;
+    partition.change({}, {is_in_elr ? kB : kA});
+    kraft::records::PartitionChangeRecord cancellation;
+    cancellation.leader = kraft::records::kNoLeaderChange;
+    cancellation.isr.emplace().push_back(kB);
+    cancellation.removing_replicas.emplace();
+    partition.history.replay(cancellation);
+    CHECK(partition.log(kB, "a", 0).empty() == !is_in_elr);
+  }
+}
+
 TEST_CASE("records disappear only for a reason") {
   const Partition partition;
   CHECK(Partition(partition).log(kB, "a", 0, Kind::kLoaded) == "RecordsAreRetained");
@@ -131,6 +144,9 @@ TEST_CASE("a removed member of the ELR is the signature of two known bugs") {
   partition.change({}, {kB}, false, {kA});
   CHECK((partition.pending_bug() == KnownBugId::kRemovedReplicaBlocksElection));
   partition.change({kB}, {});
+  kraft::records::PartitionChangeRecord later;  // of the same commit
+  later.leader = kraft::records::kNoLeaderChange;
+  partition.history.replay(later);
   CHECK(partition.log(kB, "", 0, Kind::kCreated) == "InSyncReplicasAreComplete");
   CHECK((partition.found.value_or(Finding()).signature == KnownBugId::kEmptyReplicaElected));
 }

@@ -108,7 +108,7 @@ final class ObservedLog {
 
     long first = Math.max(start, gapsEnd);
     if (first < end && (at(first) == null || batches.lastKey() != end))
-      malformed("its batches do not cover the offsets " + start + " to " + end);
+      hasGap("its batches do not cover the offsets " + start + " to " + end);
     for (Stored last : new Stored[] {at(loadedEnd - 1), at(end - 1)}) {
       if (last != null) checkEpochCache(last);
     }
@@ -179,9 +179,10 @@ final class ObservedLog {
 
   private void append(Stored batch) {
     Stored last = batches.isEmpty() ? null : batches.lastEntry().getValue();
-    if (last != null
-        && (last.end() > batch.base() || (last.end() < batch.base() && batch.base() > gapsEnd)
-            || last.epoch() > batch.epoch())) {
+    if (last != null && last.end() < batch.base() && batch.base() > gapsEnd) {
+      hasGap("offset " + batch.base() + " follows offset " + (last.end() - 1));
+    }
+    if (last != null && (last.end() > batch.base() || last.epoch() > batch.epoch())) {
       malformed("offset " + batch.base() + " of leader epoch " + batch.epoch() + " follows offset " + (last.end() - 1)
           + " of epoch " + last.epoch());
     }
@@ -218,7 +219,18 @@ final class ObservedLog {
     }
   }
 
+  /** A follower copies the gaps of its leader. The simulator accepts the bug only if deleted records have returned. */
+  private void hasGap(String reason) {
+    boolean follows = parts.registration(log.topicPartition()).leader != parts.id;
+    malformed(reason, follows ? "deleted_records_return" : "");
+  }
+
   void malformed(String reason) {
-    Invariant.LOG_IS_WELL_FORMED.violated(parts.effects, "the log of " + log.topicPartition() + ": " + reason);
+    malformed(reason, "");
+  }
+
+  private void malformed(String reason, String knownBug) {
+    Invariant.LOG_IS_WELL_FORMED.violated(
+        parts.effects, "the log of " + log.topicPartition() + ": " + reason, knownBug);
   }
 }

@@ -36,6 +36,7 @@ final class ObservedReplica {
   private long leaderHighWatermark;
   private long ignoredHighWatermark = -1;
   private long reportedIgnored = -1;
+  private int formerMinIsr; // before this step, which applies the partitions of a delta before its settings
   private Errors fetchError = Errors.NONE;
 
   /** {@code index} is its place among the partitions that clients use, or -1. */
@@ -68,8 +69,12 @@ final class ObservedReplica {
   }
 
   boolean isUnderMinIsr() {
+    return leadsWithFewerThan(log.config().minInSyncReplicas);
+  }
+
+  private boolean leadsWithFewerThan(int minIsr) {
     int replicas = parts.registration(log.topicPartition()).replicas.length;
-    return partition.isLeader() && isr().size() < Math.min(log.config().minInSyncReplicas, replicas);
+    return partition.isLeader() && isr().size() < Math.min(minIsr, replicas);
   }
 
   void observe() throws IOException {
@@ -79,6 +84,7 @@ final class ObservedReplica {
     boolean hasNewHighWatermark = log.highWatermark() != kafkasHighWatermark || ignoredHighWatermark != reportedIgnored;
     if (hasNewRole || hasNewHighWatermark || stored.hasChanged()) report(Change.CHANGED);
     if (leader == parts.id) lag.check();
+    formerMinIsr = log.config().minInSyncReplicas;
   }
 
   void report(Change change) throws IOException {
@@ -95,7 +101,8 @@ final class ObservedReplica {
     Effects out = parts.effects.begin(Effect.REPLICA).i32(index).i8(change.ordinal());
     out.uuid(topicId).i32(partition.partitionId()).string(log.topicPartition().toString()).i32(leader).i32(epoch);
     out.i64(log.logStartOffset()).i64(highWatermark).i64(log.logEndOffset()).i64(stored.deletable()).i64(kept);
-    out.i32(forgotten.follower()).i64(ignoredHighWatermark).bool(exists && isUnderMinIsr()).i32(added.size());
+    out.i32(forgotten.follower()).i64(ignoredHighWatermark);
+    out.bool(exists && isUnderMinIsr() && leadsWithFewerThan(formerMinIsr)).i32(added.size());
     added.forEach(batch -> out.i64(batch.base()).i64(batch.end()).i32(batch.epoch()).i32(batch.checksum()));
     out.i32(replicas.length);
     for (int replica : replicas) out.i32(replica);
@@ -104,7 +111,12 @@ final class ObservedReplica {
 
   /** UnifiedLog.fetchHighWatermarkMetadata replaces an offset by the first offset of its batch. */
   private void readHighWatermark() {
+    boolean staysLow = kafkasHighWatermark < highWatermark && log.highWatermark() == kafkasHighWatermark;
     kafkasHighWatermark = log.highWatermark();
+    if (staysLow) { // even if a truncation has removed that batch
+      highWatermark = Math.min(Math.max(highWatermark, log.logStartOffset()), log.logEndOffset());
+      return;
+    }
     long before = Math.max(highWatermark, log.logStartOffset());
     ObservedLog.Stored batch = stored.at(before);
     if (batch != null && kafkasHighWatermark < before && kafkasHighWatermark == batch.base()) {
