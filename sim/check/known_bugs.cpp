@@ -454,6 +454,13 @@ std::span<const KnownBug> known_bugs() {
        .releases = {{.first = "4.1.0"}},
        .evidence = BugEvidence::kOrdinaryProcesses,
        .ends_run = true},
+      {.id = KnownBugId::kLateRegistrationLocksOut,
+       .name = "late_registration_locks_out",
+       .summary = "A delayed registration of a former process replaces that of a starting broker, which stays fenced.",
+       .invariant = "BrokersServed",
+       .releases = {{.first = "3.9.0"}},
+       .evidence = BugEvidence::kOrdinaryProcesses,
+       .ends_run = true},
   };
   return kBugs;
 }

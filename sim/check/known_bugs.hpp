@@ -72,6 +72,7 @@ enum class KnownBugId : std::uint8_t {
   kRecreatedTopicKeepsStartOffset,
   kRaisedMinIsrUnknownToLeader,
   kFullIndexStopsFollower,
+  kLateRegistrationLocksOut,
 };
 
 enum class BugEvidence : std::uint8_t {

@@ -128,7 +128,8 @@ bool KraftCluster::settle_incidents(Host& host) {
   std::ranges::move(incidents.findings, std::back_inserter(engine_findings_));
   if (incidents.fatal_fault) {
     world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);
-    if (auto unsupported = unsupported_by_kafka(*host.spec); unsupported && unsupported->halts) {
+    if (auto unsupported = unsupported_by_kafka(*host.spec)) {
+      unsupported->halts = true;  // a broker halts if its Raft client cannot read a record
       halt_on_level(host, *std::move(unsupported));
       return false;
     }

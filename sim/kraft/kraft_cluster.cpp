@@ -373,7 +373,7 @@ void KraftCluster::start_process(Host& host) {
   record_voters(host);
   world_->occupy(host.id, host.service.sample(Service::kTimer));
   step_raft(host, raft::Tick{});
-  if (host.broker() != nullptr) step_main(host, node::Tick{});
+  if (host.broker() != nullptr && !is_gone(host)) step_main(host, node::Tick{});
 }
 
 /// The process is gone, one way or another.

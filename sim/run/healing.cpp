@@ -32,6 +32,14 @@ std::string incompatible_controllers(const kraft_host::KraftCluster& kraft) {
   return "the release or voter list of " + cluster::names(nodes, kraft.spec().naming()) + " does not fit its disk, so ";
 }
 
+/// Without those whose release does not support the cluster's feature levels.
+std::vector<cluster::NodeId> able_to_start(const kraft_host::KraftCluster& cluster, std::vector<cluster::NodeId> nodes) {
+  for (const kraft_host::Host& host : cluster.hosts()) {
+    if (cluster.refuses_to_start(host)) std::erase(nodes, host.id);
+  }
+  return nodes;
+}
+
 /// Why the core cannot elect a leader, if a controller of it no longer supports the cluster's feature levels.
 std::string why_incompatible(const kraft_host::KraftCluster& cluster, const std::vector<cluster::NodeId>& core,
                              const std::vector<check::Candidate>& candidates) {
@@ -113,7 +121,9 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     if (world.process(node) == world::ProcessState::kDown) world.start(node);
   }
   has_control_plane_ = has_control_plane_ || liveness_->look(kraft(plane), judge.known_bugs());
-  const auto replication = has_control_plane_ ? judge.pending_replication(liveness_->core()) : std::nullopt;
+  const bool replicates = has_control_plane_ && kraft(plane).spec().kafka_replication;
+  const auto replication =
+      replicates ? judge.pending_replication(able_to_start(kraft(plane), liveness_->core())) : std::nullopt;
   if (has_control_plane_ && !replication) {
     result_.took = world.now() - result_.began;
     return;

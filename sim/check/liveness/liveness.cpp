@@ -134,6 +134,13 @@ bool was_unregistered(const KraftCluster& cluster, const Host& broker, const Hos
          leader.controller()->committed_image()->brokers.find(broker.id) == nullptr;
 }
 
+/// Only one process of a broker runs at a time, so a later registration of another one is that of a former process.
+bool was_replaced(const Host& broker, const Host& leader) {
+  const auto epoch = broker.broker()->broker_epoch();
+  const auto* const registered = leader.controller()->committed_image()->brokers.find(broker.id);
+  return epoch && registered != nullptr && registered->epoch > *epoch;
+}
+
 /// `committed` is the image of the active controller.
 bool lacks_registration(const Host& host, const kraft::metadata::Image& committed) {
   const external::ControllerState* const state =
@@ -149,7 +156,9 @@ bool is_kept_from_starting(const KraftCluster& cluster, NodeId node, const Known
   const NodeId controller = cluster::is_broker(node) ? cluster::partner_of(cluster.spec(), node).value_or(node) : node;
   const auto host = std::ranges::find(cluster.hosts(), controller, &Host::id);
   // A metadata.version that the controller's release lacks can commit after the core was chosen.
-  if (cluster::is_coordinator(controller) && cluster.refuses_to_start(*host)) return true;
+  // Kafka's Raft client then halts a broker too, at the first record of a newer version.
+  const bool halts = cluster::is_coordinator(controller) || host->spec->engine != cluster::Engine::kNative;
+  if (halts && cluster.refuses_to_start(*host)) return true;
   return known_bugs.cannot_start(static_cast<std::size_t>(host - cluster.hosts().begin()));
 }
 
@@ -221,6 +230,7 @@ std::string Liveness::excuse(const std::vector<Candidate>& now) const {
 }
 
 std::optional<KnownBugId> Liveness::signature(std::vector<Candidate> now, const KnownBugDetector& known_bugs) const {
+  if (is_registration_replaced_) return KnownBugId::kLateRegistrationLocksOut;
   if (missing_.invariant != kLeaderElected.name) return std::nullopt;
   if (is_two_voter_deadlock(now)) return KnownBugId::kTwoVoterDeadlock;
   for (std::size_t i = 0; i < now.size(); ++i) now[i].sound = now[i].sound && !known_bugs.cannot_start(i);
@@ -239,6 +249,7 @@ Broken Liveness::lag_of(const kraft_host::HostedReplica& replica, NodeId leader)
 }
 
 bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
+  is_registration_replaced_ = false;
   const Host* leader = newest_leader(cluster, core_);
   if (leader == nullptr) return lacks(kLeaderElected, "the quorum has no leader");
   const kraft_host::HostedReplica& led = *leader->replica();
@@ -283,6 +294,7 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
       // A metadata.version that its release lacks can commit after the core was chosen.
       if (!broker->broker_epoch() && cluster.refuses_to_start(host)) continue;
       if (was_unregistered(cluster, host, *leader)) continue;
+      is_registration_replaced_ = was_replaced(host, *leader);
       const std::string name = cluster::name(host.id, cluster.spec().naming());
       return lacks(kBrokersServed, name + " is " + line(*broker) + (broker->is_fenced() ? " and fenced" : ""));
     }

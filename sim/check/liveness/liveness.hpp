@@ -55,7 +55,7 @@ class Liveness {
   /// Why the core cannot be blamed any more: somebody has joined or left the voters since (controllers may do so by
   /// themselves, and a change may have been on its way), and the healed nodes alone cannot elect a leader.
   [[nodiscard]] std::string excuse(const std::vector<Candidate>& now) const;
-  /// The known bug that keeps the core from electing a leader, if there is no excuse.
+  /// The known bug that keeps the core from electing a leader or serving a broker, if there is no excuse.
   [[nodiscard]] std::optional<KnownBugId> signature(std::vector<Candidate> now,
                                                     const KnownBugDetector& known_bugs) const;
 
@@ -70,6 +70,7 @@ class Liveness {
   Epoch epoch_{-1};                // of the leader at the last look
   std::optional<Offset> target_;   // what it had committed when it was first seen to commit: others must have it too
   Violation missing_;
+  bool is_registration_replaced_ = false;  // that of the broker that `missing_` names
 };
 
 }  // namespace kraftsim::check

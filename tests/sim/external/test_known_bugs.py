@@ -157,6 +157,7 @@ ONLY_IN_SWARMS = (
     "stale_leader_at_start",
     "late_heartbeat_unfences",
     "controller_metrics_drift",
+    "late_registration_locks_out",
     "full_index_stops_follower",
     "raised_min_isr_unknown_to_leader",
     "follower_misses_high_watermark",

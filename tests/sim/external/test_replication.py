@@ -178,15 +178,20 @@ def test_topic_logs_outlive_an_upgrade(kafka_engine):
 
 
 @pytest.mark.nightly
-def test_a_broker_that_is_rolled_back_too_late_stays_out_without_a_violation(kafka_engine):
+@pytest.mark.parametrize(
+    ("peer_registers", "symptom"), [(False, "Unsupported metadata version"), (True, "Failed to deserialize record")]
+)
+def test_a_broker_that_is_rolled_back_too_late_stays_out_without_a_violation(kafka_engine, peer_registers, symptom):
+    """A registration has a record version that the former release cannot read."""
     kafka_engine("4.1.1")
     kafka_engine("4.4.0")
-    finalize = {"finalize": {"at": "1s", "metadata_version": "4.4"}}
-    scenario = cluster("1:2", [fault(3, "restart", 2, kafka="4.1.1", restart_after="3s")], actions=[finalize])
+    faults = [fault(2, "restart", 3, restart_after="3s")] if peer_registers else []
+    faults.append(fault(6, "restart", 2, kafka="4.1.1", restart_after="3s"))
+    scenario = cluster("1:2", faults, actions=[{"finalize": {"at": "1s", "metadata_version": "4.4"}}])
     scenario["cluster"]["metadata_version"] = "4.1"
-    run = kraftsim.run(scenario, engine="kafka-full", trace=True, engine_log="warn")
+    run = kraftsim.run(scenario | {"liveness": {"core": "all"}}, engine="kafka-full", trace=True, engine_log="warn")
     assert run.passed, run.detail
-    assert any("Unsupported metadata version" in text for text in run.trace["text"])
+    assert any(symptom in text for text in run.trace["text"])
 
 
 @pytest.mark.nightly

@@ -63,6 +63,11 @@ final class ControllerProxy {
     return hold;
   }
 
+  /** The requests that it already delays still wait for its release. */
+  void passNewRequests(Hold hold) {
+    holds.remove(hold);
+  }
+
   private void forwardRequests(Socket client) {
     try (client; Socket controller = new Socket(LocalQuorum.HOST, controllerPort)) {
       threads.submit(() -> {

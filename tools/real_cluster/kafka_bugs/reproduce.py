@@ -66,6 +66,7 @@ BUGS = {
     "follower_misses_high_watermark": Bug("FollowerMissesHighWatermark"),
     "stale_leader_at_start": Bug("StaleLeaderAtStart"),
     "full_index_stops_follower": Bug("FullIndexStopsFollower"),
+    "late_registration_locks_out": Bug("LateRegistrationLocksOut"),
     "removed_voter_ack_halts": Bug("RemovedVoterAckHalts"),
     "removed_leader_keeps_leading": Bug("RemovedLeaderKeepsLeading"),
     "unattached_fetch_halts": Bug("UnattachedFetchHalts"),

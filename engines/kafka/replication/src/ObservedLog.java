@@ -95,7 +95,7 @@ final class ObservedLog {
     loadedEnd = isLoaded ? end : Math.min(loadedEnd, kept);
     if (isLoaded) epochsStart = log.leaderEpochCache().earliestEntry().map(ObservedLog::startOf).orElse(end);
     epochsStart = Math.min(epochsStart, loadedEnd);
-    hasLedAtStart |= end == loadedEnd && parts.registration(log.topicPartition()).leader == parts.id;
+    hasLedAtStart |= end == loadedEnd && isLeader();
     List<Stored> added = readSegments(isLoaded);
     if (!added.isEmpty()) kept = Math.min(kept, added.get(0).base());
     // A truncation inside a batch removes the whole batch, but leaves the end offset. The leader has deleted that range.
@@ -186,7 +186,8 @@ final class ObservedLog {
       malformed("offset " + batch.base() + " of leader epoch " + batch.epoch() + " follows offset " + (last.end() - 1)
           + " of epoch " + last.epoch());
     }
-    if (batch.producer() >= 0
+    // A loaded or fetched batch can repeat one that was deleted when it was written, and that has returned since.
+    if (batch.producer() >= 0 && batch.base() >= loadedEnd && isLeader()
         && lastOf(batch.producer()).filter(own -> own.identity() == batch.identity()).isPresent()) {
       malformed("the batch at offset " + batch.base() + " repeats the previous one of its idempotent producer");
     }
@@ -221,8 +222,11 @@ final class ObservedLog {
 
   /** A follower copies the gaps of its leader. The simulator accepts the bug only if deleted records have returned. */
   private void hasGap(String reason) {
-    boolean follows = parts.registration(log.topicPartition()).leader != parts.id;
-    malformed(reason, follows ? "deleted_records_return" : "");
+    malformed(reason, isLeader() ? "" : "deleted_records_return");
+  }
+
+  private boolean isLeader() {
+    return parts.registration(log.topicPartition()).leader == parts.id;
   }
 
   void malformed(String reason) {

@@ -3,7 +3,9 @@ package org.kraftsim.engine.replication;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import kafka.cluster.Partition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -27,6 +29,7 @@ final class ObservedReplica {
   private final Uuid topicId;
   private final LagChecks lag;
   final ForgottenExpansion forgotten;
+  private final Map<Integer, Long> followerStarts = new HashMap<>();
   private int leader;
   private int epoch;
   private long kafkasHighWatermark;
@@ -68,6 +71,13 @@ final class ObservedReplica {
     return Wiring.elements(partition.inSyncReplicaIds());
   }
 
+  /** The highest log start offset that a follower has reported to this leader. It can fall in a crash. */
+  long highestStartOf(int follower) {
+    var remote = partition.getReplica(follower);
+    long start = remote.isEmpty() ? -1 : remote.get().stateSnapshot().logStartOffset();
+    return followerStarts.merge(follower, start, Math::max);
+  }
+
   boolean isUnderMinIsr() {
     return leadsWithFewerThan(log.config().minInSyncReplicas);
   }
@@ -79,11 +89,17 @@ final class ObservedReplica {
 
   void observe() throws IOException {
     boolean hasNewRole = leader() != leader || partition.getLeaderEpoch() != epoch;
-    if (hasNewRole) lag.reset();
+    if (hasNewRole) {
+      lag.reset();
+      followerStarts.clear();
+    }
     forgotten.observe();
     boolean hasNewHighWatermark = log.highWatermark() != kafkasHighWatermark || ignoredHighWatermark != reportedIgnored;
     if (hasNewRole || hasNewHighWatermark || stored.hasChanged()) report(Change.CHANGED);
-    if (leader == parts.id) lag.check();
+    if (leader == parts.id) {
+      lag.check();
+      isr().forEach(this::highestStartOf);
+    }
     formerMinIsr = log.config().minInSyncReplicas;
   }
 

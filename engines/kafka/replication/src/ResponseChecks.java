@@ -123,8 +123,7 @@ final class ResponseChecks {
       require(replica, replica.log.logStartOffset() >= offset, "DeleteRecords has left records");
       if (replica.partition.getPartitionEpoch() != partitionEpoch) return;
       for (int id : awaited) {
-        long start = replica.partition.getReplica(id).get().stateSnapshot().logStartOffset();
-        require(replica, start >= offset, "DeleteRecords has left records on follower n" + id);
+        require(replica, replica.highestStartOf(id) >= offset, "DeleteRecords has left records on follower n" + id);
       }
     };
   }
