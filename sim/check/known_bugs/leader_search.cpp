@@ -54,7 +54,9 @@ void LeaderSearch::observe(const Step& step) {
     had_opportunity_ = asked_bootstrap_server_ = awaits_leader_ = false;
     failed_snapshot_fetches_ = 0;
     // A response that comes too late is ignored. Any other leads to a write or to the next request.
-    if (step.received->correlation_id == last_fetch_ && (node.writing || !step.sent.empty())) {
+    const bool is_awaited =
+        step.received->correlation_id == last_fetch_ && !has_elapsed(last_fetch_at_, node.config->request_timeout);
+    if (is_awaited && (node.writing || !step.sent.empty())) {
       fetch_timer_since_ = clock_;
       leader_resigned_ = false;
       fetches_past_leader_ = 0;
@@ -83,6 +85,7 @@ void LeaderSearch::note_fetch(const Message& fetch, const NodeView& node) {
   asked_other_last_ = !to_leader;
   awaits_leader_ = to_leader;
   last_fetch_ = fetch.correlation_id;
+  last_fetch_at_ = clock_;
   voter_changes_since_fetch_ = 0;
   const bool past_leader = fetch_timer_expired_ && fetch.to != node.leader_id;
   fetches_past_leader_ = past_leader ? std::min(fetches_past_leader_ + 1, kRepeatedly) : 0;

@@ -38,6 +38,7 @@ class LeaderSearch {
   Time role_since_{};
   Time fetch_timer_since_{};
   kraft::CorrelationId last_fetch_{};
+  Time last_fetch_at_{};
   bool fetch_timer_expired_ = false;
   bool leader_resigned_ = false;  // EndQuorumEpoch replaces the fetch timeout by a backoff, which may be zero
   bool in_initial_state_ = true;

@@ -105,12 +105,15 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
     return is_overridden ? fmt::format("the scenario lists {} among its topics", cluster::kOffsetsTopic) : "";
   }
   const keys::Component component = broker.find(key)->component;
+  if (spec.kafka_replication && is_any_key(key, {keys::kNumReplicaFetchers.name, keys::kLogSegmentBytes.name})) {
+    return {};
+  }
   if (component == keys::Component::kRecovery) {
     return spec.recovery ? "" : "recovery is simulated only with a topic size, a produce rate or \"recovery\"";
   }
   if (spec.recovery && key == keys::kReplicaLagTimeMax.name) return {};
   if (spec.coordination != Coordination::kKraft && key == keys::kRequestTimeout.name) return {};
-  if (spec.workload.data_clients.empty() && component == keys::Component::kReplication) {
+  if (spec.workload.data_clients.empty() && !spec.kafka_replication && component == keys::Component::kReplication) {
     return "replication is simulated only when the workload has producers or consumers";
   }
   const bool of_controllers =

@@ -16,6 +16,7 @@ from pathlib import Path
 import kraftsim
 import pytest
 from cli_process import ROOT
+from seed_search import first_run
 
 MIN_ISR = {"min.insync.replicas": 2}
 NO_ELR = {"eligible.leader.replicas.version": 0}
@@ -92,6 +93,24 @@ def test_a_partition_loses_nothing_that_a_clean_shutdown_has_synced(engine, firs
     ]
     metrics = result_of(cluster("1:2", faults, MIN_ISR | NO_ELR, MIN_ISR, duration="17s"), engine)["metrics"]
     assert (metrics["records_lost"] > 0, metrics["partitions_with_loss"]) == (loses, int(loses))
+
+
+@pytest.mark.engine
+def test_a_broker_recovers_from_a_disk_stall_that_outlasts_its_metadata_fetch(kafka_engine):
+    kafka_engine("4.4.0")
+
+    def run(seed):
+        result = kraftsim.run(cluster("1:2", [fault(1, "stall_disk", 2, **{"for": "10s"})]), seed, engine="kafka-full")
+        assert result.passed, result.detail
+        return result
+
+    first_run(run, lambda result: any(hit.name == "fetch_timeout_busy_loop" for hit in result.known_bugs), 10)
+
+
+def test_keys_that_only_kafkas_code_reads_have_no_warning():
+    config = {"num.replica.fetchers": 2, "log.segment.bytes": 1 << 20}
+    for engine, warnings in (("native", 2), ("kafka-full", 0)):
+        assert len(kraftsim.load(cluster("1:2", brokers=config) | {"engine": engine}).warnings) == warnings
 
 
 @pytest.mark.engine
