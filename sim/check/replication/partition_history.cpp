@@ -107,6 +107,13 @@ std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, con
   if (const Broken reason = dropped_records(update, replica)) {
     return partition_history::finding(kRetained, *failure(name_, " on n", update.broker, " ", *reason));
   }
+  // The first metadata that the broker has applied lacked the replica, so it took the log for a stray one.
+  if (update.kind == ReplicaUpdate::Kind::kCreated && !replica.batches.empty() && !replica.has_lost_writes) {
+    return Finding{.card = &kRetained,
+                   .detail = *failure(name_, " on n", update.broker, " ended at ", replica.position.end,
+                                      " before its restart, and has a new log"),
+                   .signature = KnownBugId::kStaleLeaderAtStart};
+  }
   const auto& now = update.position;
   const bool has_advanced =
       update.kind == ReplicaUpdate::Kind::kChanged && now.high_watermark > replica.position.high_watermark;

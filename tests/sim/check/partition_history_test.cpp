@@ -128,6 +128,9 @@ TEST_CASE("records disappear only for a reason") {
   const Partition partition;
   CHECK(Partition(partition).log(kB, "a", 0, Kind::kLoaded) == "RecordsAreRetained");
   CHECK(Partition(partition).apply(partition.update(kA, "ab", 2, Kind::kChanged)) == "RecordsAreRetained");
+  Partition restarted = partition;
+  CHECK(restarted.log(kB, "", 0, Kind::kCreated) == "RecordsAreRetained");
+  CHECK((restarted.found.value_or(Finding()).signature == KnownBugId::kStaleLeaderAtStart));
   ReplicaUpdate deletion = partition.update(kB, "ab", 2, Kind::kChanged);
   deletion.position.start = Offset(1);
   CHECK(Partition(partition).apply(deletion) == "RecordsAreRetained");

@@ -51,6 +51,12 @@ final class Fetcher extends ReplicaFetcherThread {
     return wasRunning;
   }
 
+  /** The loop has to unwind. Without partitions, it cannot apply the rest of a response to their logs. */
+  void kill() {
+    Reflection.call(Reflection.get(this, "partitionStates"), "clear");
+    initiateShutdown();
+  }
+
   private Object onCondition(Interceptor.Call call) {
     if (call.name().startsWith("signal")) {
       if (isIdle) coroutine.wake();

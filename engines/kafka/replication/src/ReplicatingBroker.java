@@ -201,7 +201,7 @@ public final class ReplicatingBroker implements Replication {
 
   @Override
   public void kill() {
-    fetchers.forEach(Fetcher::initiateShutdown);
+    fetchers.forEach(Fetcher::kill);
     try {
       replicas.release();
       for (Object lock : Wiring.elements(Reflection.get(parts.logs, "dirLocks"))) {
