@@ -201,9 +201,7 @@ template <> void Recorder::on(const Observation& observation, const cluster::Com
   if (observation.node == command_.active()) command_.committed();
 }
 
-template <> void Recorder::on(const Observation&, const cluster::PartitionStands& stands) {
-  data_flow_.stands(stands);
-}
+template <> void Recorder::on(const Observation&, const cluster::PartitionStands& stands) { data_flow_.stands(stands); }
 
 template <> void Recorder::on(const Observation& observation, const cluster::PartitionFlows& flows) {
   data_flow_.flows(flows, observation.at);
@@ -321,9 +319,8 @@ template <> void Recorder::on(const Observation& observation, const cluster::Mig
 }
 
 template <> void Recorder::on(const Observation& observation, const cluster::MigrationWorked& worked) {
-  const auto open = std::ranges::find_if(measures_.migration, [&](const Moving& moving) {
-    return moving.controller == observation.node && !moving.to;
-  });
+  const auto open = std::ranges::find_if(
+      measures_.migration, [&](const Moving& moving) { return moving.controller == observation.node && !moving.to; });
   if (open == measures_.migration.end()) return;
   open->records += worked.records;
   open->znodes += worked.znodes;

@@ -33,7 +33,8 @@ std::string incompatible_controllers(const kraft_host::KraftCluster& kraft) {
 }
 
 /// Without those whose release does not support the cluster's feature levels.
-std::vector<cluster::NodeId> able_to_start(const kraft_host::KraftCluster& cluster, std::vector<cluster::NodeId> nodes) {
+std::vector<cluster::NodeId> able_to_start(const kraft_host::KraftCluster& cluster,
+                                           std::vector<cluster::NodeId> nodes) {
   for (const kraft_host::Host& host : cluster.hosts()) {
     if (cluster.refuses_to_start(host)) std::erase(nodes, host.id);
   }

@@ -335,7 +335,9 @@ def test_the_kafka_engine_first_tries_the_placements_after_a_change_of_voters(ka
     options = ("--engine", "kafka", "--faults", "crash", "--from", "1s", "--to", "1200ms", "--stop-at-first")
 
     def first_hundredth(seed):
-        done = command("explore", file_of(scenario), *options, "--seeds", str(seed), "--shard", "1/100", "--format=json")
+        done = command(
+            "explore", file_of(scenario), *options, "--seeds", str(seed), "--shard", "1/100", "--format=json"
+        )
         return json.loads(done.stdout)["failures"]
 
     [failure] = first_run(first_hundredth, bool, 12)

@@ -191,5 +191,5 @@ def test_the_metadata_invariants_find_kafka_19522(kafka_engine: Install, release
 
 
 def test_a_value_that_kafka_cannot_encode_is_refused() -> None:
-    with pytest.raises(kraftsim.ScenarioError, match='expected at most 32750 on a Kafka engine, got 90000'):
+    with pytest.raises(kraftsim.ScenarioError, match="expected at most 32750 on a Kafka engine, got 90000"):
         kraftsim.run("mistake_request_too_large", engine="kafka")
