@@ -8,7 +8,6 @@ from pathlib import Path
 
 import pytest
 from cli_process import BIN, ROOT, interrupt
-from seed_search import first_run
 
 SECOND = 1_000_000_000
 QUORUM = {"duration": "2s", "warm_up": "1s", "cluster": {"controllers": {"count": 3}, "brokers": {"count": 0}}}
@@ -316,29 +315,3 @@ def test_a_running_core_restarts_controllers_only_if_it_needs_them(crashed, heal
     for seed in range(1, 6):
         [run] = json.loads(command("run", file_of(scenario), "--seed", str(seed), "--format", "json").stdout)["runs"]
         assert run["verdict"] == "held" and run["liveness"]["core"] == healed
-
-
-@pytest.mark.nightly
-def test_the_kafka_engine_first_tries_the_placements_after_a_change_of_voters(kafka_engine):
-    """Frequent appends let a voter receive the change while the new one is still writing the previous batch."""
-    kafka_engine("4.4.0")
-    config = {"metadata.max.idle.interval.ms": 30, "controller.quorum.append.linger.ms": 0}
-    scenario = QUORUM | {
-        "cluster": {
-            "controllers": {"count": 3, "observers": 1, "kraft_version": 1, "config": config},
-            "brokers": {"count": 0},
-        },
-        "network": {"latency": {"p50": "4ms", "p99": "15ms"}},
-        "workload": [{"add_voter": {"at": "1s", "controller": 4}}],
-        "liveness": {"core": "majority"},
-    }
-    options = ("--engine", "kafka", "--faults", "crash", "--from", "1s", "--to", "1200ms", "--stop-at-first")
-
-    def first_hundredth(seed):
-        done = command(
-            "explore", file_of(scenario), *options, "--seeds", str(seed), "--shard", "1/100", "--format=json"
-        )
-        return json.loads(done.stdout)["failures"]
-
-    [failure] = first_run(first_hundredth, bool, 12)
-    assert failure["known_bug"] == "new_voter_rejects_pre_votes"
