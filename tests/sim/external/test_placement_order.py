@@ -31,7 +31,7 @@ def test_the_placements_after_a_change_of_voters_come_first(kafka_engine, tmp_pa
     options = ("--engine", "kafka", "--faults", "crash", "--from", "1s", "--to", "1200ms", "--stop-at-first")
 
     def first_placements(seed):
-        shard = ("--seeds", str(seed), "--shard", "1/300", "--jobs", "1", "--out", tmp_path, "--format", "json")
+        shard = ("--seeds", str(seed), "--shard", "1/100", "--jobs", "1", "--out", tmp_path, "--format", "json")
         done = kraftsim("explore", scenario, *options, *shard)
         assert done.stdout, done.stderr
         return json.loads(done.stdout)["failures"]
