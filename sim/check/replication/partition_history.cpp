@@ -12,6 +12,11 @@ namespace {
 
 Finding finding(const Card& card, std::string detail) { return {.card = &card, .detail = std::move(detail)}; }
 
+bool has_batch(const std::deque<kraft_host::StoredBatch>& log, const kraft_host::StoredBatch& batch) {
+  const auto found = std::ranges::lower_bound(log, batch.base, {}, &kraft_host::StoredBatch::base);
+  return found != log.end() && *found == batch;
+}
+
 }  // namespace
 }  // namespace partition_history
 
@@ -144,13 +149,24 @@ const StoredBatch* PartitionHistory::first_missing(Replica& replica) const {
   // A replica need not have deleted records, but its log must not end before them: it would reuse their offsets.
   const kraft::Offset deleted = std::min(start_, replica.position.end);
   const kraft::Offset from = std::max({replica.verified, replica.position.start, deleted});
-  for (auto batch = std::ranges::upper_bound(committed_, from, {}, &StoredBatch::end); batch != committed_.end();
-       ++batch) {
-    const auto own = std::ranges::lower_bound(replica.batches, batch->base, {}, &StoredBatch::base);
-    if (own == replica.batches.end() || *own != *batch) return &*batch;
-    replica.verified = batch->end;
+  for (const StoredBatch& batch : committed_from(from)) {
+    if (!partition_history::has_batch(replica.batches, batch)) return &batch;
+    replica.verified = batch.end;
   }
   return nullptr;
+}
+
+std::span<const StoredBatch> PartitionHistory::committed_from(kraft::Offset offset) const {
+  return {std::ranges::upper_bound(committed_, offset, {}, &StoredBatch::end), committed_.end()};
+}
+
+/// A leader has no epochs of deleted records, so it lets a follower keep whatever it has at their offsets.
+bool PartitionHistory::has_other_deleted_records(const Replica& replica) const {
+  for (const StoredBatch& batch : committed_from(replica.position.start)) {
+    if (batch.base >= start_) break;
+    if (!partition_history::has_batch(replica.batches, batch)) return true;
+  }
+  return false;
 }
 
 std::optional<Finding> PartitionHistory::check_agreement(kraft::NodeId broker, Replica& replica) const {
@@ -191,6 +207,7 @@ std::optional<Finding> PartitionHistory::lead(kraft::NodeId broker, const Broker
     for (auto& [id, each] : replicas_) each.verified = kraft::Offset(0);
   }
   if (auto violation = check_agreement(broker, replica)) return violation;
+  if (has_other_deleted_records(replica)) returned_until_ = std::max(returned_until_, start_);
   start_ = std::max(start_, position.start);
   auto batch = std::ranges::upper_bound(replica.batches, high_watermark_, {}, &StoredBatch::end);
   for (; batch != replica.batches.end() && batch->end <= position.high_watermark; ++batch) committed_.push_back(*batch);

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -61,7 +62,7 @@ class PartitionHistory {
   void replay(const kraft::records::PartitionChangeRecord& record);
   void clear_elr();
 
-  /// Whether a crash has brought deleted records back.
+  /// Whether a crash or an election has brought deleted offsets back.
   [[nodiscard]] bool has_returned_records() const { return returned_until_ > kraft::Offset(0); }
 
   /// `update` concerns one of its replicas or a whole broker.
@@ -86,6 +87,10 @@ class PartitionHistory {
   [[nodiscard]] Broken dropped_records(const kraft_host::ReplicaUpdate& update, const Replica& before) const;
   /// The first committed batch that the replica lacks.
   [[nodiscard]] const kraft_host::StoredBatch* first_missing(Replica& replica) const;
+  /// The committed batches that end after `offset`.
+  [[nodiscard]] std::span<const kraft_host::StoredBatch> committed_from(kraft::Offset offset) const;
+  /// Whether it differs from the committed records at offsets that a leader has deleted.
+  [[nodiscard]] bool has_other_deleted_records(const Replica& replica) const;
   [[nodiscard]] std::optional<Finding> check_agreement(kraft::NodeId broker, Replica& replica) const;
   [[nodiscard]] std::optional<Finding> lead(kraft::NodeId broker, const BrokerConditions& brokers);
   /// The known bug for which the replica can lack this committed batch.
@@ -115,7 +120,7 @@ class PartitionHistory {
   kraft::Offset high_watermark_{0};
   kraft::LeaderEpoch first_epoch_{0};  // in which `committed_` applies
   kraft::Offset deletable_{0};
-  kraft::Offset returned_until_{0};  // a replica has had deleted records before this offset again after a crash
+  kraft::Offset returned_until_{0};  // deleted offsets before this one have been readable again
   std::optional<kraft::Offset> recovery_target_;
 };
 

@@ -196,6 +196,22 @@ TEST_CASE("the log of a member of the ISR does not end among deleted records") {
   CHECK(partition.log(kB, "", 0) == "InSyncReplicasAreComplete");
 }
 
+TEST_CASE("a log that ends among deleted records is a known bug only if the leader has other records there") {
+  for (const bool has_diverged : {false, true}) {
+    Partition partition;
+    partition.change({kA}, {});
+    ReplicaUpdate deletion = partition.update(kA, "ab", 2, Kind::kChanged);
+    deletion.kept = deletion.deletable = deletion.position.start = Offset(2);
+    deletion.appended.clear();
+    CHECK(partition.apply(deletion).empty());
+    partition.change({kB}, {});
+    CHECK(partition.log(kB, has_diverged ? "ax" : "ab", 1).empty());
+    partition.change({kB, kA}, {});
+    CHECK(partition.log(kA, "a", 1) == "InSyncReplicasAreComplete");
+    CHECK((partition.found.value_or(Finding()).signature == KnownBugId::kDeletedRecordsReturn) == has_diverged);
+  }
+}
+
 TEST_CASE("a partition has recovered when every replica knows that the leader's log is committed") {
   Partition partition;
   CHECK(partition.history.pending_recovery({kA, kB}));
