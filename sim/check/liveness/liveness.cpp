@@ -134,11 +134,18 @@ bool was_unregistered(const KraftCluster& cluster, const Host& broker, const Hos
          leader.controller()->committed_image()->brokers.find(broker.id) == nullptr;
 }
 
-/// Only one process of a broker runs at a time, so a later registration of another one is that of a former process.
-bool was_replaced(const Host& broker, const Host& leader) {
+std::optional<KnownBugId> why_unserved(const Host& broker, const Host& leader) {
+  // RaftControllerNodeProvider looks for the leader's address only among the voters. If such a leader has another
+  // cause than this bug, RemovedLeaderResigns has ended the run before.
+  if (broker.spec->engine != cluster::Engine::kNative && !broker.replica()->voters().contains(leader.id) &&
+      !leader.replica()->is_voter()) {
+    return KnownBugId::kRemovedLeaderKeepsLeading;
+  }
+  // Only one process of a broker runs at a time, so a later registration of another one is that of a former process.
   const auto epoch = broker.broker()->broker_epoch();
   const auto* const registered = leader.controller()->committed_image()->brokers.find(broker.id);
-  return epoch && registered != nullptr && registered->epoch > *epoch;
+  const bool was_replaced = epoch && registered != nullptr && registered->epoch > *epoch;
+  return was_replaced ? std::optional(KnownBugId::kLateRegistrationLocksOut) : std::nullopt;
 }
 
 /// `committed` is the image of the active controller.
@@ -230,7 +237,7 @@ std::string Liveness::excuse(const std::vector<Candidate>& now) const {
 }
 
 std::optional<KnownBugId> Liveness::signature(std::vector<Candidate> now, const KnownBugDetector& known_bugs) const {
-  if (is_registration_replaced_) return KnownBugId::kLateRegistrationLocksOut;
+  if (unserved_by_) return unserved_by_;
   if (missing_.invariant != kLeaderElected.name) return std::nullopt;
   if (is_two_voter_deadlock(now)) return KnownBugId::kTwoVoterDeadlock;
   for (std::size_t i = 0; i < now.size(); ++i) now[i].sound = now[i].sound && !known_bugs.cannot_start(i);
@@ -249,7 +256,7 @@ Broken Liveness::lag_of(const kraft_host::HostedReplica& replica, NodeId leader)
 }
 
 bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
-  is_registration_replaced_ = false;
+  unserved_by_.reset();
   const Host* leader = newest_leader(cluster, core_);
   if (leader == nullptr) return lacks(kLeaderElected, "the quorum has no leader");
   const kraft_host::HostedReplica& led = *leader->replica();
@@ -294,7 +301,7 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
       // A metadata.version that its release lacks can commit after the core was chosen.
       if (!broker->broker_epoch() && cluster.refuses_to_start(host)) continue;
       if (was_unregistered(cluster, host, *leader)) continue;
-      is_registration_replaced_ = was_replaced(host, *leader);
+      unserved_by_ = why_unserved(host, *leader);
       const std::string name = cluster::name(host.id, cluster.spec().naming());
       return lacks(kBrokersServed, name + " is " + line(*broker) + (broker->is_fenced() ? " and fenced" : ""));
     }

@@ -70,7 +70,7 @@ class Liveness {
   Epoch epoch_{-1};                // of the leader at the last look
   std::optional<Offset> target_;   // what it had committed when it was first seen to commit: others must have it too
   Violation missing_;
-  bool is_registration_replaced_ = false;  // that of the broker that `missing_` names
+  std::optional<KnownBugId> unserved_by_;  // the signature of the broker that `missing_` names
 };
 
 }  // namespace kraftsim::check

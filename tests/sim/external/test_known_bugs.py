@@ -285,6 +285,23 @@ def test_the_liveness_check_ends_although_a_node_halts_at_every_start(kafka_engi
 
 
 @pytest.mark.nightly
+def test_a_broker_cannot_register_with_a_removed_leader(kafka_engine: Any) -> None:
+    kafka_engine("4.4.0")
+    bug = "removed_leader_keeps_leading"
+    changes = {
+        "/engine": "kafka",
+        "/cluster/brokers/count": 1,
+        "/cluster/nodes/broker:1": {"engine": "kafka"},
+        "/faults/-": {"at": "5s", "crash": {"node": "broker:1", "unsynced": "kept", "restart_after": "1s"}},
+        "/liveness": {"core": "all", "bound": "20s"},
+    }
+    scenario = load(ROOT / f"scenarios/{scenario_of(bug)}.json").with_(changes | {"/kafka": "4.4.0"})
+    result = first_run(lambda seed: simulate(scenario, seed), lambda each: occurrences(bug, each), 10)
+    assert not result.passed
+    assert re.match(rf".*broker 1 is .* and fenced.*\(known Kafka bug {bug}\)$", result.detail)
+
+
+@pytest.mark.nightly
 def test_a_halt_is_reported_with_its_exception(kafka_engine: Any) -> None:
     kafka_engine("4.4.0")
     result = first_hit("removed_voter_ack_halts", "4.4.0")

@@ -1,6 +1,10 @@
 // Leaves a quorum with a leader that is not a voter. Its removal commits after the request has timed out.
+// A broker that starts afterwards finds no controller.
+import static java.util.Collections.nCopies;
+
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
@@ -8,13 +12,30 @@ import org.apache.kafka.clients.admin.Admin;
 
 public final class RemovedLeaderKeepsLeading {
   private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30); // longer than the pause
+  private static final int BROKER = 4;
+  private static final String REGISTERED = "Successfully registered broker";
 
   public static void main(String[] arguments) {
-    Experiment.run(arguments, directory -> {
-      OptionalInt leader = removeLeaderSlowly(new LocalQuorum(directory, 3, List.of(1, 2, 3)));
-      if (leader.isEmpty()) return Experiment.notReproduced("the removed leader resigns");
-      return Experiment.reproduced("controller " + leader.getAsInt() + " leads although it is not a voter");
-    });
+    Experiment.run(arguments, RemovedLeaderKeepsLeading::run);
+  }
+
+  private static Experiment.Outcome run(Path directory) throws Exception {
+    List<LocalQuorum.Role> roles = new ArrayList<>(nCopies(3, LocalQuorum.Role.CONTROLLER));
+    roles.add(LocalQuorum.Role.BROKER);
+    LocalQuorum quorum = new LocalQuorum(directory, roles, List.of(1, 2, 3));
+    quorum.configure("initial.broker.registration.timeout.ms", Duration.ofHours(1).toMillis(), BROKER);
+    OptionalInt leader = removeLeaderSlowly(quorum);
+    if (leader.isEmpty()) return Experiment.notReproduced("the removed leader resigns");
+
+    Experiment.step("Start broker %d", BROKER);
+    quorum.start(BROKER);
+    boolean registers = quorum.logsWithin(Duration.ofSeconds(60), BROKER, REGISTERED);
+    Experiment.observe(registers ? "it registers" : "it does not register within 60 s");
+
+    Experiment.step("Workaround: stop the removed leader");
+    quorum.stop(leader.getAsInt());
+    Experiment.require(quorum.logsWithin(FETCH_TIMEOUT.multipliedBy(3), BROKER, REGISTERED), "it does not register");
+    return Experiment.reproduced("controller " + leader.getAsInt() + " leads although it is not a voter");
   }
 
   /** Returns the removed leader if it still leads. */
