@@ -35,6 +35,7 @@ final class ObservedReplica {
   private long kafkasHighWatermark;
   private long highWatermark; // the same, but for the known bug that lowers it
   private long committedEnd;
+  private int committedTruncations;
   private long leaderStart;
   private long leaderHighWatermark;
   private long ignoredHighWatermark = -1;
@@ -65,6 +66,11 @@ final class ObservedReplica {
   /** The highest high watermark since the last truncation. A follower's high watermark can fall without one. */
   long committedEnd() {
     return Math.max(committedEnd, log.highWatermark());
+  }
+
+  /** How often committed records were truncated. The simulator's invariants decide whether Kafka permits that. */
+  int committedTruncations() {
+    return committedTruncations;
   }
 
   Collection<Integer> isr() {
@@ -110,6 +116,7 @@ final class ObservedReplica {
     epoch = partition.getLeaderEpoch();
     if (exists) readHighWatermark();
     reportedIgnored = ignoredHighWatermark;
+    if (kept < committedEnd) committedTruncations++;
     committedEnd = Math.max(Math.min(committedEnd, kept), highWatermark);
     Collection<ObservedLog.Stored> added = exists ? stored.from(kept) : List.of();
     int[] replicas = exists ? parts.registration(log.topicPartition()).replicas : new int[0];

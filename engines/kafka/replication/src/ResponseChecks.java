@@ -47,8 +47,11 @@ final class ResponseChecks {
       ObservedReplica replica = replicas.get(id);
       if (replica == null) return;
       Consumer<Object> check = expectFor(request, asked, replica);
+      int truncations = replica.committedTruncations();
       checks.put(id, result -> {
-        if (replicas.get(id) == replica && (Short) Reflection.call(result, "errorCode") == 0) check.accept(result);
+        // A response waits for all its partitions, so an unclean election can undo a part that has succeeded.
+        boolean isSameLog = replicas.get(id) == replica && replica.committedTruncations() == truncations;
+        if (isSameLog && (Short) Reflection.call(result, "errorCode") == 0) check.accept(result);
       });
     });
     return response -> {
