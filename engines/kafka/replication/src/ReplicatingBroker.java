@@ -193,7 +193,7 @@ public final class ReplicatingBroker implements Replication {
   @Override
   public void shutDown() {
     step(() -> {
-      fetchers.forEach(Fetcher::initiateShutdown);
+      fetchers.forEach(Fetcher::kill); // a later change of a log would not be observed
       parts.replicas.checkpointHighWatermarks();
       Reflection.call(parts.logs, "shutdown", parts.brokerEpoch());
     });
