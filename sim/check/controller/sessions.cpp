@@ -82,6 +82,7 @@ std::optional<Finding> BrokerSessions::check_silent(const kraft_host::Controller
     if (broker.fenced) continue;
     const kraft::Time contact = contacts_[id].latest;
     if (contact >= step.now - timeout_) continue;
+    if (const std::pair silence(id, contact); std::exchange(silence_, silence) != silence) fencing_.reset();
     if (!fencing_.observe(step.now, period, step.wake_at)) return std::nullopt;
     fencing_.reset();
     // Kafka 3.9 schedules its fencing task only when it handles a heartbeat.

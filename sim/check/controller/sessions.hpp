@@ -4,6 +4,7 @@
 
 #include <boost/container/flat_map.hpp>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "core/node/config.hpp"
@@ -56,6 +57,7 @@ class BrokerSessions {
   boost::container::flat_map<kraft::NodeId, Contact> contacts_;
   std::vector<kraft::NodeId> leaving_;  // whose heartbeats may get them fenced when the controller next runs
   kraft::Time next_scan_{};
+  std::pair<kraft::NodeId, kraft::Time> silence_;  // the broker that `fencing_` waits for, and its last contact
   Overdue fencing_;
   bool has_had_contact_ = false;  // with any broker
 };

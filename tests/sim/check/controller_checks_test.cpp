@@ -109,6 +109,18 @@ TEST_CASE("SessionsExpire needs a silent broker and a controller that has been i
   CHECK_FALSE(first_violation(false, 30s));  // the controller was paused
 }
 
+TEST_CASE("SessionsExpire does not add up the silences of different brokers") {
+  const ImageRef image = fixtures::cluster(2);
+  BrokerSessions sessions({}, step_at(0s, image, image));
+  const Body first = heartbeat_of(*image, kFirst);
+  const Body second = heartbeat_of(*image, kSecond);
+  CHECK_FALSE(sessions.check(step_at(1s, image, image), &first, nullptr));
+  CHECK_FALSE(sessions.check(step_at(9500ms, image, image), nullptr, nullptr));  // only the second has expired
+  CHECK_FALSE(sessions.check(step_at(9600ms, image, image), &second, nullptr));
+  CHECK_FALSE(sessions.check(step_at(10700ms, image, image), nullptr, nullptr));  // only the first has expired
+  CHECK(name_of(sessions.check(step_at(12s, image, image), nullptr, nullptr)) == "SessionsExpire");
+}
+
 TEST_CASE("SessionsHonoured reports fencing before the session has ended") {
   const ImageRef image = fixtures::cluster(1);
   const auto fence_at = [&](kraft::Duration time) {
