@@ -123,7 +123,6 @@ void DataPlane::boot(world::World& world) {
 
 void DataPlane::started(world::World& world, NodeId node) {
   resume(world);
-  if (recovery_) world.set_listening(node, true);
   if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.replicas.start(clock_of(world, node));
     if (has_probed_) world.set_timer({node, kThread}, broker->second.wake_at());

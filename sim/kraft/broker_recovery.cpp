@@ -1,7 +1,8 @@
-// The start of a KRaft broker under the recovery model (BrokerServer.startup). The broker loads its logs as soon as it
+// The start of a KRaft broker (BrokerServer.startup). Under the recovery model, the broker loads its logs as soon as it
 // has read the metadata log, whether or not it is registered, and asks to stay fenced until that is done.
 #include "sim/data/recovery_step.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
+#include "sim/kraft/replication/kafka_replicas.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -20,6 +21,14 @@ cluster::StartupPhase KraftCluster::startup_phase(NodeId node) const {
     case BrokerState::kShuttingDown: return StartupPhase::kStopping;
   }
   return host.process.logs == Host::Logs::kLoading ? StartupPhase::kLoadingLogs : StartupPhase::kStarting;
+}
+
+/// Until a broker is first unfenced, connections to it are refused.
+void KraftCluster::open_listeners(const Host& host) {
+  if (host.broker() == nullptr || host.beside_zookeeper || !runs(host)) return;
+  if (host.replicas && !host.replicas->open()) return;
+  world_->set_listening(host.id, true);
+  if (host.replicas) data_->wake(*world_, host.id);
 }
 
 void KraftCluster::continue_startup(Host& host) {

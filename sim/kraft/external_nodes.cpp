@@ -75,10 +75,7 @@ std::shared_ptr<kraft::node::Lifecycle> KraftCluster::start_external_broker(Host
   host.process.raft.emplace(external::start_raft_client(engine_.shared(), start, host.disk.contents(), now));
   if (host.spec->engine != cluster::Engine::kKafka) return nullptr;
   if (!external::runs_server_classes(external::full_release(host.spec->release))) return nullptr;
-  if (host.replicas) {
-    world_->set_listening(host.id, false);
-    host.replicas->start(now, *host.spec);
-  }
+  if (host.replicas) host.replicas->start(now, *host.spec);
   const auto applied = [&host] { return host.image()->last_offset(); };
   return external::attach_lifecycle(engine_.shared(), host.id, config, host.clean_shutdown, applied, now);
 }

@@ -338,6 +338,7 @@ void KraftCluster::start_process(Host& host) {
       lifecycle = start_external_broker(host, config, raft_seed);
     }
     if (!host.beside_zookeeper) {
+      world_->set_listening(host.id, false);
       data_->configure(host.id, host.spec->config);
       if (data_->must_load_logs(*world_, host.id, host.spec->config)) {
         host.process.logs = Host::Logs::kUnloaded;

@@ -239,7 +239,6 @@ class KraftCluster final : public cluster::ControlPlane {
 
   // ---- Kafka's replication code (replication/replicating_brokers.cpp) ----
   void attach_kafka_replicas();
-  void open_listeners(const Host& host);
   /// False if that has halted the process.
   [[nodiscard]] bool close_kafka_replicas(Host& host);
   void settle_kafka_replicas();
@@ -282,7 +281,8 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] bool refuses(Host& host, const kraft::raft::Message& request);
   [[gnu::noinline]] void fit_to_receiver(kraft::raft::Message& message);
 
-  // ---- the recovery model (broker_recovery.cpp) ----
+  // ---- a broker's start, and the recovery model (broker_recovery.cpp) ----
+  void open_listeners(const Host& host);
   void continue_startup(Host& host);
   void follow_unregistered(Host& host);
   void advance_recovery();

@@ -359,7 +359,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
     settle_data();
   }
   if (host.process.logs != Host::Logs::kInUse) continue_startup(host);
-  if (host.replicas) open_listeners(host);
+  open_listeners(host);
   if (host.broker() == nullptr || host.process.stopping ||
       host.broker()->state() != node::BrokerState::kShuttingDown) {
     return;

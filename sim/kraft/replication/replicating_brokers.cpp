@@ -1,5 +1,4 @@
 // The parts of KraftCluster for brokers that replicate with Kafka's code, and for requests from Kafka's schemas.
-// As in BrokerServer, a broker opens its listeners when it is first unfenced.
 #include <algorithm>
 #include <iterator>
 
@@ -17,12 +16,6 @@ void KraftCluster::attach_kafka_replicas() {
     host.replicas = std::make_shared<KafkaReplicas>(engine_.shared(), host.id, in_use_.names(), spec_->workload);
     data_->attach(host.id, host.replicas);
   }
-}
-
-void KraftCluster::open_listeners(const Host& host) {
-  if (!runs(host) || !host.replicas->open()) return;
-  world_->set_listening(host.id, true);
-  data_->wake(*world_, host.id);
 }
 
 bool KraftCluster::close_kafka_replicas(Host& host) {

@@ -133,6 +133,16 @@ def test_a_restarted_follower_fetches_before_it_can_register(engine, seed):
     assert seconds(result, "acks_all") == pytest.approx(downtime / 1000, abs=0.4)
 
 
+@pytest.mark.parametrize("seed", [1, 2])
+def test_a_restarted_broker_refuses_connections_until_it_is_unfenced(engine, seed):
+    """A producer that had connected would wait for the paused broker until its request times out."""
+    downtime = random.Random(seed).randint(200, 800)
+    faults = [fault(2, "crash", 1, restart_after=f"{downtime}ms"), fault(4.5, "pause", 1, **{"for": "8s"})]
+    result = result_of(cluster("1:2", faults, session_ms=4000), engine, seed)
+    assert any("cannot register" in entry["text"] for entry in result["story"])
+    assert 4 < seconds(result, "writing") < 6
+
+
 def test_a_leader_does_not_wait_for_a_restarted_follower_that_has_not_fetched(engine):
     cut = {"at": "5s", "partition": {"links": [["broker:1", "broker:2"]], "for": "7s"}}
     result = result_of(cluster("1:2", [fault(2, "crash", 2, restart_after="4s"), cut]), engine)

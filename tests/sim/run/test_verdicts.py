@@ -90,8 +90,8 @@ def test_each_wave_of_an_outage_has_its_own_count_and_duration():
 
 def test_topics_created_during_an_outage_count_in_its_total():
     faults = [
-        {"at": "5s", "crash": {"node": "*", "restart_after": "5s"}},
-        {"at": "6s", "bad_link": {"from": "brokers", "to": "coordinators", "unreachable": True, "for": "12s"}},
+        {"at": "5s", "crash": {"node": "broker:1", "restart_after": "40s"}},
+        {"at": "20s", "crash": {"node": ["broker:2", "broker:3"], "restart_after": "5s"}},
     ]
     scenario = small_cluster(faults) | {"workload": [{"create_topics": {"every": "1s"}}]}
     runs = [entries(run(scenario, "--seed", str(seed)), "partitions_unserved") for seed in range(1, 9)]
