@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/help.hpp"
@@ -179,18 +180,18 @@ int dispatch(const std::vector<std::string>& arguments) {
     replace_stale_junit(arguments);
     return perform(arguments);
   } catch (const OutputError& error) {
-    std::cerr << fmt::format("kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kOutputError;
   } catch (const UsageError& error) {
-    std::cerr << fmt::format("kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kUsage;
   } catch (const scenario::ScenarioError& error) {
-    std::cerr << fmt::format("{}\n", error.what());
+    print_diagnostic("{}\n", error.what());
     return kBadScenario;
   } catch (const external::EngineError& error) {
     return report_engine_error(error);
   } catch (const std::exception& error) {
-    std::cerr << fmt::format("kraftsim: internal error: {}\n", error.what());
+    print_diagnostic("kraftsim: internal error: {}\n", error.what());
     return kInternalError;
   }
 }

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/experiment/frame.hpp"
@@ -284,7 +285,7 @@ std::optional<OutputFile> output(const Arguments& arguments, const char* option,
 
 void announce(const Arguments& arguments, const std::string& text) {
   if (flag(arguments, "quiet")) return;
-  std::fprintf(stderr, "%s\n", text.c_str());
+  print_diagnostic("{}\n", text);
 }
 
 void warn(const Arguments& arguments, const scenario::Scenario& scenario) { warn(arguments, std::vector{&scenario}); }

@@ -10,6 +10,7 @@
 
 #include "sim/check/known_bugs.hpp"
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/external/machine/installation.hpp"
@@ -192,8 +193,8 @@ void prepare_releases(const Arguments& arguments, const std::vector<std::string>
     watch_for_interrupt();
     external::prepare(releases, [&](const std::string& step) { announce(arguments, step); });
   } else if (external::custom_program()) {
-    fmt::print(stderr, "kraftsim: warning: {} is not used, because every node is native; add --engine kafka-raft\n",
-               external::kCommandVariable);
+    print_diagnostic("kraftsim: warning: {} is not used, because every node is native; add --engine kafka-raft\n",
+                     external::kCommandVariable);
   }
 }
 

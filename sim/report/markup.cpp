@@ -3,14 +3,14 @@
 
 #include <nlohmann/json.hpp>
 
+#include "sim/support/control_characters.hpp"
+
 namespace kraftsim::report {
 
 std::string printable_text(std::string_view text) {
   using nlohmann::json;
   auto result = json::parse(json(text).dump(-1, ' ', false, json::error_handler_t::replace)).get<std::string>();
-  for (char& c : result) {
-    if (static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t') c = '?';
-  }
+  result = support::replace_controls(result, '?', "\n\t");
   for (const std::string_view forbidden : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {  // U+FFFE and U+FFFF are invalid in XML
     for (auto at = result.find(forbidden); at != std::string::npos; at = result.find(forbidden, at)) {
       result.replace(at, forbidden.size(), "?");

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
@@ -181,9 +182,9 @@ int run_verb(const Arguments& arguments) {
   try {
     return assess_and_report(arguments);
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
   } catch (const assess::NotAssessable& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
   }
   return kBadScenario;
 }

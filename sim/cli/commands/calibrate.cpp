@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/log_file.hpp"
@@ -66,20 +67,22 @@ int calibrate_main(const Arguments& arguments) {
   try {
     calibrated = tools::calibrate(options);
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   } catch (const tools::BadRequest& error) {
     throw UsageError(error.what());
   }
-  for (const std::string& finding : calibrated.findings) fmt::print(stderr, "{}\n", finding);
-  for (const std::string& warning : calibrated.warnings) fmt::print(stderr, "warning: {}\n", warning);
+  for (const std::string& finding : calibrated.findings) print_diagnostic("{}\n", finding);
+  for (const std::string& warning : calibrated.warnings) print_diagnostic("warning: {}\n", warning);
   if (!out) {
     print(calibrated.profile);
     return kHeld;
   }
   out->write(calibrated.profile);
-  fmt::print(stderr, "\nNext: set \"profile\": \"{}\" in a scenario. The profile must be in a \"profiles\" directory "
-                     "next to that scenario.\n", out->path().stem().string());
+  print_diagnostic(
+      "\nNext: set \"profile\": \"{}\" in a scenario. The profile must be in a \"profiles\" directory "
+      "next to that scenario.\n",
+      out->path().stem().string());
   return kHeld;
 }
 

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/scenario/built_in.hpp"
@@ -89,7 +90,7 @@ int check_main(const Arguments& arguments) {
   const auto report = [&](const scenario::Diagnostic& diagnostic) {
     const scenario::Diagnostic one = with_engine_option(diagnostic, arguments);
     if (!one.is_warning) code = kBadScenario;
-    if (!json) std::fprintf(stderr, "%s\n", line(one).c_str());
+    if (!json) print_diagnostic("{}\n", line(one));
     found.push_back(as_json(one));
   };
   for (const std::string& file : files_of(operands(arguments), report)) {

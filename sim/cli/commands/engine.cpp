@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/external/error.hpp"
@@ -49,7 +50,7 @@ void print_json(const Json& document) { print(document.dump(2, ' ', false, Json:
 void install(const Arguments& arguments, std::vector<std::string> releases, bool as_json) {
   if (releases.empty() && !flag(arguments, "coverage")) releases.emplace_back(external::kReleases.back());
   const auto progress = [&](const std::string& line) {
-    if (!flag(arguments, "quiet")) fmt::print(stderr, "{}\n", line);
+    if (!flag(arguments, "quiet")) print_diagnostic("{}\n", line);
   };
   Json installed = Json::array();
   for (const std::string& release : releases) {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
@@ -78,9 +79,9 @@ int run_verb(const Arguments& arguments) {
   } catch (const tools::BadRequest& error) {
     throw UsageError(error.what());
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
   } catch (const forecast::NoForecast& error) {
-    fmt::print(stderr, "kraftsim: {}: {}\n", operands(arguments).front(), error.what());
+    print_diagnostic("kraftsim: {}: {}\n", operands(arguments).front(), error.what());
   }
   return kBadScenario;
 }

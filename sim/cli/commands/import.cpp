@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/ops/import/deployment_json.hpp"
 #include "sim/ops/import/import_files.hpp"
@@ -31,7 +32,7 @@ int show_deployment(const Arguments& arguments) {
   try {
     print(tools::deployment_json(tools::read_cluster_files({given.begin(), given.end()}).deployment));
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
   return kHeld;
@@ -56,20 +57,20 @@ int import_main(const Arguments& arguments) {
         {given.begin(), given.end()},
         {.anonymous = flag(arguments, "anonymise"), .checkpoint = to_file ? checkpoint.filename().string() : ""});
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
   OutputFiles files;
   if (to_file) tools::add_imported_files(files, imported, path, "--out");
-  fmt::print(stderr, "{}", imported.report);
-  for (const tools::Problem& problem : imported.problems) fmt::print(stderr, "\n{}", tools::text(problem));
+  print_diagnostic("{}", imported.report);
+  for (const tools::Problem& problem : imported.problems) print_diagnostic("\n{}", tools::text(problem));
   if (!to_file) {
     print(imported.scenario);
     return kHeld;
   }
   files.back_up();
   files.write();
-  fmt::print(stderr, "\nNext:\n  kraftsim run {}\n", scenario::shell_word(path.string()));
+  print_diagnostic("\nNext:\n  kraftsim run {}\n", scenario::shell_word(path.string()));
   return kHeld;
 }
 

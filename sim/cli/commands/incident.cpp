@@ -1,6 +1,7 @@
 // `incident`: reads the logs of a real cluster, prints their timeline and the inferred faults, and can replay them.
 #include <fmt/format.h>
 
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
@@ -86,7 +87,7 @@ int run_verb(const Arguments& arguments) {
   } catch (const tools::BadRequest& error) {
     throw UsageError(fmt::format("--{}", error.what()));
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", report::printable_text(error.what()));
+    print_diagnostic("kraftsim: {}\n", error.what());
   }
   return kBadScenario;
 }

@@ -14,12 +14,13 @@
 #include "sim/check/known_bugs.hpp"
 #include "sim/check/marker.hpp"
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/planted_bugs.hpp"
 #include "sim/cluster/faults/fault.hpp"
 #include "sim/cluster/target.hpp"
-#include "sim/measure/jmx.hpp"
 #include "sim/measure/catalogue/tables.hpp"
+#include "sim/measure/jmx.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
@@ -99,7 +100,7 @@ Listing scenarios(const std::optional<std::string>& folder) {
       for (const auto each : scenario.coordination) coordination += (coordination.empty() ? "" : " ") + line(each);
       listing.rows.push_back({scenario.name, coordination, scenario.description});
     } catch (const scenario::ScenarioError& bad) {
-      std::fprintf(stderr, "%s\n", bad.what());
+      print_diagnostic("{}\n", bad.what());
       listing.complete = false;
     }
   }

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/ops/storage/metadata_shell.hpp"
 
@@ -47,14 +48,14 @@ int metadata_main(const Arguments& arguments) {
   try {
     const auto state = std::make_shared<const tools::ClusterState>(tools::read_cluster_state(given[1]));
     if (const std::string newer = state->newer_feature(); !newer.empty()) {
-      fmt::print(stderr, "note: {}; fields that it adds are not shown\n", newer);
+      print_diagnostic("note: {}; fields that it adds are not shown\n", newer);
     }
     tools::MetadataShell shell(tools::metadata_tree(state), format == "json");
     if (given.size() > 2)
       return shell.run({given.begin() + 2, given.end()}, std::cout, std::cerr) ? kHeld : kBadScenario;
     converse(shell);
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
   return kHeld;

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
@@ -66,8 +67,7 @@ void simulate(const tools::MigrationInput& input, const tools::PlanOptions& opti
                                                      .jobs = jobs(arguments),
                                                      .keep_going = keep_going,
                                                      .on_run = [&](const auto& run) { tally.add(run); }});
-  if (broken > 0)
-    fmt::print(stderr, "kraftsim: {} of {} runs did not pass and are excluded\n", broken, seeds.count());
+  if (broken > 0) print_diagnostic("kraftsim: {} of {} runs did not pass and are excluded\n", broken, seeds.count());
 }
 
 int plan_main(const Arguments& arguments) {
@@ -84,7 +84,7 @@ int plan_main(const Arguments& arguments) {
   } catch (const tools::BadRequest& error) {
     throw UsageError(error.what());
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
   const std::string format = arguments["format"].as<std::string>();
@@ -92,7 +92,7 @@ int plan_main(const Arguments& arguments) {
         : format == "markdown" ? report::migration_markdown(plan)
                                : report::migration_text(plan));
   if (interrupted()) {
-    fmt::print(stderr, "kraftsim: interrupted after {} of {} runs\n", plan.runs, seed_list(arguments).count());
+    print_diagnostic("kraftsim: interrupted after {} of {} runs\n", plan.runs, seed_list(arguments).count());
     return kInterrupted;
   }
   const bool problems = std::ranges::any_of(

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/ops/import/diagnosis.hpp"
 #include "sim/ops/quorum/quorum_report.hpp"
@@ -24,7 +25,7 @@ int quorum_main(const Arguments& arguments) {
   try {
     found = tools::diagnose({given.begin() + 1, given.end()});
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
   if (format(arguments) == Format::kJson) {
@@ -32,7 +33,7 @@ int quorum_main(const Arguments& arguments) {
   } else {
     const bool all = !flag(arguments, "status") && !flag(arguments, "replication");
     print(found.description(all || flag(arguments, "status"), all || flag(arguments, "replication")));
-    fmt::print(stderr, "{}", found.findings());
+    print_diagnostic("{}", found.findings());
   }
   if (found.has_problem()) return kViolated;
   return found.has_newer_format ? kInconclusive : kHeld;

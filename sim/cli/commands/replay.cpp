@@ -7,6 +7,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
@@ -128,7 +129,7 @@ int replay_main(const Arguments& arguments) {
       read = first_mode_of(scenario::read_file(path, options));
     } catch (const scenario::ScenarioError& error) {
       for (const scenario::Diagnostic& diagnostic : error.diagnostics()) {
-        std::fprintf(stderr, "%s\n", line(with_engine_option(diagnostic, arguments)).c_str());
+        print_diagnostic("{}\n", line(with_engine_option(diagnostic, arguments)));
       }
       all_read = false;
       files.push_back({{"path", path}, {"verdict", nullptr}, {"error", error.what()}});

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/log_file.hpp"
@@ -83,7 +84,7 @@ tools::FormatRequest request_of(const Arguments& arguments) {
 /// directory. So a disk that is full before that leaves no directory that Kafka would start on.
 void format_all(const tools::FormatPlan& plan) {
   for (const auto& [dir, what] : plan.unreadable) {
-    fmt::print(stderr, "kraftsim: {}\n", what);
+    print_diagnostic("kraftsim: {}\n", what);
     fmt::print("I/O error trying to read log directory {}. Ignoring...\n", dir);
   }
   if (plan.directories.empty()) fmt::print("All of the log directories are already formatted.\n");
@@ -114,7 +115,7 @@ int storage_main(const Arguments& arguments) {
   } catch (const tools::BadRequest& error) {
     throw UsageError(error.what());
   } catch (const tools::FileError& error) {
-    fmt::print(stderr, "kraftsim: {}\n", error.what());
+    print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
   return kHeld;

@@ -7,6 +7,7 @@
 #include "sim/cluster/keys/catalog.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/properties.hpp"
+#include "sim/support/control_characters.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::tools {
@@ -145,10 +146,6 @@ std::string printable_value(std::string_view key, std::string_view value) {
   return without_control_characters(value);
 }
 
-std::string without_control_characters(std::string_view text) {
-  std::string printable(text);
-  std::ranges::replace_if(printable, [](unsigned char c) { return c < ' ' || c == 0x7F; }, ' ');
-  return printable;
-}
+std::string without_control_characters(std::string_view text) { return support::replace_controls(text, ' '); }
 
 }  // namespace kraftsim::tools
