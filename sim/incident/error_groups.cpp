@@ -1,8 +1,9 @@
 // Only an error that is known to be a symptom can be a consequence. Any other stays unexplained during a fault too,
-// because it may be the cause.
+// because it may be the cause. A warning or a symptom matters only if it persists.
 #include "sim/incident/error_groups.hpp"
 
 #include <array>
+#include <span>
 
 namespace kraftsim::incident {
 namespace {
@@ -45,10 +46,52 @@ Periods disturbed_periods(const Findings& findings, const std::vector<Disruption
   return periods;
 }
 
+struct ClassifiedRun {
+  const ErrorRun* run = nullptr;
+  ErrorGroup::Status status{};
+};
+
+/// Consecutive runs of one template on one node.
+using Episode = std::span<ClassifiedRun* const>;
+
+/// A few ERROR lines are tolerated only if they are known symptoms.
+bool is_isolated(const ErrorTemplate& error, Episode episode) {
+  constexpr std::int64_t kFewLines = 4;
+  constexpr Millis kBrief = 10 * kSecond;
+  const bool is_error = error.level >= Level::kError;
+  if (error.kind >= ErrorKind::kSerious || (is_error && error.kind != ErrorKind::kSymptom)) return false;
+  std::int64_t lines = 0;
+  for (const ClassifiedRun* const each : episode) lines += each->run->count;
+  return lines <= kFewLines || (!is_error && episode.back()->run->to - episode.front()->run->from < kBrief);
+}
+
+/// An episode of warnings ends with a quiet period. The errors of a template form one episode, however sparse.
+void mark_isolated(const Logs& logs, std::vector<ClassifiedRun>& runs) {
+  constexpr Millis kQuietPeriod = 2 * kMinute;
+  std::map<std::pair<std::uint32_t, Node>, std::vector<ClassifiedRun*>> unexplained;
+  for (ClassifiedRun& each : runs) {
+    if (each.status == ErrorGroup::Status::kUnexplained)
+      unexplained[{each.run->template_index, each.run->node}].push_back(&each);
+  }
+  for (const auto& [key, own] : unexplained) {
+    const ErrorTemplate& error = logs.error_templates[key.first];
+    const auto is_gap = [&](const ClassifiedRun* earlier, const ClassifiedRun* later) {
+      return error.level < Level::kError && later->run->from > earlier->run->to + kQuietPeriod;
+    };
+    for (auto first = own.begin(); first != own.end();) {
+      const auto last = std::adjacent_find(first, own.end(), is_gap);
+      const Episode episode(first, last == own.end() ? last : last + 1);
+      first += std::ssize(episode);
+      if (!is_isolated(error, episode)) continue;
+      for (ClassifiedRun* const each : episode) each->status = ErrorGroup::Status::kIsolated;
+    }
+  }
+}
+
 }  // namespace
 
 std::string line(ErrorGroup::Status status) {
-  constexpr std::array kNames{"unexplained", "exit", "consequence", "harmless"};
+  constexpr std::array kNames{"unexplained", "exit", "consequence", "isolated", "harmless"};
   return kNames.at(static_cast<std::size_t>(status));
 }
 
@@ -69,17 +112,27 @@ std::vector<ErrorGroup> group_errors(const Findings& findings, const std::vector
   for (const InferredFault& fault : findings.faults) causes.insert(fault.cause);
   for (auto& [node, periods] : exits) periods.close();
 
-  std::vector<ErrorGroup> groups(logs.error_templates.size());
-  for (const ErrorRun& run : logs.errors) {
-    const ErrorKind kind = logs.error_templates[run.template_index].kind;
+  const auto status_of = [&](const ErrorRun& run) {
+    const ErrorTemplate& error = logs.error_templates[run.template_index];
+    if (error.kind == ErrorKind::kHarmless) return kHarmless;
     const bool is_of_exit = causes.contains(&run) || fatal_lines.contains(run.source) ||
-                            (kind != ErrorKind::kUnknown && exits[run.node].contains(run.from));
+                            (error.kind != ErrorKind::kUnknown && exits[run.node].contains(run.from));
+    if (is_of_exit) return kExit;
     const bool is_consequence =
-        kind == ErrorKind::kSymptom && disturbed.contains(run.from) && disturbed.contains(run.to);
-    const ErrorGroup::Status status = kind == ErrorKind::kHarmless ? kHarmless
-                                      : is_of_exit                 ? kExit
-                                      : is_consequence             ? kConsequence
-                                                                   : kUnexplained;
+        error.kind == ErrorKind::kSymptom && disturbed.contains(run.from) && disturbed.contains(run.to);
+    return is_consequence ? kConsequence : kUnexplained;
+  };
+  std::vector<ClassifiedRun> runs;
+  runs.reserve(logs.errors.size() + logs.warnings.size());
+  for (const std::deque<ErrorRun>* const logged : {&logs.errors, &logs.warnings}) {
+    for (const ErrorRun& run : *logged) runs.push_back({.run = &run, .status = status_of(run)});
+  }
+  mark_isolated(logs, runs);
+
+  std::vector<ErrorGroup> groups(logs.error_templates.size());
+  for (const auto& [each, status] : runs) {
+    const ErrorRun& run = *each;
+    if (status != kUnexplained && logs.error_templates[run.template_index].is_warning()) continue;
     ErrorGroup& group = groups[run.template_index];
     if (group.first == nullptr) group.first = &run;
     if (run.node.is_known()) group.nodes.insert(run.node);

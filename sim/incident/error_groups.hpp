@@ -17,6 +17,7 @@ struct ErrorGroup {
     kUnexplained,
     kExit,         // logged as a process failed
     kConsequence,  // of a fault, a disruption or a start
+    kIsolated,     // it is not serious, and does not persist
     kHarmless,
   };
   const ErrorRun* first = nullptr;

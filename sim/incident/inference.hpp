@@ -13,6 +13,9 @@ namespace kraftsim::incident {
 inline constexpr Millis kShortestPause = 1500;
 inline constexpr Millis kSameFault = 5 * kSecond;  // the longest gap between its symptoms
 
+/// For each node, the lines that show it as a working member of the cluster, in order of time.
+[[nodiscard]] std::map<Node, std::vector<const Event*>> find_recoveries(const Logs& logs, const Timeouts& timeouts);
+
 struct Inference {
   using Symptoms = std::vector<const Symptom*>;
 
@@ -20,6 +23,7 @@ struct Inference {
   const History& history;
   Timeouts timeouts;
   std::deque<Symptom> symptoms;
+  std::map<Node, std::vector<const Event*>> recoveries = find_recoveries(logs, timeouts);
   std::vector<InferredFault> faults{};
 
   /// By the time at which they were seen.
@@ -34,7 +38,7 @@ struct Inference {
   /// Sets the start of the fault from its symptoms, and cites the most informative ones. The node was working at
   /// `working`, if that is given, and was not at `fault.latest`.
   void set_start(InferredFault& fault, const Symptoms& found, const std::optional<Line>& working) const;
-  /// The first line in the period that shows the node as a working member of the cluster; null if there is none.
+  /// The first of its recoveries in the period; null if there is none.
   [[nodiscard]] const Event* recovery_of(Node node, Millis from, Millis to) const;
   /// A node is the more suspect the more peers it lost contact with. The one that lost its role breaks a tie.
   [[nodiscard]] std::map<Node, int> scores_of(const Symptoms& group) const;

@@ -44,17 +44,27 @@ bool Inference::blames_observer(const Symptom& symptom) {
   return scores[symptom.observer()] > scores[symptom.subject];
 }
 
-const Event* Inference::recovery_of(Node node, Millis from, Millis to) const {
-  return first_event(logs, from, to, [&](const Event& event) {
+std::map<Node, std::vector<const Event*>> find_recoveries(const Logs& logs, const Timeouts& timeouts) {
+  std::map<Node, std::vector<const Event*>> found;
+  for (const Event& event : logs.events) {
     // A voter that wins no pre-vote returns to the leader that it knew, without having heard from it.
     const auto times_out = [&](const Event& next) { return next.node == event.node && is(next, kFetchTimeout); };
     if (is(event, kFollower) &&
         first_event(logs, event.at, event.at + timeouts.fetch + kSecond / 2, times_out) != nullptr)
-      return false;
-    if (event.node == node) return is(event, kSessionEstablished, kFollower, kLeader, kFollowing, kLeading);
-    return event.peer() == node && is(event, kUnfencing, kBrokerAdded, kRegistrationAccepted, kVoteGranted,
-                                      kVoteRefused, kFollower, kHeardFrom);
-  });
+      continue;
+    if (is(event, kSessionEstablished, kFollower, kLeader, kFollowing, kLeading)) found[event.node].push_back(&event);
+    if (event.peer() != event.node &&
+        is(event, kUnfencing, kBrokerAdded, kRegistrationAccepted, kVoteGranted, kVoteRefused, kFollower, kHeardFrom))
+      found[event.peer()].push_back(&event);
+  }
+  return found;
+}
+
+const Event* Inference::recovery_of(Node node, Millis from, Millis to) const {
+  const auto own = recoveries.find(node);
+  if (own == recoveries.end()) return nullptr;
+  const auto first = std::ranges::lower_bound(own->second, from, {}, &Event::at);
+  return first != own->second.end() && (*first)->at <= to ? *first : nullptr;
 }
 
 }  // namespace kraftsim::incident

@@ -66,12 +66,29 @@ std::string_view without_package(std::string_view exception) {
   return exception.substr(name.find_last_of(".$") + 1);
 }
 
+/// Whether the word that follows `before` is a value, such as a client id or the name of a topic.
+bool precedes_value(std::string_view before) {
+  constexpr std::array<std::string_view, 10> kEndings{"=",      "User:", "topic ",  "Topic ",  "group ",
+                                                      "Group ", "user ", "client ", "member ", "path "};
+  return std::ranges::any_of(kEndings, [&](std::string_view ending) { return before.ends_with(ending); });
+}
+
+/// The length of the quoted value at the start of `text`, or 0.
+std::size_t quoted_length(std::string_view text) {
+  const bool is_quote = text.starts_with('\'') || text.starts_with('"');
+  const std::size_t end = is_quote ? text.find(text.front(), 1) : kNowhere;
+  return end == kNowhere ? 0 : end + 1;
+}
+
 void append_template(std::string_view text, std::string& key) {
   const std::size_t end = key.size() + kTemplateLength;
   while (!text.empty() && key.size() < end) {
-    const std::string_view word = text.substr(0, std::max<std::size_t>(1, leading_name(text).size()));
+    const std::size_t quoted = key.empty() || is_letter(key.back()) ? 0 : quoted_length(text);
+    const std::size_t name = leading_name(text).size();
+    const std::string_view word = text.substr(0, std::max({std::size_t{1}, quoted, name}));
     text.remove_prefix(word.size());
-    key += std::ranges::any_of(word, is_digit) ? "#" : word;
+    const bool is_value = quoted > 0 || (name > 0 && (std::ranges::any_of(word, is_digit) || precedes_value(key)));
+    key += is_value ? "#" : word;
   }
   key += '\n';
 }
@@ -118,7 +135,7 @@ void ErrorReader::add_continuation(std::string_view text) {
 }
 
 std::optional<LoggedError> ErrorReader::take() {
-  if (!std::exchange(is_open_, false) || (record_.level < Level::kError && record_.exception.empty()))
+  if (!std::exchange(is_open_, false) || (record_.level < Level::kWarn && record_.exception.empty()))
     return std::nullopt;
   LoggedError error = record_;
   if (error.exception.empty()) error.root_cause.clear();
@@ -147,13 +164,16 @@ std::uint32_t ErrorCatalog::index_of(const LoggedError& error) {
   std::string key(level_name(error.level));
   append_template(error.message, key);
   append_template(error.root_cause, key);
-  const bool is_full = templates_->size() >= kMostTemplates;
-  if (is_full && !indexes_.contains(key)) key.clear();
+  const bool is_warning = error.level == Level::kWarn && error.root_cause.empty();
+  const Level level_if_full = is_warning ? Level::kWarn : Level::kError;
+  const bool is_full = (is_warning ? warnings_ : templates_->size() - warnings_) >= kMostTemplates;
+  if (is_full && !indexes_.contains(key)) key = level_name(level_if_full);
   const auto [known, is_new] = indexes_.try_emplace(std::move(key), static_cast<std::uint32_t>(templates_->size()));
   if (!is_new) return known->second;
-  ErrorTemplate& added = templates_->emplace_back(ErrorTemplate{.level = is_full ? Level::kError : error.level});
+  warnings_ += is_warning ? 1 : 0;
+  ErrorTemplate& added = templates_->emplace_back(ErrorTemplate{.level = is_full ? level_if_full : error.level});
   if (is_full) {
-    added.message = fmt::format("(errors of more than {} templates; select a shorter period)", kMostTemplates);
+    added.message = fmt::format("(messages of more than {} templates; select a shorter period)", kMostTemplates);
     return known->second;
   }
   added.message = shown(error.message);

@@ -1,4 +1,4 @@
-// Finds the ERROR and FATAL records and the exceptions among the lines of one source, and groups them by template.
+// Finds the warnings, errors and exceptions among the lines of one source, and groups them by template.
 // It must not know which node wrote them.
 #pragma once
 
@@ -32,7 +32,7 @@ class ErrorReader {
   void begin(const LogLine& line);
   void add_continuation(std::string_view text);
   [[nodiscard]] bool is_open() const { return is_open_; }
-  /// None if the record is not an error and has no exception, or has been taken.
+  /// None if the record is below WARN and has no exception, or has been taken.
   [[nodiscard]] std::optional<LoggedError> take();
 
  private:
@@ -48,7 +48,7 @@ struct ErrorRuns {
   std::map<std::pair<std::uint32_t, Node>, std::size_t> latest{};  // by template and node
 };
 
-/// Gives equal indexes to errors that differ only in words with digits.
+/// Gives equal indexes to errors that differ only in numbers, names and quoted values.
 class ErrorCatalog {
  public:
   explicit ErrorCatalog(std::vector<ErrorTemplate>& templates) : templates_(&templates) {}
@@ -57,6 +57,7 @@ class ErrorCatalog {
  private:
   std::vector<ErrorTemplate>* templates_;
   std::map<std::string, std::uint32_t> indexes_;
+  std::size_t warnings_ = 0;  // they have their own limit, so that they cannot displace errors
 };
 
 }  // namespace kraftsim::incident

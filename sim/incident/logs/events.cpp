@@ -59,6 +59,7 @@ void put_in_order(Logs& logs) {
     from = to;
   }
   merge_errors(logs.errors);
+  merge_errors(logs.warnings);
   logs.from = std::numeric_limits<Millis>::max();
   logs.to = 0;
   for (auto& [node, log] : logs.nodes) {
@@ -84,10 +85,12 @@ void shift_times(Logs& logs, const std::map<Node, Millis>& shifts) {
     }
   }
   for (Event& event : logs.events) event.at += shift_of(event.node);
-  for (ErrorRun& run : logs.errors) {
-    const Millis shift = run.from > 0 ? shift_of(run.node) : 0;
-    run.from += shift;
-    run.to += shift;
+  for (std::deque<ErrorRun>* const runs : {&logs.errors, &logs.warnings}) {
+    for (ErrorRun& run : *runs) {
+      const Millis shift = run.from > 0 ? shift_of(run.node) : 0;
+      run.from += shift;
+      run.to += shift;
+    }
   }
   put_in_order(logs);
 }

@@ -165,13 +165,16 @@ enum class ErrorKind : std::uint8_t {
   kDirectoryInUse,
 };
 
-/// The first of the ERROR and FATAL records or exceptions that differ only in numbers and identifiers.
+/// The first of the warnings, errors or exceptions that differ only in numbers and identifiers.
 struct ErrorTemplate {
   Level level{};
   ErrorKind kind = ErrorKind::kUnknown;
   std::string message{};
   std::string root_cause{};    // "IOException: No space left on device"; empty without an exception
   std::string_view meaning{};  // of a known error
+
+  /// A warning without an exception. It never explains an exit, and is reported only if it is unexplained.
+  [[nodiscard]] bool is_warning() const { return level == Level::kWarn && root_cause.empty(); }
 };
 
 /// Errors of one template that one process logged within a minute, at most a few seconds apart.
@@ -206,7 +209,8 @@ struct Logs {
   std::set<std::uint32_t> reversed_files;  // whose newest line comes first
   std::deque<Event> events;                // in order of time
   std::vector<ErrorTemplate> error_templates;
-  std::deque<ErrorRun> errors;  // in order of their start
+  std::deque<ErrorRun> errors;    // in order of their start
+  std::deque<ErrorRun> warnings;  // of servers, in the same order
   std::map<Node, NodeLog> nodes;
   keys::Values ensemble_settings;
   std::map<std::string, TopicShape, std::less<>> topics;

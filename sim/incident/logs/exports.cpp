@@ -239,7 +239,12 @@ bool is_json_document(std::string_view start) {
   const std::string_view first = trim(take_until(start, '\n'));
   constexpr std::array<std::string_view, 5> kLists{
       "\"hits\":", "\"events\":", "\"result\":", "\"results\":", "\"data\":"};
-  const auto has_list = [&](std::string_view key) { return trim(after(first, key)).starts_with('['); };
+  const auto has_list = [&](std::string_view key) {
+    for (std::string_view rest = after(first, key); !rest.empty(); rest = after(rest, key)) {
+      if (trim(rest).starts_with('[')) return true;
+    }
+    return false;
+  };
   return first == "{" || (first.starts_with('{') && std::ranges::any_of(kLists, has_list));
 }
 

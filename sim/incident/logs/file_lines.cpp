@@ -140,15 +140,17 @@ class LineSorter {
   }
 
   /// In a file that is reversed line by line, the last line of a stack trace or of a configuration follows a record.
+  /// Otherwise it precedes one.
   static bool is_reversed_by_line(const std::vector<const Kept*>& lines) {
+    int votes = 0;
     for (std::size_t i = 0; i < lines.size(); ++i) {
       const std::string_view text = trim(lines[i]->text);
       const bool is_last = text.starts_with("at ") || text.starts_with("... ") || text.starts_with('(');
-      if (is_last && !lines[i]->line.stamp &&
-          (i == 0 || (lines[i - 1]->line.stamp && lines[i - 1]->line.number != lines[i]->line.number)))
-        return true;
+      if (!is_last || lines[i]->line.stamp) continue;
+      if (i == 0 || (lines[i - 1]->line.stamp && lines[i - 1]->line.number != lines[i]->line.number)) ++votes;
+      if (i + 1 == lines.size() || lines[i + 1]->line.stamp) --votes;
     }
-    return false;
+    return votes > 0;
   }
 
   void sort(std::vector<const Kept*>& lines) const {

@@ -25,6 +25,8 @@ bool has_level(std::string_view text) { return find_level(text).first != Level::
 Level level_named(std::string_view name) {
   std::string capitals(name.substr(0, kLongestHeader));
   for (char& c : capitals) c = static_cast<char>(c & ~('a' ^ 'A'));
+  // Datadog and syslog have more levels than Log4j.
+  if (capitals == "CRITICAL" || capitals == "ALERT" || capitals == "EMERGENCY") return Level::kFatal;
   return find_level(capitals).first;
 }
 
@@ -81,14 +83,6 @@ Parts parts_of(std::string_view text) {
   return with_logger_first(text).value_or(Parts{{}, text});
 }
 
-/// A collector that ships each line of a stack trace as an entry gives it a time too.
-bool continues_record(std::string_view message) {
-  const std::string_view word = message.substr(0, message.find_first_of(": "));
-  return word.empty() || message.starts_with('\t') || message.starts_with("Caused by: ") ||
-         message.starts_with("at ") ||
-         (contains(word, ".") && is_class_name(word) && (word.ends_with("Exception") || word.ends_with("Error")));
-}
-
 std::string_view without_escapes(std::string_view line, std::string& buffer) {
   if (line.find('\x1B') == kNowhere && line.find('\xC2') == kNowhere) return line;
   buffer.clear();
@@ -116,7 +110,28 @@ std::string_view take_journal_source(std::string_view& line) {
   return start.substr(0, start.rfind('[', end));
 }
 
-/// Removes the prefixes of kubectl, Docker Compose, container runtimes and journalctl.
+/// Removes the labels that Loki's logcli prints, as in `{job="kafka", pod="kafka-0"} `, and returns the source in them.
+std::string_view take_labels(std::string_view& line) {
+  const std::size_t end = line.starts_with('{') && !line.starts_with("{\"") ? line.find("\"} ") : kNowhere;
+  if (end == kNowhere) return {};
+  std::string_view labels = line.substr(1, end);
+  line = line.substr(std::min(line.size(), line.find_first_not_of(' ', end + 2)));
+  std::string_view source;
+  int best_rank = -1;
+  while (!labels.empty()) {
+    const FieldName name = field_named({}, trim(take_until(labels, '=')));
+    consume(labels, "\"");
+    const std::string_view value = take_until(labels, '"');
+    consume(labels, ",");
+    const int rank = name.field == Field::kSource ? name.rank : name.field == Field::kFile ? 0 : -1;
+    if (rank <= best_rank) continue;
+    best_rank = rank;
+    source = value;
+  }
+  return source;
+}
+
+/// Removes the prefixes of kubectl, Docker Compose, container runtimes, logcli and journalctl.
 void take_envelope(std::string_view& line, LogLine& parsed) {
   if (line.starts_with("[pod/")) {
     parsed.source = take_until(line, ']').substr(1);
@@ -141,6 +156,7 @@ void take_envelope(std::string_view& line, LogLine& parsed) {
   line.remove_prefix(stamp->length);
   consume(line, " ");
   if (consume(line, "stdout F ") || consume(line, "stderr F ")) return;
+  if (const std::string_view label = take_labels(line); !label.empty()) parsed.source = label;
   if (const std::string_view unit = take_journal_source(line); !unit.empty()) parsed.source = unit;
 }
 
@@ -193,6 +209,13 @@ std::pair<Level, std::size_t> find_level(std::string_view text) {
   return {Level::kUnknown, 0};
 }
 
+/// A collector that ships each line of a stack trace as an entry gives it a time too.
+bool continues_record(std::string_view text) {
+  const std::string_view word = text.substr(0, text.find_first_of(": "));
+  return word.empty() || text.starts_with('\t') || text.starts_with("Caused by: ") || text.starts_with("at ") ||
+         (contains(word, ".") && is_class_name(word) && (word.ends_with("Exception") || word.ends_with("Error")));
+}
+
 std::string_view message_of(const LogLine& line) {
   const auto [level, end] = find_level(line.text.substr(0, kLongestHeader));
   const std::string_view before = line.text.substr(0, end);
@@ -218,6 +241,7 @@ void LayoutParser::add_text(std::string_view text, LogLine line, std::size_t dep
   line.text = text;
   if (const std::optional<std::string_view> prefix = take_own_time(line)) {
     if (line.source.empty()) line.source = source_in(*prefix);
+    line.is_level_assumed = false;
   } else if (stated != Level::kUnknown) {
     line.level = stated;
   } else if (!has_level(text.substr(0, 32)) || text.starts_with('\t')) {
@@ -246,15 +270,20 @@ void LayoutParser::add_row(const Row& row, LogLine line, std::size_t depth) {
   std::string_view rest = row.get(Field::kMessage);
   const std::string_view first = take_until(rest, '\n');
   LogLine record = line;
+  record.is_level_assumed = false;
   record.logger = row.get(Field::kLogger);
   if (!row.is_raw() && !continues_record(first) && !first.starts_with('{')) {
     record.level = level_named(row.get(Field::kLevel));
     // Without a level, it is a record of a structured log unless other entries are whole lines.
-    if (record.level == Level::kUnknown && !has_whole_lines_ && !has_level(first.substr(0, kLongestPrefix)))
-      record.level = Level::kInfo;
+    record.is_level_assumed =
+        record.level == Level::kUnknown && !has_whole_lines_ && !has_level(first.substr(0, kLongestPrefix));
+    if (record.is_level_assumed) record.level = Level::kInfo;
   }
   has_whole_lines_ |= first.starts_with("[20") || first.starts_with("20");
-  add_text(first, record, depth);
+  // Filebeat's component is "unknown" if the message had no prefix.
+  const bool has_context = row.has(Field::kContext) && row.get(Field::kContext) != "unknown";
+  const std::string restored = has_context ? fmt::format("[{}] {}", row.get(Field::kContext), first) : std::string();
+  add_text(has_context ? restored : first, record, depth);
   add_continuations(rest, line);
   if (row.has(Field::kExceptionClass) && !row.has(Field::kTrace))
     add_continuations(fmt::format("{}: {}", row.get(Field::kExceptionClass), row.get(Field::kExceptionMessage)), line);

@@ -28,9 +28,12 @@ struct LogLine {
   std::string_view logger{};         // may be abbreviated, or empty
   std::uint32_t number = 0;          // in its file
   Level level{};
+  bool is_level_assumed = false;  // an entry of an export that states none
 };
 using LineHandler = std::function<void(const LogLine&)>;
 
+/// Whether a line without a time has the form of a stack trace or of another indented part of a record.
+[[nodiscard]] bool continues_record(std::string_view text);
 /// The text of a record without its level, thread and logger.
 [[nodiscard]] std::string_view message_of(const LogLine& line);
 

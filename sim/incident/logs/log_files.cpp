@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <clocale>
 #include <cstdio>
 #include <memory>
 #include <set>
@@ -92,6 +93,18 @@ class Inflater {
 };
 
 /// Unpacks one file that is on disk.
+/// libarchive converts a name to the character set of the thread's locale, and drops it if that fails.
+int read_header(archive* reader, archive_entry*& entry, std::string& name) {
+  const locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  const locale_t previous = uselocale(utf8);  // without that locale, this changes nothing
+  const int status = archive_read_next_header(reader, &entry);
+  const char* const found = status == ARCHIVE_OK || status == ARCHIVE_WARN ? archive_entry_pathname(entry) : nullptr;
+  uselocale(previous);
+  if (utf8 != nullptr) freelocale(utf8);
+  name = found != nullptr ? found : "(unnamed member)";  // a number would be taken for a node id
+  return status;
+}
+
 class Unpacker {
  public:
   explicit Unpacker(const Unpacking& unpacking) : unpacking_(unpacking) {}
@@ -182,14 +195,13 @@ class Unpacker {
     std::string buffer(kFirstChunk, '\0');
     int status = archive_read_open(reader.get(), &input, nullptr, supply, nullptr);
     for (archive_entry* entry = nullptr; status >= ARCHIVE_WARN && !has_ended();) {
-      status = archive_read_next_header(reader.get(), &entry);
+      std::string member;
+      status = read_header(reader.get(), entry, member);
       if (status == ARCHIVE_EOF) return;
       if (status < ARCHIVE_WARN || archive_entry_filetype(entry) != AE_IFREG) continue;
       if (++members_ > kMostFiles)
         throw tools::FileError(fmt::format("{}: expected at most {} files in it", file.path.string(), kMostFiles));
-      const char* const name = archive_entry_pathname(entry);
-      const fs::path member = name != nullptr ? name : fmt::format("(member {})", members_);
-      const fs::path path = file.path / member.lexically_normal().relative_path();
+      const fs::path path = file.path / fs::path(member).lexically_normal().relative_path();
       la_ssize_t size = 1;
       const Chunks chunks = [&] {
         if (size > 0) size = archive_read_data(reader.get(), buffer.data(), buffer.size());

@@ -11,6 +11,7 @@
 #include "sim/incident/logs/file_lines.hpp"
 #include "sim/incident/logs/second_processes.hpp"
 #include "sim/incident/logs/source.hpp"
+#include "sim/incident/logs/unread_lines.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/ops/config/release.hpp"
 #include "sim/ops/limits.hpp"
@@ -90,8 +91,10 @@ class LogReader {
     const auto new_source = [&] { return Source(logs_, catalog_, options_.zone, options_.period); };
     std::map<std::string, Source, std::less<>> sources;
     auto current = sources.end();
+    UnreadLines unread;
     const FileSummary summary = read_lines(bytes, [&](const LogLine& line) {
       place.line = line.number;
+      unread.add(line);
       if (current == sources.end() || (current->first != line.source && (line.stamp || !line.source.empty()))) {
         current = sources.find(line.source);
         if (current == sources.end()) current = sources.emplace(line.source, new_source()).first;
@@ -109,6 +112,7 @@ class LogReader {
     const bool is_log = std::ranges::any_of(sources, has_records) || has_name_of_log(file);
     if (!is_log) return;
     if (!summary.problem.empty()) add_gap(name, summary.problem);
+    if (const std::optional<std::string> problem = unread.problem()) add_gap(name, *problem);
     if (std::ranges::none_of(sources, has_records) && std::ranges::any_of(sources, has_levels))
       add_gap(name, "its lines have levels, but no dates such as 2026-12-27 00:09:01; only its errors were read");
     for (auto& [prefix, source] : sources) close(file, prefix, std::move(source));
@@ -261,10 +265,12 @@ class LogReader {
     }
     for (ErrorRun run : std::exchange(stream.errors.runs, {})) {
       if (!run.node.is_known()) run.node = writer;
-      if (run.node.is_known()) logs_.nodes.try_emplace(run.node);
       run.is_of_other_process =
           !run.node.is_known() && !each.place.prefix.empty() && !stream.is_kafka && !stream.is_zookeeper;
-      logs_.errors.push_back(run);
+      const bool is_warning = logs_.error_templates[run.template_index].is_warning();
+      if (is_warning && run.is_of_other_process) continue;
+      if (run.node.is_known()) logs_.nodes.try_emplace(run.node);
+      (is_warning ? logs_.warnings : logs_.errors).push_back(run);
     }
     if (skipped > 0 && (stream.is_kafka || stream.is_zookeeper)) {
       add_gap(label(each), fmt::format("{} of the recognised lines name no node and were skipped. Put each node's log "

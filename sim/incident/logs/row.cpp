@@ -34,7 +34,7 @@ constexpr KnownName kFieldNames[] = {
     {"tsns", {Field::kTime, 2}}, {"instant", {Field::kTime, 2}}, {"timemillis", {Field::kTime, 2}},
     {"realtimetimestamp", {Field::kTime, 2}}, {"date", {Field::kTime, 1}}, {"timegenerated", {Field::kTime, 1}},
     {"level", {Field::kLevel, 2}}, {"loglevel", {Field::kLevel, 2}}, {"severity", {Field::kLevel, 1}},
-    {"logger", {Field::kLogger, 1}}, {"loggername", {Field::kLogger, 1}},
+    {"status", {Field::kLevel, 1}}, {"logger", {Field::kLogger, 1}}, {"loggername", {Field::kLogger, 1}},
     {"stacktrace", {Field::kTrace, 2}}, {"extendedstacktrace", {Field::kTrace, 2}}, {"exception", {Field::kTrace, 1}},
     {"thrown", {Field::kTrace, 1}}, {"throwable", {Field::kTrace, 1}},
     {"exceptionclass", {Field::kExceptionClass, 1}}, {"exceptionmessage", {Field::kExceptionMessage, 1}},
@@ -44,6 +44,20 @@ constexpr KnownName kFieldNames[] = {
     {"sourcehost", {Field::kSource, kHostRank}}, {"instance", {Field::kSource, 1}}, {"node", {Field::kSource, 1}},
     {"computer", {Field::kSource, 1}}, {"server", {Field::kSource, 1}},
     {"filepath", {Field::kFile, 2}}, {"filename", {Field::kFile, 2}}, {"source", {Field::kFile, 1}},
+};
+
+/// A name that means something else in one product, or in one enclosing object.
+struct QualifiedName {
+  std::string_view parent;  // empty: any
+  std::string_view key;
+  FieldName meaning;
+};
+constexpr QualifiedName kQualifiedNames[] = {
+    // The journal, and the log group of CloudWatch Logs Insights.
+    {"", "MESSAGE", {Field::kMessage, kRawRank}}, {"", "@log", {}},
+    // Filebeat's Kafka module: kafka.log.*
+    {"log", "component", {Field::kContext, 1}}, {"log", "class", {Field::kLogger, 1}},
+    {"trace", "class", {Field::kExceptionClass, 1}}, {"trace", "message", {Field::kExceptionMessage, 1}},
 };
 // clang-format on
 
@@ -155,10 +169,12 @@ void scan_object(std::string_view text, std::string_view parent, int depth, Row&
 }  // namespace
 
 FieldName field_named(std::string_view parent, std::string_view key) {
-  if (key == "MESSAGE") return {Field::kMessage, kRawRank};  // the journal's
   if (contains(key, ".")) parent = key.substr(0, key.rfind('.'));
   parent = last_segment(parent);
   key = last_segment(key);
+  for (const QualifiedName& each : kQualifiedNames) {
+    if (each.key == key && (each.parent.empty() || each.parent == parent)) return each.meaning;
+  }
   if (parent == "error" || parent == "thrown" || parent == "exception" || parent == "cause" || parent == "throwable") {
     if (key == "message") return {Field::kExceptionMessage, parent == "cause" ? 2 : 1};
     if (key == "name" || key == "type" || key == "className")

@@ -17,6 +17,7 @@ enum class Field : std::uint8_t {
   kTime,
   kLevel,
   kLogger,
+  kContext,  // the prefix in brackets, if a collector has removed it from the message
   kTrace,
   kExceptionClass,
   kExceptionMessage,

@@ -76,8 +76,9 @@ void Source::end_error() {
   const std::optional<LoggedError> error = error_.take();
   const bool has_time = error_place_.from > 0;
   if (!error || (has_time && (error_place_.from < period_.since || error_place_.from > period_.until))) return;
-  error_place_.template_index = catalog_->index_of(*error);
   Stream* const stream = stream_of(current_);
+  if (stream == nullptr && error->level == Level::kWarn && error->exception.empty()) return;
+  error_place_.template_index = catalog_->index_of(*error);
   (stream != nullptr ? stream->errors : other_errors).add(error_place_);
 }
 

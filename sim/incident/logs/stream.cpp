@@ -40,7 +40,7 @@ void Stream::finish() {
   if (awaits_exception_) store(*std::exchange(awaits_exception_, std::nullopt));
   release_disconnects(std::numeric_limits<Millis>::max());
   latest_.clear();
-  shrinking_.clear();
+  shrinks_.clear();
   errors.latest.clear();
 }
 
@@ -208,13 +208,7 @@ void Stream::add_match(const Match& match, const Context& context) {
     logs_->nodes[event.peer()].is_voter = logs_->has_kraft = true;
   if (!note_facts(match)) return;
 
-  if (event.type == kIsrShrinkProposed && shrinking_.size() < kMostPendingShrinks) {
-    shrinking_[std::string(match.name.substr(0, 2 * kLongestTopicName))] = now_;
-  } else if (const auto proposed = shrinking_.find(match.name);
-             event.type == kIsrExpanded && proposed != shrinking_.end()) {
-    if (now_ - proposed->second < kMinute / 2) event.type = kIsrShrunk;
-    shrinking_.erase(proposed);
-  }
+  if (is(event, kIsrShrinkProposed, kIsrExpanded)) track_isr(match, event);
 
   if (match.ids) {
     const std::vector<std::int32_t> kept = ids_in(match.kept);
@@ -232,6 +226,32 @@ void Stream::add_match(const Match& match, const Context& context) {
     if (event.type == kConnectFailed && attempt != disconnects_.rend()) disconnects_.erase(std::next(attempt).base());
     store(event);
   }
+}
+
+void Stream::track_isr(const Match& match, Event& event) {
+  const std::vector<std::int32_t> members = ids_in(match.kept);
+  const auto is_member = [&](std::int32_t id) { return std::ranges::count(members, id) > 0; };
+  const std::string_view partition = match.name.substr(0, 2 * kLongestTopicName);
+  if (event.type == kIsrShrinkProposed) {
+    if (shrinks_.size() >= kMostPendingShrinks) return;
+    Shrink& shrink = shrinks_[std::string(partition)];
+    shrink.proposed = now_;
+    for (const std::int32_t id : ids_in(match.ids.value_or(""))) {
+      if (!is_member(id)) shrink.removed.insert(id);
+    }
+    return;
+  }
+  const auto found = shrinks_.find(partition);
+  if (found == shrinks_.end()) return;
+  Shrink& shrink = found->second;
+  const std::optional<Millis> proposed = std::exchange(shrink.proposed, std::nullopt);
+  if (proposed && now_ - *proposed < kMinute / 2) event.type = kIsrShrunk;
+  for (const std::int32_t id : members) {
+    // If the first update after a proposal has the follower, the controller has rejected the proposal.
+    if (shrink.removed.erase(id) > 0 && !proposed)
+      store({.at = now_, .node = event.node, .source = source_, .peer_id = id, .type = kHeardFrom});
+  }
+  if (shrink.removed.empty()) shrinks_.erase(found);
 }
 
 bool Stream::note_facts(const Match& match) {

@@ -65,6 +65,12 @@ class Stream {
     bool had_session_timeout = false;
   };
 
+  /// Lasts from its proposal until the followers have returned.
+  struct Shrink {
+    std::optional<Millis> proposed{};  // until the next update of the ISR
+    std::set<std::int32_t> removed{};
+  };
+
   void add_activity(Millis at, Citation source);
   void track_start(const Record& record);
   void track_session(const Record& record);
@@ -75,6 +81,8 @@ class Stream {
   /// Returns whether the match is also an event.
   bool note_facts(const Match& match);
   void note_partition(const Match& match);
+  /// Tells a committed shrink from an expansion, and notes the followers that return.
+  void track_isr(const Match& match, Event& event);
   void store(const Event& event);
   void release_disconnects(Millis before);
 
@@ -91,7 +99,7 @@ class Stream {
   std::optional<Event> awaits_exception_;
   std::vector<Event> disconnects_;  // that a failed attempt to connect may yet explain
   std::map<std::pair<EventType, std::int32_t>, std::size_t> latest_;  // of events that are counted, by type and peer
-  std::map<std::string, Millis, std::less<>> shrinking_;              // partitions with a proposed ISR shrink
+  std::map<std::string, Shrink, std::less<>> shrinks_;                // by partition
 };
 
 }  // namespace kraftsim::incident

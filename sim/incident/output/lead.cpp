@@ -157,8 +157,9 @@ Lead lead(const IncidentReport& report) {
       std::set<Node> nodes;
       for (const auto& [node, log] : logs.nodes) nodes.insert(node);
       const bool has_errors = std::ranges::count(incident.errors, ErrorGroup::Status::kExit, &ErrorGroup::status) > 0;
-      return {fmt::format("No fault is evident in the logs of {}.{}", node_names(logs, nodes),
-                          has_errors ? " A second process failed to start beside it; see the errors." : "")};
+      return {fmt::format("No fault is evident in the logs of {}.{} {}", node_names(logs, nodes),
+                          has_errors ? " A second process failed to start beside it; see the errors." : "",
+                          "Servers do not log a slow network or the stalls of clients.")};
     }
     case Verdict::kInconclusive: {
       const std::string errors = unexplained_text(incident);

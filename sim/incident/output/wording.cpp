@@ -33,12 +33,12 @@ std::string disruption_text(const IncidentReport& report, const Disruption& disr
 }
 
 std::string error_heading(const IncidentReport& report, const ErrorGroup& group) {
-  constexpr std::array kStatuses{"unexplained", "logged at an exit", "a consequence", "harmless"};
+  constexpr std::array kStatuses{"unexplained", "logged at an exit", "a consequence", "isolated", "harmless"};
   const Logs& logs = report.incident.logs;
-  const Level level = logs.error_templates[group.first->template_index].level;
-  std::string text =
-      fmt::format("{}, {}: {}", level >= Level::kError ? level_name(level) : "exception",
-                  kStatuses.at(static_cast<std::size_t>(group.status)), count_text(group.count, "time", "times"));
+  const ErrorTemplate& error = logs.error_templates[group.first->template_index];
+  std::string text = fmt::format(
+      "{}, {}: {}", error.level >= Level::kError || error.is_warning() ? level_name(error.level) : "exception",
+      kStatuses.at(static_cast<std::size_t>(group.status)), count_text(group.count, "time", "times"));
   if (group.is_of_other_process) text += " in a tool or client";
   if (!group.nodes.empty()) text += " on " + node_names(logs, group.nodes);
   return group.last > group.first->from ? text + ", last at " + time_text(report, group.last) : text;

@@ -9,7 +9,7 @@ import re
 import shutil
 
 import pytest
-from incident_logs import command, conclusions, moment, nodes, read, records, rewrite, stamp, stock
+from incident_logs import RECORD, command, conclusions, moment, nodes, read, records, rewrite, stamp, stock
 
 SAMPLES = [
     "4.1.1-combined-pause-active",
@@ -126,9 +126,44 @@ def loki(rows):
     return json.dumps({"status": "success", "data": {"resultType": "streams", "result": result}})
 
 
-def elastic(rows):
+def elastic(rows, **layout):
     hits = [{"_source": {"@timestamp": t.isoformat(), "host": {"name": h}, "message": m}} for t, h, m in rows]
-    return json.dumps({"hits": {"hits": hits}}, indent=1)
+    return json.dumps({"hits": {"total": {"value": len(hits)}, "hits": hits}}, **layout)
+
+
+def logcli(rows):
+    file = "/var/log/pods/" + "x" * 160
+    return "".join(f'{t:%Y-%m-%dT%H:%M:%SZ} {{filename="{file}", pod="{h}"}} {m}\n' for t, h, m in rows)
+
+
+def datadog(rows):
+    """Its Kafka integration splits the records that have one line."""
+
+    def attributes(text):
+        parts = RECORD.fullmatch(text)
+        if not parts:
+            return {"status": "info", "message": text}
+        return {"status": parts[2].lower(), "message": parts[3], "attributes": {"logger": {"name": parts[4]}}}
+
+    data = [{"attributes": {"host": h, "timestamp": t.isoformat(), **attributes(m)}} for t, h, m in rows]
+    return json.dumps({"data": data})
+
+
+def filebeat(rows):
+    """Its Kafka module also removes the prefix that has the node id."""
+
+    def event(time, host, text):
+        first, _, trace = text.partition("\n")
+        _, level, message, logger = RECORD.fullmatch(first).groups()
+        prefix = re.fullmatch(r"\[([^]]*)\][,:.]? +(.*)", message)
+        component, message = prefix.groups() if prefix else ("unknown", message)
+        kafka = {"component": component, "class": logger}
+        if exception := re.match(r"([\w.$]+): (.*)", trace):
+            kafka["trace"] = {"class": exception[1], "message": exception[2]}
+        fields = {"host": {"name": host}, "log": {"level": level}, "kafka": {"log": kafka}}
+        return {"@timestamp": time.isoformat(), "message": message, **fields}
+
+    return "".join(json.dumps(event(*row)) + "\n" for row in rows[::-1])
 
 
 EXPORTS = {
@@ -138,7 +173,14 @@ EXPORTS = {
     ),
     "loki.json": loki,
     "with_banner.json": lambda rows: "Fetching logs...\n" + loki(rows),
-    "elastic.json": elastic,
+    "elastic.json": lambda rows: elastic(rows, indent=1),
+    "elastic_compact.json": lambda rows: elastic(rows, separators=(",", ":")),
+    "insights.csv": lambda rows: as_csv(
+        ["@timestamp", "@message", "@logStream", "@log"], [(t.isoformat(), m, h, "123:/kafka") for t, h, m in rows]
+    ),
+    "logcli.txt": logcli,
+    "datadog.json": datadog,
+    "filebeat.jsonl": filebeat,
 }
 
 
@@ -153,6 +195,33 @@ def test_exports_and_archives_give_the_clean_result(name, incidents, tmp_path):
     for form in forms:
         result = read(form)
         assert (conclusions(result), result["verdict"]) == (conclusions(clean), clean["verdict"]), form
+
+
+def test_a_zip_file_keeps_names_that_are_not_ascii(incidents, tmp_path):
+    rewrite(incidents / PAUSE, tmp_path / "logs/Störung", plain)
+    result = read(shutil.make_archive(str(tmp_path / "bundle"), "zip", tmp_path / "logs"))
+    assert "Störung/node-1/server.log" in json.dumps(result["faults"], ensure_ascii=False)
+
+
+def test_an_export_without_levels_gives_no_all_clear(incidents, tmp_path):
+    rows = [
+        (time.isoformat(), node.name, level.lower(), "\n".join([message, *more]))
+        for node in nodes(incidents / QUIET)
+        for time, level, message, _, more in records(node)
+    ]
+    (tmp_path / "with.csv").write_text(as_csv(["Date", "Host", "Status", "Content"], rows))
+    (tmp_path / "without.csv").write_text(as_csv(["Date", "Host", "Content"], [row[:2] + row[3:] for row in rows]))
+    assert read(tmp_path / "with.csv")["verdict"] == "all_clear"
+    result = read(tmp_path / "without.csv")
+    assert result["verdict"] == "inconclusive"
+    assert "have no level" in result["gaps"][0]
+
+
+@pytest.mark.parametrize(("lines", "verdict"), [(20, "all_clear"), (5000, "inconclusive")])
+def test_a_file_that_is_mostly_unparsed_gives_no_all_clear(lines, verdict, incidents, tmp_path):
+    other_layout = ["27/12/26 00:09 W the disk is slow"] * lines
+    logs = with_lines(incidents / QUIET, tmp_path, random.Random(1), lambda _: other_layout)
+    assert read(logs)["verdict"] == verdict
 
 
 def test_json_in_a_banner_does_not_make_a_log_an_export(incidents, tmp_path):
