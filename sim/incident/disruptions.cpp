@@ -31,11 +31,11 @@ class DisruptionFinder {
     add_partition_effects();
     add_fencings();
     add_unfinished_starts();
-    // Recoveries are logged at INFO.
+    // Recoveries are logged at INFO, and often without a node id.
     const auto is_filtered = [](const auto& each) {
       return !each.second.activity.empty() && !each.second.has_server_info;
     };
-    if (std::ranges::any_of(logs_.nodes, is_filtered)) {
+    if (logs_.has_skipped_lines || std::ranges::any_of(logs_.nodes, is_filtered)) {
       for (Disruption& each : found_) each.may_have_ended |= each.is_lasting && each.kind != kNodeDown;
     }
     std::ranges::stable_sort(found_, {}, [](const Disruption& each) { return std::pair(each.kind, each.from.at); });
@@ -211,9 +211,13 @@ class DisruptionFinder {
   }
 
   void add_leaderless_ensemble() {
-    std::map<Node, const Event*> looking;
+    constexpr Millis kLongestRound = 2 * kMinute;  // a server without a leader logs a timeout at least every minute
+    std::map<Node, Series> looking;
     for (const Event& event : logs_.events) {
-      if (is(event, kLooking, kElectionTimeout, kQuorumLost)) looking.try_emplace(event.node, &event);
+      if (is(event, kLooking, kElectionTimeout, kQuorumLost, kHeardFrom)) {
+        if (!is(event, kHeardFrom)) looking.try_emplace(event.node, Series{&event, &event, 0});
+        if (const auto open = looking.find(event.node); open != looking.end()) open->second.last = &event;
+      }
       if (is(event, kFollowing, kEnsembleEstablished)) looking.erase(event.node);
     }
     std::erase_if(looking, [&](const auto& each) { return is_out_at_end(each.first); });
@@ -221,9 +225,12 @@ class DisruptionFinder {
       return each.first.is_zookeeper && has_log(logs_, each.first) && !looking.contains(each.first) &&
              !is_out_at_end(each.first);
     });
-    for (const auto& [node, since] : looking)
+    for (const auto& [node, series] : looking) {
       add(has_leader ? kUnreachablePeer : kNoEnsembleLeader, "no ZooKeeper leader known to " + name(node),
-          line_of(*since), std::nullopt);
+          line_of(*series.first), std::nullopt);
+      found_.back().may_have_ended =
+          has_log(logs_, node) && logs_.nodes.at(node).activity.back().to > series.last->at + kLongestRound;
+    }
   }
 
   void add_zookeeper_connections() {
@@ -276,11 +283,13 @@ class DisruptionFinder {
   }
 
   void add_partition_effects() {
-    constexpr Millis kGap = 30 * kSecond;
+    constexpr Millis kGap = kLongestPartitionGap;
     Millis last_repair = 0;
+    std::map<Node, std::vector<Millis>> online;
     const Event* unrepaired = nullptr;
     for (const Event& event : logs_.events) {
       if (is(event, kIsrExpanded, kUnfencing, kBrokerAdded, kReady)) last_repair = event.at;
+      if (is(event, kPartitionsOnline)) online[event.node].push_back(event.at);
       if (is(event, kIsrExpanded, kReady)) unrepaired = nullptr;
       if (is(event, kIsrShrunk, kIsrShrinkProposed) && unrepaired == nullptr) unrepaired = &event;
       if (is(event, kLogDirectoryFailed) && next_exit(event.node, event.at).value_or(kNever) > event.at + 5 * kSecond)
@@ -295,8 +304,12 @@ class DisruptionFinder {
         const Node node = series.first->node;
         const bool lasts = kind != kDataLoss && last_repair < series.last->at && !is_out_at_end(node) &&
                            (kind != kWritesRejected || series.last->at + kGap > logs_.to);
-        add(kind, fmt::format("{} on {}", report::count_text(series.count, one, many), name(node)),
-            line_of(*series.first), lasts ? std::nullopt : std::optional(series.last->at));
+        std::optional<Millis> to = lasts ? std::nullopt : std::optional(series.last->at);
+        const auto elected = std::ranges::lower_bound(online[node], series.last->at);
+        if (kind == kPartitionsOffline && elected != online[node].end()) to = *elected;
+        const bool is_of_controller = is(*series.first, kPartitionOffline) && series.first->detail == 1;
+        add(kind, report::count_text(series.count, one, many) + (is_of_controller ? "" : " on " + name(node)),
+            line_of(*series.first), to);
       }
     };
     add_series(

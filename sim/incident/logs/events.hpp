@@ -96,7 +96,8 @@ enum class EventType : std::uint8_t {
   kIsrExpanded,
   kUncleanElection,  // detail: 1 according to the new leader
   kTruncatedCommitted,
-  kPartitionOffline,
+  kPartitionOffline,  // detail 1: the controller cannot elect a leader
+  kPartitionsOnline,  // every partition that the node had reported as offline has a leader
   kBelowMinIsr,
   // ZooKeeper servers.
   kLooking,
@@ -117,6 +118,7 @@ enum class EventType : std::uint8_t {
   kBroker,
   kNewPartition,
   kRelease,
+  kPartitionElected,
   kSettings,
   kSetting,
   // These tell a broker's ZooKeeper sessions from those of other clients, and are not stored either.
@@ -188,6 +190,8 @@ struct ErrorRun {
   bool is_of_other_process = false;  // a tool or a client
 };
 inline constexpr Millis kLongestErrorRun = kMinute;
+/// Reports about a node's partitions belong to one disruption if they are no further apart.
+inline constexpr Millis kLongestPartitionGap = 30 * kSecond;
 
 struct NodeLog {
   bool is_broker = false;
@@ -225,6 +229,7 @@ struct Logs {
   std::int32_t earlier_epoch = -1;  // of the last KRaft leader that was elected before the selected period
   std::uint64_t lines = 0;
   std::uint64_t lines_of_other_processes = 0;
+  bool has_skipped_lines = false;  // recognised lines of a server that name no node; a gap reports them
   std::vector<std::string> notes;
   std::vector<std::string> gaps;  // what is missing or was not read; any of them rules out an all-clear
   std::optional<std::pair<std::string, Citation>> cluster_id;  // the first one

@@ -273,6 +273,7 @@ class LogReader {
       (is_warning ? logs_.warnings : logs_.errors).push_back(run);
     }
     if (skipped > 0 && (stream.is_kafka || stream.is_zookeeper)) {
+      logs_.has_skipped_lines = true;
       add_gap(label(each), fmt::format("{} of the recognised lines name no node and were skipped. Put each node's log "
                                        "in a directory that ends in its id, or export it with a host or pod column",
                                        skipped));

@@ -15,7 +15,7 @@ using namespace tools::lines;
 using enum EventType;
 
 constexpr std::size_t kMostTopics = 100'000;
-constexpr std::size_t kMostPendingShrinks = 100'000;
+constexpr std::size_t kMostTrackedPartitions = 100'000;
 constexpr std::size_t kLongestTopicName = 249;
 constexpr Millis kLongestStartUp = 10 * kMinute;
 
@@ -41,6 +41,7 @@ void Stream::finish() {
   release_disconnects(std::numeric_limits<Millis>::max());
   latest_.clear();
   shrinks_.clear();
+  offline_.clear();
   errors.latest.clear();
 }
 
@@ -206,6 +207,7 @@ void Stream::add_match(const Match& match, const Context& context) {
   }
   if (context.is_raft && pattern.speaker == Speaker::kKafkaClient)
     logs_->nodes[event.peer()].is_voter = logs_->has_kraft = true;
+  if (is(event, kPartitionOffline, kPartitionElected, kHostsPartition)) track_offline(match, event);
   if (!note_facts(match)) return;
 
   if (is(event, kIsrShrinkProposed, kIsrExpanded)) track_isr(match, event);
@@ -233,7 +235,7 @@ void Stream::track_isr(const Match& match, Event& event) {
   const auto is_member = [&](std::int32_t id) { return std::ranges::count(members, id) > 0; };
   const std::string_view partition = match.name.substr(0, 2 * kLongestTopicName);
   if (event.type == kIsrShrinkProposed) {
-    if (shrinks_.size() >= kMostPendingShrinks) return;
+    if (shrinks_.size() >= kMostTrackedPartitions) return;
     Shrink& shrink = shrinks_[std::string(partition)];
     shrink.proposed = now_;
     for (const std::int32_t id : ids_in(match.ids.value_or(""))) {
@@ -252,6 +254,21 @@ void Stream::track_isr(const Match& match, Event& event) {
       store({.at = now_, .node = event.node, .source = source_, .peer_id = id, .type = kHeardFrom});
   }
   if (shrink.removed.empty()) shrinks_.erase(found);
+}
+
+void Stream::track_offline(const Match& match, Event& event) {
+  const std::string_view partition = match.name.substr(0, 2 * kLongestTopicName);
+  const auto known = offline_.find(partition);
+  if (event.type == kPartitionOffline) {
+    if (known != offline_.end() && now_ <= known->second + kLongestPartitionGap) event.count = 0;
+    if (known != offline_.end() || offline_.size() < kMostTrackedPartitions) offline_[std::string(partition)] = now_;
+    return;
+  }
+  // A broker loads the log of a partition without a leader too.
+  const bool has_leader = event.type == kPartitionElected || match.pattern->detail == 1;
+  if (known == offline_.end() || !has_leader) return;
+  offline_.erase(known);
+  if (offline_.empty()) store({.at = now_, .node = event.node, .source = source_, .type = kPartitionsOnline});
 }
 
 bool Stream::note_facts(const Match& match) {
@@ -306,7 +323,7 @@ void Stream::store(const Event& event) {
       Event& earlier = events[latest->second];
       if (std::abs(event.at - earlier.at) < kSecond && earlier.node == event.node && earlier.epoch == event.epoch &&
           earlier.detail == event.detail) {
-        ++earlier.count;
+        earlier.count += event.count;
         return;
       }
       latest->second = events.size();

@@ -83,6 +83,8 @@ class Stream {
   void note_partition(const Match& match);
   /// Tells a committed shrink from an expansion, and notes the followers that return.
   void track_isr(const Match& match, Event& event);
+  /// Counts each offline partition once, and notes when all of them have a leader again.
+  void track_offline(const Match& match, Event& event);
   void store(const Event& event);
   void release_disconnects(Millis before);
 
@@ -100,6 +102,7 @@ class Stream {
   std::vector<Event> disconnects_;  // that a failed attempt to connect may yet explain
   std::map<std::pair<EventType, std::int32_t>, std::size_t> latest_;  // of events that are counted, by type and peer
   std::map<std::string, Shrink, std::less<>> shrinks_;                // by partition
+  std::map<std::string, Millis, std::less<>> offline_;                // partitions, and when each was last reported
 };
 
 }  // namespace kraftsim::incident

@@ -73,9 +73,11 @@ std::string state_text(const IncidentReport& report) {
     case FinalState::kUnknown: break;
   }
   if (!lasting.empty()) {
+    const std::vector<std::string>& gaps = incident.logs.gaps;
     return fmt::format(
         "Whether the cluster has recovered is unknown. These logs are incomplete, and show no end of: {}. {}",
-        abridged_list(lasting), incident.logs.gaps.front());
+        abridged_list(lasting),
+        gaps.empty() ? "Its signs have stopped, so the release may log the end in another form." : gaps.front());
   }
   return "Whether the cluster has recovered is unknown: " +
          (incident.open_error != nullptr
