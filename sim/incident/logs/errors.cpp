@@ -1,4 +1,5 @@
-// The text of an error is printed, so it ends at the first word that may introduce a credential.
+// The text of an error is printed, so it has only harmless values, and ends at the first word that may introduce a
+// credential.
 #include "sim/incident/logs/errors.hpp"
 
 #include <fmt/format.h>
@@ -7,6 +8,7 @@
 #include <array>
 
 #include "sim/incident/logs/error_table.hpp"
+#include "sim/incident/logs/harmless_values.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/text_lines.hpp"
 
@@ -48,7 +50,9 @@ std::size_t secret_position(std::string_view text) {
     const bool is_introduced = rest.starts_with(':') || rest.starts_with('\'') || rest.starts_with(" '") ||
                                rest.starts_with(" \"") || rest.starts_with(" is ") || contains(word, ".");
     const bool is_name = word.ends_with("Exception") || word.starts_with("user_");
-    if (word == "Bearer" || ((is_assigned || (is_introduced && !is_name)) && tools::is_secret_key(word))) return at;
+    if (word == "Bearer" || word == "-----BEGIN" ||
+        ((is_assigned || (is_introduced && !is_name)) && tools::is_secret_key(word)))
+      return at;
   }
   return text.size();
 }
@@ -58,7 +62,7 @@ std::string shown(std::string_view text) {
   std::size_t end = std::min(secret, kLongestShown);
   while (end > 0 && end < text.size() && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80) --end;  // UTF-8
   const char* const ending = end == text.size() ? "" : end == secret ? " <hidden>" : "...";
-  return tools::without_control_characters(trim(text.substr(0, end))) + ending;
+  return with_harmless_values(tools::without_control_characters(trim(text.substr(0, end)))) + ending;
 }
 
 std::string_view without_package(std::string_view exception) {

@@ -2,6 +2,7 @@
 
 import datetime
 import random
+import string
 import unicodedata
 
 import pytest
@@ -70,6 +71,35 @@ def test_errors_that_differ_in_a_name_form_one_group(form, tmp_path):
     names = random_text(random.Random(form)).split()
     logs = log_with(tmp_path, [(0, ("ERROR", "Bad request " + form.format(name), APIS, [])) for name in names])
     assert [each["count"] for each in read(logs)["errors"]] == [len(names)]
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_no_planted_token_is_printed(seed, tmp_path):
+    draw = random.Random(seed)
+    as_value = ["rejected ({}) here", "with x={}, y=1", "got '{}'", 'response {{"a" : "{}"}}', "-----BEGIN KEY----- {}"]
+    planted = [(form, random_text(draw).replace(" ", draw.choice(["", "-", "_"]))) for form in as_value]
+    for form in [*as_value, "rejected {} here"]:
+        planted.append((form, "".join(draw.choices(string.ascii_letters + string.digits, k=32))))
+        planted.append((form, draw.randbytes(16).hex()))
+    errors = [
+        ("ERROR", f"{random_text(draw)} {form.format(token)}", APIS, ["a.BException: " + form.format(token)])
+        for form, token in planted
+    ]
+    logs = log_with(tmp_path, enumerate(errors))
+    assert len(read(logs)["errors"]) == len(planted)
+    printed = command(logs, "--verbose").stdout + command(logs, "--format", "json").stdout
+    assert [token for _, token in planted if token in printed] == []
+
+
+def test_harmless_values_are_printed(tmp_path):
+    message = (
+        "The broker's log (orders-0) in dir='/var/lib/kafka' of kafka-1.example.com:9092 can't use \"log.dirs\" "
+        "after 9000ms: error=NOT_LEADER_OR_FOLLOWER, session=0x10a3, 2 partition(s), KafkaStorageException"
+    )
+    (error,) = read(log_with(tmp_path, [(0, ("ERROR", message, APIS, []))]))["errors"]
+    assert error["message"] == message
+    (error,) = read(log_with(tmp_path, [(0, ("ERROR", "In d4gWBphqRoGTtmSl9GNV1Q:orders-0", APIS, []))]))["errors"]
+    assert error["message"] == "In <hidden>:orders-0"
 
 
 def test_a_fault_ends_when_the_follower_returns_to_the_isr(tmp_path):

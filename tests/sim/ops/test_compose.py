@@ -124,6 +124,12 @@ def test_invalid_env_line_is_not_printed(refusal, write):
     assert "hunter2" not in message
 
 
+def test_a_variable_under_an_unknown_key_is_not_named(deployment, write):
+    result = deployment(write("c.yaml", {"k": broker(1, environment={"KAFKA_VENDOR_PIN": "ab$hunter2"})}))
+    assert "a variable in a value that may be secret" in subjects(result, "assumed")
+    assert "hunter2" not in str(result)
+
+
 def test_unset_variable_is_a_placeholder(deployment, write, monkeypatch):
     monkeypatch.setenv("RACK", "from-the-shell")
     services = {"k": broker(1, environment={"KAFKA_BROKER_RACK": "r-$RACK"}), "app": {"image": "app:$OTHER"}}

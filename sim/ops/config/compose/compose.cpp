@@ -148,7 +148,8 @@ class ComposeReader {
         note_unset((*command)->unset, (*command)->origin, std::ranges::any_of((*command)->words, is_secret));
     }
     for (const auto& [name, assignment] : service.environment) {
-      note_unset(assignment.text.unset, assignment.text.origin, contains_secret(name, assignment.text.value));
+      const bool is_harmless = is_harmless_setting(key_of_variable(name), assignment.text.value);
+      note_unset(assignment.text.unset, assignment.text.origin, !is_harmless);
       if (!assignment.has_value && is_first_note_on(name)) {
         deployment_.assume("a variable without a value is not set by the shell that runs Compose", "variable " + name,
                            assignment.text.origin, affects_resilience(key_of_variable(name)));
@@ -168,13 +169,13 @@ class ComposeReader {
   }
 
   /// A "$" in a password turns the rest of it into the name of a variable.
-  void note_unset(const std::set<std::string>& names, const Origin& origin, bool is_in_secret = false) {
+  void note_unset(const std::set<std::string>& names, const Origin& origin, bool may_be_secret = false) {
     for (const std::string& name : names) {
       if (!is_first_note_on(name)) continue;
       deployment_.assume(
           "a variable that no file defines is set by the shell that runs Compose; its value is unknown "
           "unless you add it to .env",
-          is_in_secret ? "a variable in a secret" : "variable " + name, origin);
+          may_be_secret ? "a variable in a value that may be secret" : "variable " + name, origin);
     }
   }
 
