@@ -54,18 +54,18 @@ struct ClassifiedRun {
 /// Consecutive runs of one template on one node.
 using Episode = std::span<ClassifiedRun* const>;
 
-/// A few ERROR lines are tolerated only if they are known symptoms.
+/// One unknown error or exception can have ended a thread, so only warnings and known symptoms can be isolated.
 bool is_isolated(const ErrorTemplate& error, Episode episode) {
   constexpr std::int64_t kFewLines = 4;
   constexpr Millis kBrief = 10 * kSecond;
-  const bool is_error = error.level >= Level::kError;
-  if (error.kind >= ErrorKind::kSerious || (is_error && error.kind != ErrorKind::kSymptom)) return false;
+  const bool is_unknown_warning = error.is_warning() && error.kind == ErrorKind::kUnknown;
+  if (error.kind != ErrorKind::kSymptom && !is_unknown_warning) return false;
   std::int64_t lines = 0;
   for (const ClassifiedRun* const each : episode) lines += each->run->count;
-  return lines <= kFewLines || (!is_error && episode.back()->run->to - episode.front()->run->from < kBrief);
+  return lines <= kFewLines || (error.is_warning() && episode.back()->run->to - episode.front()->run->from < kBrief);
 }
 
-/// An episode of warnings ends with a quiet period. The errors of a template form one episode, however sparse.
+/// An episode of warnings ends with a quiet period. Errors and exceptions form one episode, however sparse.
 void mark_isolated(const Logs& logs, std::vector<ClassifiedRun>& runs) {
   constexpr Millis kQuietPeriod = 2 * kMinute;
   std::map<std::pair<std::uint32_t, Node>, std::vector<ClassifiedRun*>> unexplained;
@@ -76,7 +76,7 @@ void mark_isolated(const Logs& logs, std::vector<ClassifiedRun>& runs) {
   for (const auto& [key, own] : unexplained) {
     const ErrorTemplate& error = logs.error_templates[key.first];
     const auto is_gap = [&](const ClassifiedRun* earlier, const ClassifiedRun* later) {
-      return error.level < Level::kError && later->run->from > earlier->run->to + kQuietPeriod;
+      return error.is_warning() && later->run->from > earlier->run->to + kQuietPeriod;
     };
     for (auto first = own.begin(); first != own.end();) {
       const auto last = std::adjacent_find(first, own.end(), is_gap);

@@ -49,6 +49,8 @@ inline constexpr KnownError kErrors[] = {
     {"Severe unrecoverable error", kSerious, "a critical thread of ZooKeeper has died"},
     {"KafkaStorageException", kSerious, "a log directory has failed"},
 
+    {"Uncaught exception", kUnknown, "a thread or a task has ended"},
+
     {"Invalid configuration, only one server specified", kHarmless, "ZooKeeper runs as a single server"},
     {"Unable to read additional data from client", kHarmless, "a client closed its connection to ZooKeeper"},
     {"InvalidReceiveException", kHarmless, "a client did not speak the Kafka protocol"},

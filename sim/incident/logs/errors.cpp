@@ -91,7 +91,9 @@ void append_template(std::string_view text, std::string& key) {
     const std::size_t name = leading_name(text).size();
     const std::string_view word = text.substr(0, std::max({std::size_t{1}, quoted, name}));
     text.remove_prefix(word.size());
-    const bool is_value = quoted > 0 || (name > 0 && (std::ranges::any_of(word, is_digit) || precedes_value(key)));
+    const bool is_error_code = word.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_'\"") == kNowhere;
+    const bool is_name = !is_error_code && (quoted > 0 || (name > 0 && precedes_value(key)));
+    const bool is_value = is_name || std::ranges::any_of(word, is_digit);
     key += is_value ? "#" : word;
   }
   key += '\n';
@@ -168,7 +170,7 @@ std::uint32_t ErrorCatalog::index_of(const LoggedError& error) {
   std::string key(level_name(error.level));
   append_template(error.message, key);
   append_template(error.root_cause, key);
-  const bool is_warning = error.level == Level::kWarn && error.root_cause.empty();
+  const bool is_warning = error.is_warning();
   const Level level_if_full = is_warning ? Level::kWarn : Level::kError;
   const bool is_full = (is_warning ? warnings_ : templates_->size() - warnings_) >= kMostTemplates;
   if (is_full && !indexes_.contains(key)) key = level_name(level_if_full);

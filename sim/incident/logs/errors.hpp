@@ -19,6 +19,8 @@ struct LoggedError {
   std::string message{};
   std::string exception{};
   std::string root_cause{};  // the innermost exception
+
+  [[nodiscard]] bool is_warning() const { return level == Level::kWarn && root_cause.empty(); }
 };
 
 /// Joins a record with the lines that continue it.

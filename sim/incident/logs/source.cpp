@@ -77,7 +77,7 @@ void Source::end_error() {
   const bool has_time = error_place_.from > 0;
   if (!error || (has_time && (error_place_.from < period_.since || error_place_.from > period_.until))) return;
   Stream* const stream = stream_of(current_);
-  if (stream == nullptr && error->level == Level::kWarn && error->exception.empty()) return;
+  if (stream == nullptr && error->is_warning()) return;
   error_place_.template_index = catalog_->index_of(*error);
   (stream != nullptr ? stream->errors : other_errors).add(error_place_);
 }

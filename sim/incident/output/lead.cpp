@@ -77,7 +77,7 @@ std::string state_text(const IncidentReport& report) {
     return fmt::format(
         "Whether the cluster has recovered is unknown. These logs are incomplete, and show no end of: {}. {}",
         abridged_list(lasting),
-        gaps.empty() ? "Its signs have stopped, so the release may log the end in another form." : gaps.front());
+        gaps.empty() ? "The server no longer logs elections, so its release may be unsupported." : gaps.front());
   }
   return "Whether the cluster has recovered is unknown: " +
          (incident.open_error != nullptr

@@ -56,14 +56,27 @@ def test_one_serious_warning_prevents_an_all_clear(tmp_path):
     ("level", "exception"),
     [
         ("INFO", "java.io.IOException: Client was shutdown before response was read"),
-        ("WARN", "java.lang.IllegalStateException: unknown"),
+        ("WARN", "java.net.SocketTimeoutException: Failed to connect"),
         ("ERROR", "org.apache.kafka.common.errors.InvalidRequestException: Error parsing request header."),
     ],
 )
 def test_a_routine_exception_is_listed_and_matters_only_if_it_persists(level, exception, tmp_path):
     for count, expected in ((1, ("all_clear", "isolated")), (20, ("inconclusive", "unexplained"))):
-        result = read(log_with(tmp_path, [(10 * i, (level, "Failed", APIS, [exception])) for i in range(count)]))
+        result = read(log_with(tmp_path, [(600 * i, (level, "Failed", APIS, [exception])) for i in range(count)]))
         assert (result["verdict"], *(each["status"] for each in result["errors"])) == expected
+
+
+@pytest.mark.parametrize("level", ["INFO", "WARN", "ERROR"])
+def test_one_unknown_or_uncaught_exception_prevents_an_all_clear(level, tmp_path):
+    name = random_text(random.Random(level)).title().replace(" ", "")
+    for message, exception in (("Failed", f"a.{name}Exception"), ("Uncaught exception", "a.TimeoutException")):
+        assert read(log_with(tmp_path, [(0, (level, message, APIS, [exception]))]))["verdict"] == "inconclusive"
+
+
+def test_error_codes_form_separate_groups(tmp_path):
+    codes = ["NONE", "INCONSISTENT_CLUSTER_ID"]
+    logs = log_with(tmp_path, [(0, ("WARN", f"Response has error={code}", APIS, [])) for code in codes])
+    assert [each["message"] for each in read(logs)["errors"]] == ["Response has error=INCONSISTENT_CLUSTER_ID"]
 
 
 @pytest.mark.parametrize("form", ["from clientId={},", "for topic {} again", "of '{} x'", "by User:{}"])
