@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 class InferredFault:
     """A fault that a cluster's logs show. Times are in UTC."""
 
-    type: str  #: "crash", "stop", "pause", "partition", or "unknown" if the logs cannot decide
+    type: str  #: "crash", "stop", "pause", "partition", "bad_link", "stall_disk", or "unknown" if several fit
     possible_types: tuple[str, ...]  #: the likeliest first
     node_id: int
     role: str  #: "controller", "broker", "combined", "zookeeper" or "unknown"

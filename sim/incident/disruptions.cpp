@@ -29,14 +29,20 @@ class DisruptionFinder {
     add_zookeeper_connections();
     add_unreachable_peers();
     add_partition_effects();
+    add_under_min_isr();
+    add_delayed_writes();
     add_fencings();
     add_unfinished_starts();
     // Recoveries are logged at INFO, and often without a node id.
     const auto is_filtered = [](const auto& each) {
       return !each.second.activity.empty() && !each.second.has_server_info;
     };
-    if (logs_.has_skipped_lines || std::ranges::any_of(logs_.nodes, is_filtered)) {
-      for (Disruption& each : found_) each.may_have_ended |= each.is_lasting && each.kind != kNodeDown;
+    if (!logs_.skipped_lines.empty() || std::ranges::any_of(logs_.nodes, is_filtered)) {
+      const bool may_have_returned = std::ranges::any_of(
+          found_, [](const Disruption& each) { return each.kind == kNodeDown && each.may_have_ended; });
+      for (Disruption& each : found_)
+        each.may_have_ended |=
+            each.is_lasting && each.kind != kNodeDown && (each.kind != kNoBroker || may_have_returned);
     }
     std::ranges::stable_sort(found_, {}, [](const Disruption& each) { return std::pair(each.kind, each.from.at); });
     return std::move(found_);
@@ -51,6 +57,11 @@ class DisruptionFinder {
   };
 
   static Line line_of(const Event& event) { return {event.at, event.source}; }
+  /// It can make partitions available again.
+  static bool is_repair(const Event& event) {
+    return is(event, kUnfencing, kBrokerAdded, kReady, kMinIsrChanged, kUncleanElection) ||
+           (is(event, kIsrExpanded) && event.detail == 0);
+  }
   [[nodiscard]] std::string name(Node node) const { return node_name(logs_, node); }
 
   /// Without an end, it lasts.
@@ -113,6 +124,11 @@ class DisruptionFinder {
       if (fault.is_wiped)
         add(kDataLoss, name(fault.node) + " returned without its data", line, fault.until.value_or(fault.at));
       if (fault.until || last_fault(fault.node, kNever) != &fault) continue;
+      const auto is_retirement = [&](const Event& event) {
+        return is(event, kUnregistered) && event.peer() == fault.node;
+      };
+      if (!logs_.nodes.at(fault.node).is_voter && first_event(logs_, fault.at, kNever, is_retirement) != nullptr)
+        continue;
       const char* const state = fault.types.front() > FaultType::kStop                                ? "unresponsive"
                                 : fault.types.front() == FaultType::kStop && fault.failed_starts == 0 ? "stopped"
                                                                                                       : "down";
@@ -129,7 +145,7 @@ class DisruptionFinder {
     const auto brokers = std::ranges::count_if(logs_.nodes, [](const auto& each) { return each.second.is_broker; });
     std::multimap<Millis, const InferredFault*> out;  // by the end of the fault
     for (const InferredFault& fault : findings_.faults) {
-      if (!logs_.nodes.at(fault.node).is_broker || fault.types.front() == FaultType::kPartition) continue;
+      if (!logs_.nodes.at(fault.node).is_broker || fault.types.front() >= FaultType::kPartition) continue;
       out.erase(out.begin(), out.upper_bound(fault.at));
       std::erase_if(out, [&](const auto& each) { return each.second->node == fault.node; });
       out.emplace(fault.listening.value_or(fault.until.value_or(kNever)), &fault);
@@ -282,13 +298,23 @@ class DisruptionFinder {
     }
   }
 
+  /// Producers retry at least once a second. A reassignment ends with a new leader epoch, and no line about the ISR.
+  [[nodiscard]] bool has_stopped_rejecting(const Event& last) const {
+    const auto is_new_epoch = [&](const Event& event) {
+      return event.node == last.node && is(event, kHostsPartition) && event.detail == 1;
+    };
+    return last.at + kLongestPartitionGap <= logs_.to ||
+           (last.at + 4 * kSecond <= logs_.to &&
+            first_event(logs_, last.at - kSecond, kNever, is_new_epoch) != nullptr);
+  }
+
   void add_partition_effects() {
     constexpr Millis kGap = kLongestPartitionGap;
     Millis last_repair = 0;
     std::map<Node, std::vector<Millis>> online;
     const Event* unrepaired = nullptr;
     for (const Event& event : logs_.events) {
-      if (is(event, kIsrExpanded, kUnfencing, kBrokerAdded, kReady)) last_repair = event.at;
+      if (is_repair(event)) last_repair = event.at;
       if (is(event, kPartitionsOnline)) online[event.node].push_back(event.at);
       if (is(event, kIsrExpanded, kReady)) unrepaired = nullptr;
       if (is(event, kIsrShrunk, kIsrShrinkProposed) && unrepaired == nullptr) unrepaired = &event;
@@ -303,10 +329,13 @@ class DisruptionFinder {
       for (const Series& series : series_of(kGap, is_wanted)) {
         const Node node = series.first->node;
         const bool lasts = kind != kDataLoss && last_repair < series.last->at && !is_out_at_end(node) &&
-                           (kind != kWritesRejected || series.last->at + kGap > logs_.to);
+                           (kind != kWritesRejected || !has_stopped_rejecting(*series.last));
         std::optional<Millis> to = lasts ? std::nullopt : std::optional(series.last->at);
         const auto elected = std::ranges::lower_bound(online[node], series.last->at);
         if (kind == kPartitionsOffline && elected != online[node].end()) to = *elected;
+        // The partitions of a starting broker have no leader until it is unfenced.
+        const bool is_of_replica = is(*series.first, kPartitionOffline) && series.first->detail == 2;
+        if (is_of_replica && to.value_or(logs_.to) < series.first->at + 5 * kSecond) continue;
         const bool is_of_controller = is(*series.first, kPartitionOffline) && series.first->detail == 1;
         add(kind, report::count_text(series.count, one, many) + (is_of_controller ? "" : " on " + name(node)),
             line_of(*series.first), to);
@@ -327,12 +356,52 @@ class DisruptionFinder {
         "partitions without a leader");
   }
 
+  /// A leader's log has no line if another broker takes over the partitions, so any later repair may be the end.
+  void add_under_min_isr() {
+    std::map<Node, Series> open;
+    Millis last_repair = 0;
+    const auto end = [&](const Series& series, std::optional<Millis> to) {
+      add(kUnderMinIsr,
+          fmt::format("{} on {} below min.insync.replicas, so that acks=all writes fail,",
+                      report::count_text(series.count, "partition", "partitions"), name(series.first->node)),
+          line_of(*series.first), to);
+      found_.back().may_begin_earlier = series.first->detail == 1;
+    };
+    for (const Event& event : logs_.events) {
+      if (is(event, kIsrBelowMinimum)) {
+        Series& series = open.try_emplace(event.node, Series{&event, &event, 0}).first->second;
+        series.last = &event;
+        series.count += static_cast<std::uint64_t>(event.count);
+      }
+      if (is_repair(event)) last_repair = event.at;
+      const auto own = is(event, kMinIsrRestored, kShuttingDown, kStarting) ? open.find(event.node) : open.end();
+      if (own == open.end()) continue;
+      end(own->second, std::min(event.at, next_exit(event.node, own->second.first->at).value_or(kNever)));
+      open.erase(own);
+    }
+    for (const auto& [node, series] : open) {
+      end(series, next_exit(node, series.first->at));
+      found_.back().may_have_ended = found_.back().is_lasting && last_repair > series.last->at + kSecond;
+    }
+  }
+
+  /// A leader removes a follower only after records have waited for it for replica.lag.time.max.ms.
+  void add_delayed_writes() {
+    const Millis lag = Timeouts(logs_).replica_lag;
+    for (const Series& series : series_of(kSecond, [](const Event& each) { return is(each, kIsrShrunk); })) {
+      const Event& shrink = *series.first;
+      add(kWritesDelayed, fmt::format("acks=all writes on {} waiting for {}", name(shrink.node), name(shrink.peer())),
+          Line{shrink.at - lag, shrink.source}, shrink.at);
+      found_.back().may_begin_earlier = true;
+    }
+  }
+
   void add_fencings() {
     for (const Absence& absence : history_.absences) {
       if (absence.left == nullptr || absence.reason == Absence::Reason::kShutdown) continue;
       const InferredFault* const fault = last_fault(absence.broker, absence.left->at);
       if (fault != nullptr && fault->types.front() != FaultType::kStop && fault->at + 2 * kMinute > absence.left->at &&
-          fault->types.front() != FaultType::kPartition) {
+          fault->types.front() < FaultType::kPartition) {
         add(kPartitionsOffline, fmt::format("partitions led by broker {} unavailable", absence.broker.id), *fault,
             absence.left->at);
       }
@@ -367,9 +436,13 @@ class DisruptionFinder {
 }  // namespace
 
 std::string line(Disruption::Kind kind) {
-  constexpr std::array kNames{"data_loss",       "no_broker",        "no_controller",      "no_ensemble_leader",
-                              "no_zookeeper",    "writes_rejected",  "partitions_offline", "log_directory_offline",
-                              "node_down",       "unreachable_peer", "still_starting",     "fenced",
+  constexpr std::array kNames{"data_loss",          "no_broker",
+                              "no_controller",      "no_ensemble_leader",
+                              "no_zookeeper",       "writes_rejected",
+                              "under_min_isr",      "writes_delayed",
+                              "partitions_offline", "log_directory_offline",
+                              "node_down",          "unreachable_peer",
+                              "still_starting",     "fenced",
                               "under_replicated"};
   return kNames.at(static_cast<std::size_t>(kind));
 }

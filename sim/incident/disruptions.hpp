@@ -19,6 +19,8 @@ struct Disruption {
     kNoEnsembleLeader,
     kNoZookeeper,  // a broker had no connection to it
     kWritesRejected,
+    kUnderMinIsr,
+    kWritesDelayed,
     kPartitionsOffline,
     kLogDirectoryOffline,
     kNodeDown,
@@ -36,7 +38,7 @@ struct Disruption {
   bool may_have_ended = false;  // it lasts, but the line that would show its end is not in these logs
 
   /// Clients or the whole control plane are affected, and not only the redundancy.
-  [[nodiscard]] bool is_outage() const { return kind >= Kind::kNoBroker && kind <= Kind::kWritesRejected; }
+  [[nodiscard]] bool is_outage() const { return kind >= Kind::kNoBroker && kind <= Kind::kUnderMinIsr; }
 };
 /// The JSON name.
 [[nodiscard]] std::string line(Disruption::Kind kind);

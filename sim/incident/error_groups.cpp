@@ -56,18 +56,21 @@ using Episode = std::span<ClassifiedRun* const>;
 
 /// One unknown error or exception can have ended a thread, so only warnings and known symptoms can be isolated.
 bool is_isolated(const ErrorTemplate& error, Episode episode) {
-  constexpr std::int64_t kFewLines = 4;
+  // Healthy servers log some failures at INFO, such as those of clients.
+  const std::int64_t few_lines = error.is_warning() && error.level < Level::kWarn ? 19 : 4;
   constexpr Millis kBrief = 10 * kSecond;
   const bool is_unknown_warning = error.is_warning() && error.kind == ErrorKind::kUnknown;
   if (error.kind != ErrorKind::kSymptom && !is_unknown_warning) return false;
   std::int64_t lines = 0;
   for (const ClassifiedRun* const each : episode) lines += each->run->count;
-  return lines <= kFewLines || (error.is_warning() && episode.back()->run->to - episode.front()->run->from < kBrief);
+  return lines <= few_lines || (error.is_warning() && episode.back()->run->to - episode.front()->run->from < kBrief);
 }
 
-/// An episode of warnings ends with a quiet period. Errors and exceptions form one episode, however sparse.
+/// An episode of warnings ends with a quiet period. Errors, exceptions and WARN lines that keep coming back form one
+/// episode, however sparse.
 void mark_isolated(const Logs& logs, std::vector<ClassifiedRun>& runs) {
   constexpr Millis kQuietPeriod = 2 * kMinute;
+  constexpr std::size_t kFewEpisodes = 9;
   std::map<std::pair<std::uint32_t, Node>, std::vector<ClassifiedRun*>> unexplained;
   for (ClassifiedRun& each : runs) {
     if (each.status == ErrorGroup::Status::kUnexplained)
@@ -78,6 +81,9 @@ void mark_isolated(const Logs& logs, std::vector<ClassifiedRun>& runs) {
     const auto is_gap = [&](const ClassifiedRun* earlier, const ClassifiedRun* later) {
       return error.is_warning() && later->run->from > earlier->run->to + kQuietPeriod;
     };
+    std::size_t episodes = 1;
+    for (std::size_t i = 1; i < own.size(); ++i) episodes += is_gap(own[i - 1], own[i]) ? 1U : 0U;
+    if (episodes > kFewEpisodes && error.level == Level::kWarn && !is_isolated(error, own)) continue;
     for (auto first = own.begin(); first != own.end();) {
       const auto last = std::adjacent_find(first, own.end(), is_gap);
       const Episode episode(first, last == own.end() ? last : last + 1);
@@ -118,8 +124,9 @@ std::vector<ErrorGroup> group_errors(const Findings& findings, const std::vector
     const bool is_of_exit = causes.contains(&run) || fatal_lines.contains(run.source) ||
                             (error.kind != ErrorKind::kUnknown && exits[run.node].contains(run.from));
     if (is_of_exit) return kExit;
-    const bool is_consequence =
-        error.kind == ErrorKind::kSymptom && disturbed.contains(run.from) && disturbed.contains(run.to);
+    const bool is_symptom = error.kind == ErrorKind::kSymptom ||
+                            (error.kind == ErrorKind::kUnknown && error.is_warning() && error.level < Level::kWarn);
+    const bool is_consequence = is_symptom && disturbed.contains(run.from) && disturbed.contains(run.to);
     return is_consequence ? kConsequence : kUnexplained;
   };
   std::vector<ClassifiedRun> runs;

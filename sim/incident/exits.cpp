@@ -41,8 +41,12 @@ class ExitFinder {
   }
 
  private:
-  [[nodiscard]] static Millis started_up(const Incarnation& incarnation) {
-    return (incarnation.ready != nullptr ? incarnation.ready->at : incarnation.start->at + kLongestStart) + kSecond;
+  /// A single ZooKeeper server logs no end of its start, but waits for no peer either.
+  [[nodiscard]] Millis started_up(const Incarnation& incarnation) const {
+    const bool is_single =
+        incarnation.node.is_zookeeper && std::next(logs_.nodes.lower_bound({true, 0})) == logs_.nodes.end();
+    const Millis assumed = incarnation.start->at + (is_single ? 2 * kReconnect : kLongestStart);
+    return (incarnation.ready != nullptr ? incarnation.ready->at : assumed) + kSecond;
   }
 
   /// What the other nodes saw of one that was down. A closed connection counts only if a refusal follows it.
@@ -195,7 +199,7 @@ class ExitFinder {
     const auto exited = std::ranges::find_if(found, [](const Symptom* each) { return !each->is_silence(); });
     const Millis gone = exited != found.end() ? (*exited)->seen() : fault.latest;
     const auto window =
-        inference_.symptoms_between(gone + inference_.timeouts.fetch / 2, gone + inference_.longest_timeout());
+        inference_.symptoms_between(gone + inference_.timeouts.fetch / 2, gone + inference_.timeouts.longest());
     const bool timed_out = std::ranges::any_of(
         window, [&](const Symptom& each) { return each.subject == fault.node && each.has_consequence; });
     if (timed_out || fault.node.is_zookeeper || is_machine_failure(found)) return {kCrash};
@@ -218,7 +222,7 @@ class ExitFinder {
       last = symptom.seen();
     }
     const Event* const back = inference_.recovery_of(node, last, silence.after ? last + kLongestStart : kNever);
-    Millis from = first.seen() - inference_.longest_timeout();
+    Millis from = first.seen() - inference_.timeouts.longest();
     for (const Symptom& earlier : inference_.symptoms_between(from, first.seen() - 1)) {
       if (earlier.subject == node && earlier.kind == SymptomKind::kRefused) from = earlier.seen() + 1;
     }
@@ -252,6 +256,12 @@ class ExitFinder {
       fault.types = types_from_outside(fault, found);
     }
     fault.is_machine = fault.types == std::vector{kCrash} && is_machine_failure(found);
+    // A name that does not resolve may belong to a running process.
+    const auto is_unresolved = [](const Symptom* each) {
+      return is(*each->event, kConnectFailed) && each->event->detail == 1;
+    };
+    if (is_unresolved(&first) && std::ranges::count(found, SymptomKind::kClosed, &Symptom::kind) == 0)
+      fault.types.push_back(kPartition);
     if (back != nullptr) fault.until = fault.listening = back->at;
     if (back != nullptr) fault.evidence.push_back(cited(*back, "it takes part in the cluster again"));
     inference_.explain(node, fault.earliest.value_or(fault.at) - kSecond, back != nullptr ? back->at : last);

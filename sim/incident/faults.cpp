@@ -9,18 +9,19 @@
 namespace kraftsim::incident {
 
 std::string line(FaultType type) {
-  constexpr std::array kNames{"crash", "stop", "pause", "partition"};
+  constexpr std::array kNames{"crash", "stop", "pause", "partition", "bad_link", "stall_disk"};
   return kNames.at(static_cast<std::size_t>(type));
 }
 
-Millis Inference::longest_timeout() const {
-  return std::max({kMinute, 2 * timeouts.replica_lag, 2 * timeouts.broker_session, 2 * timeouts.zookeeper_session});
+Explanation InferredFault::likeliest() const {
+  const auto first = std::ranges::find_if(explanations, [](const Explanation& each) { return !each.contradiction; });
+  return first != explanations.end() ? *first : Explanation{.type = types.front()};
 }
 
 void Inference::explain(Node node, Millis from, Millis to) {
   const bool has_quorum_role = is_coordinator(logs, node);
   const bool leads = has_quorum_role && !history.quorum_of(node).is_other(node, from);
-  for (Symptom& symptom : symptoms_between(from, std::min(to, kNever) + longest_timeout())) {
+  for (Symptom& symptom : symptoms_between(from, std::min(to, kNever) + timeouts.longest())) {
     // An expiry is late by the failover, because a new leader restarts all sessions.
     const Millis began = symptom.earliest > -kNever ? symptom.earliest : symptom.latest - 2 * timeouts.fetch;
     if (began > to && symptom.seen() > to + kSecond) continue;
@@ -29,7 +30,7 @@ void Inference::explain(Node node, Millis from, Millis to) {
     // Brokers can lose their sessions for want of a leader.
     const bool lacked_leader =
         leads && symptom.kind == Symptom::Kind::kExpiry && !is(*symptom.event, EventType::kIsrShrinkProposed) &&
-        (!has_log(logs, symptom.subject) ||
+        (!is_covered(logs, symptom.subject, kNever) ||
          silence_around(logs, symptom.subject, symptom.seen()).before.value_or(Line{}).at > symptom.latest + kSecond);
     if (symptom.subject == node || (symptom.observer() == node && symptom.kind != Symptom::Kind::kRefused) ||
         is_of_its_quorum || lacked_leader)

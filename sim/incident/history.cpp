@@ -161,7 +161,8 @@ class MembershipFinder {
 
   [[nodiscard]] bool is_only_witness(const Event& replay) {
     const Term* const term = history_.quorum.at_time(replay.at);
-    if (is_starting_[replay.node] || (term != nullptr && logs_.nodes.at(term->leader).has_controller_log)) return false;
+    if (is_starting_[replay.node] || (term != nullptr && logs_.nodes.at(term->leader).controller_log_from))
+      return false;
     const auto is_own_decision = [&](const Event& event) {
       return event.node == replay.node && is(event, kFencing, kUnfencing);
     };

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "sim/cluster/versions.hpp"
+#include "sim/incident/replay/explanation_test.hpp"
 #include "sim/incident/zone_alignment.hpp"
 
 namespace kraftsim::incident {
@@ -26,14 +27,18 @@ void note_gaps(Logs& logs, const History& history) {
   std::set<Node> filtered;
   std::set<Node> without_controller;
   std::set<Node> ended;
+  std::set<Node> quiet;
+  const bool has_info = std::ranges::any_of(logs.nodes, [](const auto& each) { return each.second.has_server_info; });
   const auto is_kafka = [](const auto& each) { return !each.first.is_zookeeper; };
   const bool has_peers = std::ranges::count_if(logs.nodes, is_kafka) > 1;
   for (const auto& [node, log] : logs.nodes) {
+    const bool is_quiet = log.is_quiet && has_info && !log.server_log_from;
+    if (is_quiet) quiet.insert(node);
     if (log.activity.empty()) {
-      missing.insert(node);
+      if (!is_quiet) missing.insert(node);
       continue;
     }
-    if (!log.has_server_info) filtered.insert(node);
+    if (!log.has_server_info && !is_quiet) filtered.insert(node);
     const auto is_exit = [own = node](const Event& event) {
       return event.node == own && is(event, EventType::kShuttingDown, EventType::kFatalError);
     };
@@ -42,7 +47,7 @@ void note_gaps(Logs& logs, const History& history) {
         first_event(logs, last - kLongestSilence, last, is_exit) == nullptr)
       ended.insert(node);
     const bool led = std::ranges::count(history.quorum, node, &Term::leader) > 0;
-    if (led && has_peers && !log.has_controller_log) without_controller.insert(node);
+    if (led && has_peers && !log.controller_log_from) without_controller.insert(node);
   }
   const auto add = [&](const std::set<Node>& nodes, std::string_view start, std::string_view consequence) {
     if (!nodes.empty()) logs.gaps.push_back(fmt::format("{}: {}. {}", start, node_names(logs, nodes), consequence));
@@ -52,6 +57,9 @@ void note_gaps(Logs& logs, const History& history) {
       "Starts, exits and elections are logged at INFO, so faults can be missed.");
   add(without_controller, "These active controllers have no lines of the controller (controller.log)",
       "Their fencing of brokers is not shown.");
+  if (!quiet.empty())
+    logs.notes.push_back(
+        fmt::format("The server logs of these nodes have no line in this period: {}.", node_names(logs, quiet)));
   if (!ended.empty())
     logs.notes.push_back(fmt::format("These nodes are idle, or their logs are cut, for the last hour or more: {}.",
                                      node_names(logs, ended)));
@@ -97,12 +105,11 @@ void note_unchecked_clocks(Logs& logs, const std::vector<InferredFault>& faults)
 /// A node that its peers cannot reach has not exited if it logs later without a new start.
 bool is_refuted(const Logs& logs, const InferredFault& fault) {
   constexpr Millis kLastLinesOfExit = 30 * kSecond;
-  const auto is_exit = [](FaultType type) { return type <= FaultType::kStop; };
   const auto is_own_exit = [&](const Event& event) {
     return event.node == fault.node &&
            is(event, EventType::kShuttingDown, EventType::kFatalError, EventType::kStarting);
   };
-  return !fault.until && std::ranges::all_of(fault.types, is_exit) && has_log(logs, fault.node) &&
+  return !fault.until && fault.types.front() <= FaultType::kStop && has_log(logs, fault.node) &&
          logs.nodes.at(fault.node).activity.back().to > fault.latest + kLastLinesOfExit &&
          first_event(logs, fault.earliest.value_or(0) - kSecond, kNever, is_own_exit) == nullptr;
 }
@@ -117,13 +124,16 @@ void drop_refuted_exits(Logs& logs, std::vector<InferredFault>& faults) {
   });
 }
 
-void note_open_timeout(Logs& logs) {
+void note_open_timeout(Logs& logs, const std::vector<InferredFault>& faults) {
   const Event* open = nullptr;
   for (const Event& event : logs.events) {
     if (is(event, EventType::kFetchTimeout)) open = &event;
     if (is(event, EventType::kLeader, EventType::kFollower)) open = nullptr;
   }
-  if (open == nullptr) return;
+  if (open == nullptr || std::ranges::any_of(faults, [&](const InferredFault& fault) {
+        return fault.listening.value_or(fault.until.value_or(kNever)) >= open->at;
+      }))
+    return;
   logs.gaps.push_back(fmt::format("The logs end after a fetch timeout of {} ({}), and do not show its outcome.",
                                   node_name(logs, open->node), logs.cite(open->source)));
 }
@@ -211,15 +221,14 @@ Incident::Incident(Logs read) : logs(std::move(read)), clock_offsets(correct_clo
   if (!history.conflict) faults = infer_faults(logs, history, incarnations);
   drop_refuted_exits(logs, faults);
   note_unchecked_clocks(logs, faults);
-  if (faults.empty()) note_open_timeout(logs);
+  note_open_timeout(logs, faults);
   add_first_controller(logs, faults, history.zookeeper_controllers);
-  observed.origin = faults.empty() ? logs.from : std::min(logs.from, faults.front().at);
-  observed.measures.coordination = nodes.mode();
-  observed.measures.ids = nodes.ids();
-  observed.measures.end = observed.time(logs.to);
   const Findings findings{logs, history, incarnations, faults, nodes};
-  add_failovers(findings, observed);
-  add_timeline(findings, observed);
+  observed = observe(findings);
+  if (test_explanations(*this)) {
+    observed = {};  // it can be large
+    observed = observe(findings);
+  }
   if (!history.conflict) disruptions = find_disruptions(findings, observed);
   errors = group_errors(findings, disruptions);
   open_error = find_open_error(*this);

@@ -1,5 +1,5 @@
 // The analysis of a real cluster's logs: its clocks, leaders, faults and timeline.
-// It must not know how they are reported or replayed.
+// It must not know how they are reported.
 #pragma once
 
 #include <optional>

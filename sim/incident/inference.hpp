@@ -31,8 +31,6 @@ struct Inference {
     const auto first = std::ranges::lower_bound(symptoms, from, {}, &Symptom::seen);
     return std::ranges::subrange(first, std::ranges::upper_bound(first, symptoms.end(), to, {}, &Symptom::seen));
   }
-  /// How long after the end of a fault one of its timeouts can still expire.
-  [[nodiscard]] Millis longest_timeout() const;
   /// Marks the symptoms that follow if `node` was unreachable in that period.
   void explain(Node node, Millis from, Millis to);
   /// Sets the start of the fault from its symptoms, and cites the most informative ones. The node was working at

@@ -77,6 +77,7 @@ Timeouts::Timeouts(const Logs& logs)
       heartbeat(configured(logs, &NodeLog::is_broker, keys::kBrokerHeartbeatInterval)),
       broker_session(configured(logs, &NodeLog::is_voter, keys::kBrokerSessionTimeout)),
       replica_lag(configured(logs, &NodeLog::is_broker, keys::kReplicaLagTimeMax)),
+      replica_fetch(configured(logs, &NodeLog::is_broker, keys::kRequestTimeout)),
       zookeeper_session(configured(logs, &NodeLog::is_broker, keys::kZookeeperSessionTimeout)),
       tick(keys::kTickTime.number(logs.ensemble_settings)),
       sync(tick * keys::kSyncLimit.number(logs.ensemble_settings)) {}

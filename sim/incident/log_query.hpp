@@ -56,10 +56,16 @@ struct Silence {
 struct Timeouts {
   explicit Timeouts(const Logs& logs);
 
+  /// How long after the end of a fault one of its timeouts can still expire.
+  [[nodiscard]] Millis longest() const {
+    return std::max({kMinute, 2 * replica_lag, 2 * broker_session, 2 * zookeeper_session});
+  }
+
   Millis fetch;
   Millis heartbeat;
   Millis broker_session;
   Millis replica_lag;
+  Millis replica_fetch;
   Millis zookeeper_session;
   Millis tick;
   Millis sync;  // syncLimit ticks

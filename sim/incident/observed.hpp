@@ -52,6 +52,10 @@ struct Findings {
 
 /// "crash of controller 2", "pause or partition of broker 101".
 [[nodiscard]] std::string fault_title(const Logs& logs, const InferredFault& fault);
+/// "partition of broker 102 from broker 101", "degraded links of controller 2 to all other nodes".
+[[nodiscard]] std::string explanation_title(const Logs& logs, const InferredFault& fault, const Explanation& each);
+[[nodiscard]] Observed observe(const Findings& findings);
+/// The steps of `observe`.
 void add_failovers(const Findings& findings, Observed& observed);
 void add_timeline(const Findings& findings, Observed& observed);
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "sim/incident/inference.hpp"
+#include "sim/incident/explanations.hpp"
 
 namespace kraftsim::incident {
 namespace {
@@ -25,6 +25,8 @@ class StallFinder {
     }
     for (const Symptom& symptom : inference_.symptoms) {
       if (!symptom.is_explained && symptom.overdue >= kShortestPause) check_overdue_timer(symptom);
+      if (!symptom.is_explained && is(*symptom.event, kFencing) && symptom.subject == symptom.observer())
+        check_own_fencing(symptom);
     }
     for (const Symptom& symptom : inference_.symptoms) {
       if (!symptom.is_explained && symptom.is_silence() && has_log(logs_, symptom.subject)) check_silence(symptom);
@@ -103,15 +105,25 @@ class StallFinder {
                            length_text(symptom.overdue))});
   }
 
-  /// The longest time that an isolated node in this role logs nothing.
-  [[nodiscard]] Millis longest_quiet(Node node, Millis at) const {
+  /// No network lies between the controller and the broker of a combined node.
+  void check_own_fencing(const Symptom& symptom) {
+    const Silence silence = silence_around(logs_, symptom.subject, symptom.latest);
+    if (!silence.after || silence.after->at + kAfterResuming < symptom.seen()) return;
+    add_pause(symptom.subject, silence, *silence.after,
+              {{symptom.seen(), symptom.event->source}, "it resumes logging, and fences its own broker"});
+  }
+
+  /// The longest time that the subject logs nothing if it is cut off from the observer.
+  [[nodiscard]] Millis longest_quiet(const Symptom& symptom) const {
     const Timeouts& timeouts = inference_.timeouts;
+    const Node node = symptom.subject;
     const NodeLog& log = logs_.nodes.at(node);
+    if (symptom.is_of_replication()) return timeouts.replica_fetch + kSecond;
     if (node.is_zookeeper) return timeouts.sync + timeouts.tick;
     if (!logs_.has_kraft || (!log.is_voter && logs_.has_zookeeper)) return 2 * timeouts.zookeeper_session / 3;
     // A fetch that waits for a connection expires without a line, but every second heartbeat interval has one.
     if (!log.is_voter) return std::max(timeouts.fetch, 2 * timeouts.heartbeat);
-    if (inference_.history.quorum.is_other(node, at)) return timeouts.fetch;
+    if (inference_.history.quorum.is_other(node, symptom.latest)) return timeouts.fetch;
     // Before Kafka 3.7, an isolated leader notices only that its brokers' sessions expire.
     const bool checks_quorum = logs_.oldest_release >= 307;
     return checks_quorum ? 3 * timeouts.fetch / 2 : timeouts.broker_session * 9 / 8;
@@ -123,7 +135,7 @@ class StallFinder {
     const Silence silence = silence_around(logs_, node, symptom.latest + logs_.resolution);
     if (!is_covered(logs_, node, symptom.latest) || !silence.after) return;
     const Line resumed = *silence.after;
-    if (resumed.at - symptom.latest < longest_quiet(node, symptom.latest) + kSecond / 2 + logs_.resolution) return;
+    if (resumed.at - symptom.latest < longest_quiet(symptom) + kSecond / 2 + logs_.resolution) return;
     const Event* const missed = first_event(logs_, resumed.at, resumed.at + kAfterResuming, [&](const Event& event) {
       if (event.node != node) return event.peer() == node && is(event, kUnfencing, kBrokerAdded);
       return is(event, kRequestTimeout, kFetchTimeout, kMajorityLost, kSessionTimeout, kSessionLost, kLeaderLost,
@@ -143,9 +155,19 @@ class StallFinder {
     return std::ranges::max_element(scores, {}, [](const auto& each) { return each.second; })->first;
   }
 
+  [[nodiscard]] auto skipped_between(Millis from, Millis to) const {
+    const auto first = std::ranges::lower_bound(logs_.skipped_lines, from, {}, &Event::at);
+    return std::ranges::subrange(first,
+                                 std::ranges::upper_bound(logs_.skipped_lines, std::max(from, to), {}, &Event::at));
+  }
+
   /// Without its servers' logs, a stalled ensemble shows only in that other brokers lose contact with it too.
   [[nodiscard]] bool may_be_the_ensemble(Node node, const std::vector<Symptom*>& group) const {
-    if (node.is_zookeeper || !logs_.has_zookeeper || has_ensemble_logs(logs_, group.front()->latest)) return false;
+    if (node.is_zookeeper || !logs_.has_zookeeper) return false;
+    const auto is_election = [](const Event& event) { return is(event, kLeaderLost, kQuorumLost); };
+    if (std::ranges::any_of(skipped_between(group.front()->latest - kMinute / 2, group.back()->seen()), is_election))
+      return true;
+    if (has_ensemble_logs(logs_, group.front()->latest)) return false;
     return std::ranges::any_of(
         group, [&](const Symptom* each) { return is(*each->event, kSessionTimeout) && each->observer() != node; });
   }
@@ -161,6 +183,12 @@ class StallFinder {
     const Event* const round =
         first_event(logs_, timeout.seen() + kShortestPause, timeout.seen() + kSameFault, is_round);
     return round != nullptr && inference_.recovery_of(node, timeout.seen(), round->at) == nullptr ? round : nullptr;
+  }
+
+  /// A fetcher that cannot reach its leader keeps logging timeouts, and logs nothing once it can.
+  [[nodiscard]] bool has_stopped_timing_out(const Inference::Symptoms& found) const {
+    return logs_.to > found.back()->seen() + inference_.timeouts.longest() &&
+           std::ranges::all_of(found, [](const Symptom* each) { return each->event->is_of_fetcher; });
   }
 
   void add_suspect(Node node, const std::vector<Symptom*>& group, const std::vector<Symptom*>& all) {
@@ -209,7 +237,7 @@ class StallFinder {
     if (back != nullptr) {
       fault.until = back->at;
       fault.evidence.push_back({{back->at, back->source}, "it takes part in the cluster again"});
-    } else if (silence.after && logs_.to > last.seen() + kMinute / 4) {
+    } else if ((silence.after && logs_.to > last.seen() + kMinute / 4) || has_stopped_timing_out(found)) {
       fault.until = last.seen();
     }
     if (kept_running && (is_accused || unreachable.size() > 1 || !unreachable.begin()->is_known())) {
@@ -228,6 +256,10 @@ class StallFinder {
       if (std::ranges::all_of(found, is_deregistration)) fault.types.push_back(kStop);
     }
     inference_.explain(node, fault.earliest.value_or(fault.at), fault.until.value_or(found.back()->seen()));
+    // A skipped line may be the one that dates the fault.
+    if (own.empty() && !skipped_between(fault.latest, found.front()->seen() + kAfterResuming).empty())
+      fault.earliest.reset();
+    add_explanations(logs_, found, fault);
     inference_.faults.push_back(std::move(fault));
   }
 

@@ -18,7 +18,7 @@ std::map<Node, int> Inference::scores_of(const Symptoms& group) const {
     // Only a ZooKeeper leader's own log shows whether it kept its role.
     const auto loses_quorum = [&](const Event& event) { return event.node == subject && is(event, kQuorumLost); };
     const bool subject_lost =
-        symptom->kind == Symptom::Kind::kExpiry ||
+        symptom->kind == Symptom::Kind::kExpiry || symptom->is_of_replication() ||
         (subject.is_zookeeper && subject.is_known() &&
          (!has_log(logs, subject) ||
           first_event(logs, symptom->latest, symptom->seen() + kMinute / 2, loses_quorum) != nullptr)) ||
@@ -53,9 +53,9 @@ std::map<Node, std::vector<const Event*>> find_recoveries(const Logs& logs, cons
         first_event(logs, event.at, event.at + timeouts.fetch + kSecond / 2, times_out) != nullptr)
       continue;
     if (is(event, kSessionEstablished, kFollower, kLeader, kFollowing, kLeading)) found[event.node].push_back(&event);
-    if (event.peer() != event.node &&
-        is(event, kUnfencing, kBrokerAdded, kRegistrationAccepted, kVoteGranted, kVoteRefused, kFollower, kHeardFrom))
-      found[event.peer()].push_back(&event);
+    const bool is_of_peer = event.peer() != event.node && is(event, kBrokerAdded, kRegistrationAccepted, kVoteGranted,
+                                                             kVoteRefused, kFollower, kHeardFrom);
+    if (is_of_peer || is(event, kUnfencing)) found[event.peer()].push_back(&event);
   }
   return found;
 }

@@ -46,7 +46,8 @@ std::optional<Symptom> symptom_of(const Event& event, const Logs& logs, const Hi
   if (is(event, kRequestTimeout, kConnectTimeout)) return untimed(event.peer(), kTimeout, event.value);
   if (is(event, kElectionTimeout)) return untimed(ensemble, kTimeout);
   if (is(event, kRequestCancelled) && event.value >= std::min<Millis>(kShortestStall, event.epoch)) {
-    Symptom symptom = timer(event.peer(), event.value, kFetchWait, kTimeout, false);
+    Symptom symptom =
+        timer(event.peer(), event.value, kFetchWait, kTimeout, event.is_of_fetcher && event.value >= event.epoch);
     if (event.detail == 0) symptom.earliest = -kNever;        // only fetches are sent without interruption
     symptom.overdue = event.value - 2 * Millis{event.epoch};  // an idle thread polls for as long as one timeout
     return symptom;
@@ -83,11 +84,12 @@ std::deque<Symptom> find_symptoms(const Logs& logs, const History& history, cons
   const auto add_expiry = [&](const Event& event, Node broker) {
     const bool is_kraft = is(event, kFencing);
     const Millis session = is_kraft ? timeouts.broker_session : timeouts.zookeeper_session;
+    const bool is_own = event.node == broker;  // the timer was paused with the broker
     const bool may_have_stopped = is(event, kBrokerDeleted, kControllerElected) && !is_covered(logs, broker, event.at);
     symptoms.push_back(
         {.event = &event,
          .subject = broker,
-         .earliest = event.at - session - (is_kraft ? session / 8 : timeouts.tick),
+         .earliest = is_own ? -kNever : event.at - session - (is_kraft ? session / 8 : timeouts.tick),
          .latest = may_have_stopped ? event.at : event.at - session + (is_kraft ? timeouts.heartbeat : session / 3),
          .kind = kExpiry,
          .has_consequence = true});

@@ -23,12 +23,16 @@ struct Symptom {
   Millis latest = 0;
   Millis overdue = 0;  // how much later than due the observer's timer fired
   Kind kind{};
-  bool has_consequence = false;  // it changed a role or a membership
+  bool has_consequence = false;  // it changed a role or a membership, or held up replication
   bool is_explained = false;
 
   [[nodiscard]] Node observer() const { return event->node; }
   [[nodiscard]] Millis seen() const { return event->at; }
   [[nodiscard]] bool is_silence() const { return kind >= Kind::kTimeout; }
+  /// It concerns the replication of partitions, and not the control plane.
+  [[nodiscard]] bool is_of_replication() const {
+    return event->is_of_fetcher || is(*event, EventType::kIsrShrinkProposed);
+  }
   /// A leader that can expire a session has its majority, so such a symptom never implicates its observer.
   [[nodiscard]] bool is_session_expiry() const {
     return kind == Kind::kExpiry && !is(*event, EventType::kIsrShrinkProposed, EventType::kFollowerLost);

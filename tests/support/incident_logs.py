@@ -13,10 +13,20 @@ from scenario_cli import BIN, ROOT
 
 ARCHIVE = ROOT / "tests/sim/incident/incidents.tar.xz"
 RECORD = re.compile(r"\[(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3})\] ([A-Z]+) (.*?)(?: \(([\w.$]+)\))?")
+OVERLAPPING = "4.4.0-dedicated-overlapping"  # a failover hides one of its faults, so it has a test of its own
+GRAY_ARCHIVE = ROOT / "tests/sim/incident/gray_failures.tar.xz"  # also has repairs
 
 
-def extract(folder):
-    with tarfile.open(ARCHIVE) as archive:
+def names_in(path):
+    with tarfile.open(path) as archive:
+        return sorted({name.split("/")[0] for name in archive.getnames()} - {OVERLAPPING})
+
+
+NAMES, GRAY_NAMES = names_in(ARCHIVE), names_in(GRAY_ARCHIVE)
+
+
+def extract(folder, source=ARCHIVE):
+    with tarfile.open(source) as archive:
         for member in archive:
             if member.isfile():
                 path = folder / member.name

@@ -54,6 +54,9 @@ inline constexpr KnownError kErrors[] = {
     {"Invalid configuration, only one server specified", kHarmless, "ZooKeeper runs as a single server"},
     {"Unable to read additional data from client", kHarmless, "a client closed its connection to ZooKeeper"},
     {"InvalidReceiveException", kHarmless, "a client did not speak the Kafka protocol"},
+    {"Got user-level KeeperException", kHarmless, "a client's request to ZooKeeper failed, as many do routinely"},
+    {"has failed, removing it from the group", kHarmless, "a consumer left its group without notice"},
+    {"to exist, but it was missing. Creating", kHarmless, "a broker became a replica of an existing partition"},
     {"Len error", kHarmless, "a client did not speak the ZooKeeper protocol"},
 
     {"Error parsing request header", kSymptom, "a client sent a malformed request"},
@@ -67,6 +70,8 @@ inline constexpr KnownError kErrors[] = {
     {"marked as failed", kSymptom, "a follower has stopped fetching a partition, as it does at a change of leader"},
     {"This error may be returned transiently", kSymptom},
     {"Unable to open socket to", kSymptom},
+    {"Interrupting SendWorker", kSymptom},
+    {"Send worker leaving thread", kSymptom},
     {"Exiting JVM with code", kSymptom},
     {"SessionExpiredException", kSymptom},
     {"ZooKeeperClientExpiredException", kSymptom},

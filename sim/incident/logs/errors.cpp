@@ -65,6 +65,31 @@ std::string shown(std::string_view text) {
   return with_harmless_values(tools::without_control_characters(trim(text.substr(0, end)))) + ending;
 }
 
+/// Whether an INFO message has a word for a failure before its details.
+bool reports_failure(std::string_view text) {
+  constexpr std::size_t kSearched = 200;
+  constexpr std::array<std::string_view, 13> kWords{"failed",    "failure",       "fails",   "unable",  "error",
+                                                    "cannot",    "could not",     "denied",  "refused", "rejected",
+                                                    "timed out", "disconnecting", "retrying"};
+  constexpr auto kIsInitial = [&] {
+    std::array<bool, 256> is_initial{};
+    for (const std::string_view word : kWords) is_initial.at(static_cast<unsigned char>(word.front())) = true;
+    return is_initial;
+  }();
+  text = text.substr(0, kSearched);
+  for (std::size_t at = text.find(' '); at != kNowhere && at + 1 < text.size(); at = text.find(' ', at + 1)) {
+    const auto initial = static_cast<char>(text[at + 1] | ' ');  // in lower case
+    if (initial == '(') return false;
+    if (!kIsInitial.at(static_cast<unsigned char>(initial))) continue;
+    const std::string_view rest = text.substr(at + 2);
+    for (const std::string_view word : kWords) {
+      if (word.front() != initial || !rest.starts_with(word.substr(1))) continue;
+      if (leading_name(rest.substr(word.size() - 1)).size() <= 1) return true;  // as a word, or with a full stop
+    }
+  }
+  return false;
+}
+
 std::string_view without_package(std::string_view exception) {
   const std::string_view name = leading_name(exception);
   return exception.substr(name.find_last_of(".$") + 1);
@@ -141,8 +166,9 @@ void ErrorReader::add_continuation(std::string_view text) {
 }
 
 std::optional<LoggedError> ErrorReader::take() {
-  if (!std::exchange(is_open_, false) || (record_.level < Level::kWarn && record_.exception.empty()))
-    return std::nullopt;
+  if (!std::exchange(is_open_, false)) return std::nullopt;
+  const bool is_error = record_.level >= Level::kWarn || !record_.exception.empty();
+  if (!is_error && (record_.level != Level::kInfo || !reports_failure(record_.message))) return std::nullopt;
   LoggedError error = record_;
   if (error.exception.empty()) error.root_cause.clear();
   error.message = message_of({.text = record_.message, .level = record_.level});

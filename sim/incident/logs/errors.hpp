@@ -20,7 +20,7 @@ struct LoggedError {
   std::string exception{};
   std::string root_cause{};  // the innermost exception
 
-  [[nodiscard]] bool is_warning() const { return level == Level::kWarn && root_cause.empty(); }
+  [[nodiscard]] bool is_warning() const { return level <= Level::kWarn && root_cause.empty(); }
 };
 
 /// Joins a record with the lines that continue it.
@@ -33,8 +33,9 @@ class ErrorReader {
 
   void begin(const LogLine& line);
   void add_continuation(std::string_view text);
+  [[nodiscard]] std::string_view first_line() const { return record_.message; }
   [[nodiscard]] bool is_open() const { return is_open_; }
-  /// None if the record is below WARN and has no exception, or has been taken.
+  /// None if the record has been taken, or is below WARN and reports neither an exception nor a failure.
   [[nodiscard]] std::optional<LoggedError> take();
 
  private:

@@ -60,8 +60,8 @@ void put_in_order(Logs& logs) {
   }
   merge_errors(logs.errors);
   merge_errors(logs.warnings);
-  logs.from = std::numeric_limits<Millis>::max();
-  logs.to = 0;
+  std::ranges::stable_sort(logs.skipped_lines, {}, &Event::at);
+  std::tie(logs.from, logs.to) = logs.shared_period.value_or(std::pair(std::numeric_limits<Millis>::max(), Millis{0}));
   for (auto& [node, log] : logs.nodes) {
     merge_activity(log.activity);
     if (log.activity.empty()) continue;
@@ -79,11 +79,13 @@ void shift_times(Logs& logs, const std::map<Node, Millis>& shifts) {
   for (const auto& [node, shift] : shifts) {
     NodeLog& log = logs.nodes.at(node);
     if (log.server_log_from) *log.server_log_from += shift;
+    if (log.controller_log_from) *log.controller_log_from += shift;
     for (Activity& activity : log.activity) {
       activity.from += shift;
       activity.to += shift;
     }
   }
+  logs.shared_period.reset();
   for (Event& event : logs.events) event.at += shift_of(event.node);
   for (std::deque<ErrorRun>* const runs : {&logs.errors, &logs.warnings}) {
     for (ErrorRun& run : *runs) {

@@ -52,7 +52,7 @@ enum class EventType : std::uint8_t {
   kMeasuredPause,  // value: its length
   // Connections to `peer`.
   kDisconnected,
-  kConnectFailed,   // failure
+  kConnectFailed,   // failure; detail: 1 if the attempt could not begin, as when a name does not resolve
   kConnectTimeout,  // value: the timeout
   kRequestTimeout,
   kRequestCancelled,  // value: the time since it was sent; epoch: its timeout; detail: 1 for a fetch
@@ -79,6 +79,7 @@ enum class EventType : std::uint8_t {
   kShutdownGranted,       // peer
   kRegistrationAccepted,  // peer, value: the broker epoch
   kRegistered,            // value: the broker epoch
+  kUnregistered,          // peer, by an operator
   // Brokers in ZooKeeper mode.
   kControllerElected,   // epoch
   kControllerReady,     // epoch
@@ -92,11 +93,14 @@ enum class EventType : std::uint8_t {
   kSessionInterrupted,  // the connection to ZooKeeper failed or was closed
   // Partitions.
   kIsrShrinkProposed,  // peer
-  kIsrShrunk,
-  kIsrExpanded,
+  kIsrShrunk,          // peer
+  kIsrExpanded,        // detail: 1 if the ISR is below its minimum
+  kIsrBelowMinimum,    // detail: 1 if it may have been so before
+  kMinIsrRestored,     // of every partition that the node had reported
+  kMinIsrChanged,
   kUncleanElection,  // detail: 1 according to the new leader
   kTruncatedCommitted,
-  kPartitionOffline,  // detail 1: the controller cannot elect a leader
+  kPartitionOffline,  // detail 1: the controller cannot elect a leader; 2: according to a replica
   kPartitionsOnline,  // every partition that the node had reported as offline has a leader
   kBelowMinIsr,
   // ZooKeeper servers.
@@ -141,6 +145,7 @@ struct Event {
   EventType type{};
   Failure failure{};
   std::uint8_t detail = 0;
+  bool is_of_fetcher = false;  // a replica fetcher logged it
 
   [[nodiscard]] Node peer() const { return {node.is_zookeeper, peer_id}; }
 };
@@ -175,8 +180,9 @@ struct ErrorTemplate {
   std::string root_cause{};    // "IOException: No space left on device"; empty without an exception
   std::string_view meaning{};  // of a known error
 
-  /// A warning without an exception. It never explains an exit, and is reported only if it is unexplained.
-  [[nodiscard]] bool is_warning() const { return level == Level::kWarn && root_cause.empty(); }
+  /// A WARN line, or an INFO line that reports a failure, without an exception. It never explains an exit, and is
+  /// reported only if it is unexplained.
+  [[nodiscard]] bool is_warning() const { return level <= Level::kWarn && root_cause.empty(); }
 };
 
 /// Errors of one template that one process logged within a minute, at most a few seconds apart.
@@ -197,7 +203,8 @@ struct NodeLog {
   bool is_broker = false;
   bool is_voter = false;                    // of the KRaft quorum
   std::optional<Millis> server_log_from{};  // the first line of the log that reports timeouts and shutdowns
-  bool has_controller_log = false;
+  std::optional<Millis> controller_log_from{};  // the first line of the log that reports fencings
+  bool is_quiet = false;                        // its server log was read, and has no line in the selected period
   bool has_server_info = false;     // lines below WARN, other than those of the controller and the log cleaner
   std::deque<Activity> activity{};  // in order; empty if the node's log is missing
   keys::Values settings{};          // only keys that the simulator has
@@ -229,7 +236,9 @@ struct Logs {
   std::int32_t earlier_epoch = -1;  // of the last KRaft leader that was elected before the selected period
   std::uint64_t lines = 0;
   std::uint64_t lines_of_other_processes = 0;
-  bool has_skipped_lines = false;  // recognised lines of a server that name no node; a gap reports them
+  std::vector<Event> skipped_lines;  // recognised lines of unknown nodes, in order of time; a gap reports them
+  std::optional<std::pair<Millis, Millis>> shared_period;  // of the files that several nodes write
+  std::int32_t min_isr = 0;                                // a lower bound of the largest min.insync.replicas
   std::vector<std::string> notes;
   std::vector<std::string> gaps;  // what is missing or was not read; any of them rules out an all-clear
   std::optional<std::pair<std::string, Citation>> cluster_id;  // the first one

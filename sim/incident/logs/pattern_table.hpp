@@ -64,7 +64,7 @@ inline constexpr Pattern kPatterns[] = {
     // NetworkClient.
     {kKafkaClient, kOld, kNew, kDisconnected, "Node {peer} disconnected"},
     {kKafkaClient, kOld, kNew, kConnectFailed, "Connection to node {peer} *could not be established"},
-    {kKafkaClient, kOld, kNew, kConnectFailed, "Error connecting to node *(id: {peer} "},
+    {kKafkaClient, kOld, kNew, kConnectFailed, "Error connecting to node *(id: {peer} ", 1},
     {kKafkaClient, kOld, kNew, kRequestTimeout, "Disconnecting from node {peer} due to request timeout"},
     {kKafkaClient, kOld, kNew, kConnectTimeout,
      "Disconnecting from node {peer} due to socket connection setup timeout*is {value}"},
@@ -122,6 +122,7 @@ inline constexpr Pattern kPatterns[] = {
      "Registering a new incarnation of broker {peer}.*will become {value}"},
     {kKraftController, 309, kNew, kRegistrationAccepted,
      "No previous registration found for broker {peer}.*epoch is {value}"},
+    {kKraftController, kOld, kNew, kUnregistered, "Replayed UnregisterBrokerRecord(brokerId={peer}"},
     {kKraftController, 306, kNew, kNewPartition,
      "Replayed PartitionRecord for new partition {name} *replicas=[{kept}]"},
     {kKraft, kOld, kNew, kRegistered, "Successfully registered broker {self} with broker epoch {value}"},
@@ -156,9 +157,12 @@ inline constexpr Pattern kPatterns[] = {
 
     // Partition and ReplicaManager.
     {kKafka, kOld, kNew, kIsrShrinkProposed, "[Partition {name} *] Shrinking ISR from {ids}to {kept}."},
+    {kKafka, kOld, kNew, kIsrExpanded, "[Partition {name} *] ISR updated to {kept}(under-min-isr)", 1},
     {kKafka, kOld, kNew, kIsrExpanded, "[Partition {name} *] ISR updated to {kept}"},
     {kKafka, kOld, kNew, kHostsPartition, "[Partition {name} *] Log loaded for partition"},
+    {kKafka, kOld, kNew, kHostsPartition, "Follower {name} starts at leader epoch *Current leader is -1."},
     {kKafka, kOld, kNew, kHostsPartition, "Follower {name} starts at leader epoch", 1},
+    {kKafka, kOld, kNew, kPartitionOffline, "Follower {name} starts at leader epoch *Current leader is -1.", 2},
     {kKafka, kOld, kNew, kHostsPartition, "Leader {name} *starts at leader epoch *ISR [{kept}]", 1},
     {kKraftController, kOld, kNew, kUncleanElection, "UNCLEAN partition change for"},
     {kKafka, kOld, kNew, kUncleanElection, "The topic partition *was marked as RECOVERING", 1},
@@ -169,6 +173,8 @@ inline constexpr Pattern kPatterns[] = {
      "failed to change state for partition {name} from OfflinePartition to OnlinePartition", 1},
     {kZookeeperBroker, kOld, 309, kPartitionElected,
      "Changed partition {name} from OfflinePartition to OnlinePartition"},
+    {kKraft, kOld, kNew, kMinIsrChanged, "Updating topic *min.insync.replicas ->"},
+    {kZookeeperBroker, kOld, 309, kMinIsrChanged, "Processing override for entityPath: topics/*min.insync.replicas"},
     {kKafka, kOld, kNew, kBelowMinIsr, "org.apache.kafka.common.errors.NotEnoughReplicasException"},
 
     // ZooKeeper servers.

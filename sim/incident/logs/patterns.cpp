@@ -102,6 +102,7 @@ struct ContextForm {
   bool is_broker = false;
   bool is_controller = false;
   bool is_raft = false;
+  bool is_fetcher = false;
 };
 constexpr ContextForm kContexts[] = {
     {"RaftManager ", "d=", false, false, true},
@@ -116,7 +117,7 @@ constexpr ContextForm kContexts[] = {
     {"Kafka Server ", "", true},
     {"GroupMetadataManager brokerId=", "", true},
     {"GroupCoordinator ", "", true},
-    {"ReplicaFetcher replicaId=", "", true},
+    {"ReplicaFetcher replicaId=", "", true, false, false, true},
     {"ReplicaManager broker=", "", true},
     {"Partition ", " broker=", true},
     {"BrokerToControllerChannelManager ", "="},
@@ -155,7 +156,7 @@ Context context_of(std::string_view text) {
       if (!take_number(id, context.node.id)) continue;
       // Before Kafka 1.0, the controller of ZooKeeper mode wrote "[Controller 1]:".
       const bool is_old = form.is_controller && text.substr(inside.size()).starts_with("]:");
-      return {context.node, form.is_broker || is_old, form.is_controller && !is_old, form.is_raft};
+      return {context.node, form.is_broker || is_old, form.is_controller && !is_old, form.is_raft, form.is_fetcher};
     }
   }
   return {};

@@ -58,6 +58,7 @@ struct Context {
   bool is_broker = false;
   bool is_controller = false;  // of KRaft
   bool is_raft = false;        // its peers are voters
+  bool is_fetcher = false;     // its peers are the leaders of partitions
 };
 [[nodiscard]] Context context_of(std::string_view text);
 

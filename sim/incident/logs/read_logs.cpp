@@ -10,6 +10,7 @@
 
 #include "sim/incident/logs/file_lines.hpp"
 #include "sim/incident/logs/second_processes.hpp"
+#include "sim/incident/logs/shared_lines.hpp"
 #include "sim/incident/logs/source.hpp"
 #include "sim/incident/logs/unread_lines.hpp"
 #include "sim/ops/config/properties.hpp"
@@ -111,6 +112,8 @@ class LogReader {
     const auto has_levels = [](const auto& each) { return each.second.undated_records > 0; };
     const bool is_log = std::ranges::any_of(sources, has_records) || has_name_of_log(file);
     if (!is_log) return;
+    if (summary.lines == 0 && (file.path.filename() == "server.log" || file.path.filename() == "server.log.gz"))
+      empty_server_logs_.push_back({file.path.parent_path(), {}});
     if (!summary.problem.empty()) add_gap(name, summary.problem);
     if (const std::optional<std::string> problem = unread.problem()) add_gap(name, *problem);
     if (std::ranges::none_of(sources, has_records) && std::ranges::any_of(sources, has_levels))
@@ -140,6 +143,7 @@ class LogReader {
     if (std::ranges::none_of(logs_.nodes, has_log) && (logs_.errors.empty() || !has_server_lines_)) refuse(paths, span);
     separate_second_processes(logs_);
     add_named_nodes(logs_);
+    for (const Place& place : empty_server_logs_) note_quiet_node(place);
     if (!named_by_path_.empty())
       logs_.notes.push_back(fmt::format("These ids are taken from the names of directories, files or pods: {}.",
                                         fmt::join(std::views::values(named_by_path_), ", ")));
@@ -248,20 +252,39 @@ class LogReader {
     return each.file.string() + (each.place.prefix.empty() ? "" : fmt::format(" ({})", each.place.prefix));
   }
 
+  void adopt_shared(Stream& stream) {
+    attribute_shared_lines(stream, logs_.nodes);
+    if (stream.log.activity.empty()) return;
+    const Millis from = stream.log.activity.front().from;
+    const Millis to = stream.log.activity.back().to;
+    const auto [earliest, latest] = logs_.shared_period.value_or(std::pair(from, to));
+    logs_.shared_period = {std::min(from, earliest), std::max(to, latest)};
+  }
+
+  /// An empty file names no node, so only a node that other lines name can be quiet.
+  void note_quiet_node(const Place& place) {
+    const std::string folder = place.directory.filename().string();
+    std::set<Node> nodes = writers_[place];
+    if (const std::optional<std::int32_t> number = number_in(folder); number && nodes.empty())
+      nodes.insert({contains(folder, "zoo") || contains(folder, "zk"), *number});
+    const auto log = nodes.size() == 1 ? logs_.nodes.find(*nodes.begin()) : logs_.nodes.end();
+    if (log != logs_.nodes.end()) log->second.is_quiet = true;
+  }
+
   void adopt(PlacedStream& each) {
     Stream& stream = each.stream;
     const Node writer = writer_of(each);
+    if (stream.writers.size() > 1) adopt_shared(stream);
     std::size_t skipped = 0;
     for (; !stream.events.empty(); stream.events.pop_front()) {
       Event event = stream.events.front();
       if (!event.node.is_known()) event.node = writer;
       if (!event.node.is_known()) {
         ++skipped;
+        if (stream.is_kafka || stream.is_zookeeper) logs_.skipped_lines.push_back(event);
         continue;
       }
       logs_.events.push_back(event);
-      if (!writer.is_known())
-        logs_.nodes[event.node].activity.push_back({event.at, event.at, event.source, event.source});
     }
     for (ErrorRun run : std::exchange(stream.errors.runs, {})) {
       if (!run.node.is_known()) run.node = writer;
@@ -273,7 +296,6 @@ class LogReader {
       (is_warning ? logs_.warnings : logs_.errors).push_back(run);
     }
     if (skipped > 0 && (stream.is_kafka || stream.is_zookeeper)) {
-      logs_.has_skipped_lines = true;
       add_gap(label(each), fmt::format("{} of the recognised lines name no node and were skipped. Put each node's log "
                                        "in a directory that ends in its id, or export it with a host or pod column",
                                        skipped));
@@ -283,11 +305,11 @@ class LogReader {
     if (!writer.is_known()) return;
     NodeLog& log = logs_.nodes[writer];
     log.is_broker |= stream.log.is_broker;
-    if (stream.is_server_log && !stream.log.activity.empty()) {
-      const Millis from = stream.log.activity.front().from;
-      log.server_log_from = std::min(from, log.server_log_from.value_or(from));
-    }
-    log.has_controller_log |= stream.log.has_controller_log;
+    if (stream.is_server_log && !stream.log.activity.empty())
+      keep_earliest(log.server_log_from, stream.log.activity.front().from);
+    if (stream.log.controller_log_from) keep_earliest(log.controller_log_from, *stream.log.controller_log_from);
+    const bool spans_period = stream.span && stream.span->first < options_.period.since;
+    log.is_quiet |= stream.is_server_log && stream.log.activity.empty() && spans_period;
     log.settings.insert(stream.log.settings.begin(), stream.log.settings.end());
     for (; !stream.log.activity.empty(); stream.log.activity.pop_front())
       log.activity.push_back(stream.log.activity.front());
@@ -318,6 +340,7 @@ class LogReader {
   ErrorCatalog catalog_{logs_.error_templates};
   std::deque<PlacedStream> streams_;
   std::map<Place, std::set<Node>> writers_;
+  std::vector<Place> empty_server_logs_;
   std::map<Node, keys::Values> configured_;  // by files, which may be newer than the logs
   std::map<Node, std::string> named_by_path_;
   std::map<bool, bool> only_places_;  // by is_zookeeper

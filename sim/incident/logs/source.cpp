@@ -1,6 +1,8 @@
 // A line that any process could have written is attributed to the server that logged last, but is not a sign of life.
 #include "sim/incident/logs/source.hpp"
 
+#include <algorithm>
+
 #include "sim/incident/logs/writers.hpp"
 
 namespace kraftsim::incident {
@@ -23,6 +25,13 @@ void Source::finish() {
   end_error();
   kafka.finish();
   zookeeper.finish();
+  // In the log of a client, such as Kafka Connect, the lines about signals are that client's.
+  const auto is_of_signal = [](const Event& event) { return is(event, EventType::kSignalled, EventType::kStarting); };
+  if (has_other_process_ && kafka.writers.empty() && std::ranges::all_of(kafka.events, is_of_signal) &&
+      std::ranges::count(kafka.events, EventType::kSignalled, &Event::type) > 0) {
+    kafka.events.clear();
+    kafka.log.activity.clear();
+  }
 }
 
 void Source::add_record(const LogLine& line, Citation source) {
@@ -49,11 +58,10 @@ void Source::add_record(const LogLine& line, Citation source) {
     stream->add_record({.line = line, .at = at, .source = source, .writer = writer, .matches = matches_});
   } else {
     ++logs_->lines_of_other_processes;
+    has_other_process_ = true;
   }
   error_.begin(line);
   error_place_ = {.from = at, .to = at, .source = source, .is_of_other_process = current_ == Process::kOther};
-  if (const Stream* const stream = stream_of(current_); stream != nullptr && line.level >= Level::kWarn)
-    error_place_.node = stream->node_of(line.text);
 }
 
 void Source::add_continuation(const LogLine& line, Citation source) {
@@ -78,6 +86,7 @@ void Source::end_error() {
   if (!error || (has_time && (error_place_.from < period_.since || error_place_.from > period_.until))) return;
   Stream* const stream = stream_of(current_);
   if (stream == nullptr && error->is_warning()) return;
+  if (stream != nullptr) error_place_.node = stream->node_of(error_.first_line());
   error_place_.template_index = catalog_->index_of(*error);
   (stream != nullptr ? stream->errors : other_errors).add(error_place_);
 }

@@ -45,6 +45,7 @@ class Source {
   const TimeZone* zone_;
   Period period_;
   Millis now_ = 0;
+  bool has_other_process_ = false;
   Process current_ = Process::kKafka;
   Process last_server_ = Process::kKafka;
   std::vector<Match> matches_;

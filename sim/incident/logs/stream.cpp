@@ -36,12 +36,15 @@ void keep_setting(std::string_view key, std::string_view value, keys::Values& se
   if (*number >= declared->min && *number <= declared->max) settings.emplace(key, *number);
 }
 
+void keep_earliest(std::optional<Millis>& earliest, Millis at) { earliest = std::min(at, earliest.value_or(at)); }
+
 void Stream::finish() {
   if (awaits_exception_) store(*std::exchange(awaits_exception_, std::nullopt));
   release_disconnects(std::numeric_limits<Millis>::max());
   latest_.clear();
   shrinks_.clear();
   offline_.clear();
+  under_min_isr_.clear();
   errors.latest.clear();
 }
 
@@ -131,8 +134,13 @@ void Stream::add_record(const Record& record) {
     writers.insert(context.node);
     logs_->nodes[context.node].is_broker |= context.is_broker;
     logs_->nodes[context.node].is_voter |= context.is_controller;
-    log.has_controller_log |= context.is_controller;
   }
+  const auto is_of_controller = [](const Match& match) {
+    return match.pattern->speaker == Speaker::kKraftController || match.pattern->type == kControllerElected;
+  };
+  if (context.is_controller || std::ranges::any_of(record.matches, is_of_controller))
+    keep_earliest((context.node.is_known() ? logs_->nodes[context.node] : log).controller_log_from,
+                  std::max(now_, period_.since));
   for (const Match& match : record.matches) add_match(match, context);
 }
 
@@ -175,7 +183,6 @@ void Stream::note_speaker(const Pattern& pattern) {
   logs_->has_kraft |= speaker == kKraft || speaker == kKraftController;
   logs_->has_zookeeper |= speaker == kZookeeperBroker || speaker == kZookeeperServer;
   log.is_broker |= speaker == kZookeeperBroker;
-  log.has_controller_log |= speaker == kKraftController || pattern.type == kControllerElected;
   is_server_log |= !may_be_warning(pattern.type) && (speaker == kKafkaClient || speaker == kKraft ||
                                                      speaker == kZookeeperClient || speaker == kZookeeperServer);
   is_server_log |= pattern.type == kStarting || pattern.type == kReady;
@@ -196,7 +203,8 @@ void Stream::add_match(const Match& match, const Context& context) {
               .peer_id = match.peer,
               .epoch = match.epoch,
               .type = pattern.type,
-              .detail = pattern.detail};
+              .detail = pattern.detail,
+              .is_of_fetcher = context.is_fetcher};
   if (match.self != kUnknownId) event.node = {of_zookeeper, match.self};
   if (event.node.is_known()) writers.insert(event.node);
   if (event.node.is_known() && is(event, kStarting) && !of_zookeeper) name_starter(event.node);
@@ -210,7 +218,9 @@ void Stream::add_match(const Match& match, const Context& context) {
   if (is(event, kPartitionOffline, kPartitionElected, kHostsPartition)) track_offline(match, event);
   if (!note_facts(match)) return;
 
-  if (is(event, kIsrShrinkProposed, kIsrExpanded)) track_isr(match, event);
+  const bool has_shrunk = is(event, kIsrShrinkProposed, kIsrExpanded) && track_isr(match, event);
+  if (is(event, kIsrExpanded, kHostsPartition)) track_min_isr(match, event, has_shrunk);
+  if (has_shrunk) return;
 
   if (match.ids) {
     const std::vector<std::int32_t> kept = ids_in(match.kept);
@@ -230,30 +240,57 @@ void Stream::add_match(const Match& match, const Context& context) {
   }
 }
 
-void Stream::track_isr(const Match& match, Event& event) {
+bool Stream::track_isr(const Match& match, const Event& event) {
   const std::vector<std::int32_t> members = ids_in(match.kept);
   const auto is_member = [&](std::int32_t id) { return std::ranges::count(members, id) > 0; };
   const std::string_view partition = match.name.substr(0, 2 * kLongestTopicName);
   if (event.type == kIsrShrinkProposed) {
-    if (shrinks_.size() >= kMostTrackedPartitions) return;
+    if (shrinks_.size() >= kMostTrackedPartitions) return false;
     Shrink& shrink = shrinks_[std::string(partition)];
     shrink.proposed = now_;
+    shrink.leaving.clear();
     for (const std::int32_t id : ids_in(match.ids.value_or(""))) {
-      if (!is_member(id)) shrink.removed.insert(id);
+      if (!is_member(id)) shrink.leaving.insert(id);
     }
-    return;
+    return false;
   }
   const auto found = shrinks_.find(partition);
-  if (found == shrinks_.end()) return;
+  if (found == shrinks_.end()) return false;
   Shrink& shrink = found->second;
-  const std::optional<Millis> proposed = std::exchange(shrink.proposed, std::nullopt);
-  if (proposed && now_ - *proposed < kMinute / 2) event.type = kIsrShrunk;
+  const auto store_for = [&](std::int32_t id, EventType type) {
+    store({.at = now_, .node = event.node, .source = source_, .peer_id = id, .type = type});
+  };
   for (const std::int32_t id : members) {
-    // If the first update after a proposal has the follower, the controller has rejected the proposal.
-    if (shrink.removed.erase(id) > 0 && !proposed)
-      store({.at = now_, .node = event.node, .source = source_, .peer_id = id, .type = kHeardFrom});
+    if (shrink.removed.erase(id) > 0) store_for(id, kHeardFrom);
+  }
+  // If the first update after a proposal has the follower, the controller has rejected the proposal.
+  std::erase_if(shrink.leaving, is_member);
+  const std::optional<Millis> proposed = std::exchange(shrink.proposed, std::nullopt);
+  const bool has_shrunk = proposed && now_ - *proposed < kMinute / 2 && !shrink.leaving.empty();
+  for (const std::int32_t id : std::exchange(shrink.leaving, {})) {
+    shrink.removed.insert(id);
+    if (has_shrunk) store_for(id, kIsrShrunk);
   }
   if (shrink.removed.empty()) shrinks_.erase(found);
+  return has_shrunk;
+}
+
+void Stream::track_min_isr(const Match& match, const Event& event, bool has_shrunk) {
+  const bool is_below = event.type == kIsrExpanded && event.detail == 1;
+  if (!is_below && under_min_isr_.empty()) return;
+  std::set<std::string, std::less<>>& below = under_min_isr_[event.node];
+  const std::string partition(match.name.substr(0, 2 * kLongestTopicName));
+  Event change{
+      .at = now_, .node = event.node, .source = source_, .type = is_below ? kIsrBelowMinimum : kMinIsrRestored};
+  if (is_below) {
+    logs_->min_isr = std::max(logs_->min_isr, static_cast<std::int32_t>(ids_in(match.kept).size()) + 1);
+    change.detail = has_shrunk ? 0 : 1;
+    if (below.size() < kMostTrackedPartitions && below.insert(partition).second) store(change);
+  } else if (below.erase(partition) > 0 && below.empty()) {
+    latest_.erase({kIsrBelowMinimum, kUnknownId});
+    store(change);
+  }
+  if (below.empty()) under_min_isr_.erase(event.node);
 }
 
 void Stream::track_offline(const Match& match, Event& event) {
@@ -317,7 +354,7 @@ void Stream::store(const Event& event) {
   if (event.at < period_.since || event.at > period_.until) return;
   if (is(event, kConnectFailed, kDisconnected, kIsrShrinkProposed, kIsrShrunk, kIsrExpanded, kUncleanElection,
          kBelowMinIsr, kTruncatedCommitted, kPartitionOffline, kSessionInterrupted, kHostsPartition, kControllerKnown,
-         kHeardFrom)) {
+         kHeardFrom, kIsrBelowMinimum)) {
     const auto [latest, is_new] = latest_.try_emplace({event.type, event.peer_id}, events.size());
     if (!is_new) {
       Event& earlier = events[latest->second];

@@ -25,6 +25,8 @@ struct Period {
 /// Stores a setting if the simulator has the key, and the value is a number or a boolean.
 void keep_setting(std::string_view key, std::string_view value, keys::Values& settings);
 
+void keep_earliest(std::optional<Millis>& earliest, Millis at);
+
 /// The first line of a record, and what is known about it.
 struct Record {
   const LogLine& line;
@@ -68,6 +70,7 @@ class Stream {
   /// Lasts from its proposal until the followers have returned.
   struct Shrink {
     std::optional<Millis> proposed{};  // until the next update of the ISR
+    std::set<std::int32_t> leaving{};  // according to that proposal
     std::set<std::int32_t> removed{};
   };
 
@@ -81,8 +84,10 @@ class Stream {
   /// Returns whether the match is also an event.
   bool note_facts(const Match& match);
   void note_partition(const Match& match);
-  /// Tells a committed shrink from an expansion, and notes the followers that return.
-  void track_isr(const Match& match, Event& event);
+  /// Notes the followers that leave and return. Returns whether the line is the outcome of a shrink.
+  bool track_isr(const Match& match, const Event& event);
+  /// Counts each partition below its minimum once, and notes when none is left.
+  void track_min_isr(const Match& match, const Event& event, bool has_shrunk);
   /// Counts each offline partition once, and notes when all of them have a leader again.
   void track_offline(const Match& match, Event& event);
   void store(const Event& event);
@@ -102,6 +107,7 @@ class Stream {
   std::vector<Event> disconnects_;  // that a failed attempt to connect may yet explain
   std::map<std::pair<EventType, std::int32_t>, std::size_t> latest_;  // of events that are counted, by type and peer
   std::map<std::string, Shrink, std::less<>> shrinks_;                // by partition
+  std::map<Node, std::set<std::string, std::less<>>> under_min_isr_;  // partitions, by their leader
   std::map<std::string, Millis, std::less<>> offline_;                // partitions, and when each was last reported
 };
 

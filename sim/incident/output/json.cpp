@@ -24,12 +24,26 @@ Document node_json(const Logs& logs, Node node) {
   return {{"node_id", node.id}, {"role", role}};
 }
 
+Document explanation_json(const Logs& logs, const InferredFault& fault, const Explanation& each) {
+  constexpr std::array kLinks{"all", "brokers", "coordinators"};
+  const bool is_of_network = each.type == FaultType::kPartition || each.type == FaultType::kBadLink;
+  const bool fits = each.is_tested && !each.contradiction;
+  return {{"type", line(each.type)},
+          {"links", is_of_network ? Document(kLinks.at(static_cast<std::size_t>(each.links))) : Document()},
+          {"status", fits             ? "consistent"
+                     : each.is_tested ? "contradicted"
+                                      : "untested"},
+          {"contradicted_by", each.contradiction ? Document(line(each.contradiction->quantity)) : Document()},
+          {"simulated_write_stall_ns", each.has_estimate() ? Document(each.write_stall * 1'000'000) : Document()},
+          {"text", wording::explanation_text(logs, fault, each)}};
+}
+
 Document fault_json(const IncidentReport& report, const InferredFault& fault) {
   const Logs& logs = report.incident.logs;
   const auto cause_json = [&](const ErrorRun* run) {
     return run != nullptr ? Document(error_text(logs, *run)) : Document();
   };
-  Document json{{"type", fault.types.size() == 1 ? line(fault.types.front()) : "unknown"}};
+  Document json{{"type", fault.is_definite() ? line(fault.types.front()) : "unknown"}};
   json.update(node_json(logs, fault.node));
   json.update({{"at", iso_text(fault.at)},
                {"earliest", time_json(fault.earliest)},
@@ -43,7 +57,10 @@ Document fault_json(const IncidentReport& report, const InferredFault& fault) {
                {"cause", cause_json(fault.cause)},
                {"start_failure", cause_json(fault.start_failure)},
                {"text", wording::fault_text(report, fault)},
-               {"evidence", Document::array()}});
+               {"evidence", Document::array()},
+               {"explanations", Document::array()}});
+  for (const Explanation& each : fault.explanations)
+    json["explanations"].push_back(explanation_json(logs, fault, each));
   for (const FaultType type : fault.types) json["possible_types"].push_back(line(type));
   for (const Evidence& evidence : fault.evidence)
     json["evidence"].push_back({{"at", iso_text(evidence.line.at)},
@@ -104,23 +121,26 @@ Document failovers_json(const Incident& incident, const std::vector<measure::Fai
 
 Document replay_json(const Replay& replay) {
   const auto or_null = [](std::optional<std::int64_t> value) { return value ? Document(*value) : Document(); };
+  const auto distribution = [&](const measure::Sorted& simulated) {
+    return Document{{"count", simulated.count()},
+                    {"p5", or_null(simulated.quantile(kLowQuantile))},
+                    {"p50", or_null(simulated.quantile(500'000))},
+                    {"p95", or_null(simulated.quantile(kHighQuantile))}};
+  };
   Document compared = Document::array();
   for (const Compared& each : replay.compared) {
-    const measure::Sorted& simulated = each.simulated_ns;
     compared.push_back({{"fault", each.fault},
                         {"quantity", line(each.quantity)},
                         {"observed_ns", or_null(each.observed_ns)},
-                        {"simulated_ns",
-                         {{"count", simulated.count()},
-                          {"p5", or_null(simulated.quantile(kLowQuantile))},
-                          {"p50", or_null(simulated.quantile(500'000))},
-                          {"p95", or_null(simulated.quantile(kHighQuantile))}}},
+                        {"simulated_ns", distribution(each.simulated_ns)},
                         {"agrees", each.agrees}});
   }
   return {{"verdict", line(replay.verdict)},
           {"summary", wording::replay_verdict(replay)},
           {"runs", replay.runs},
           {"compared", std::move(compared)},
+          {"simulated_write_stall_ns", distribution(replay.write_stall_ns)},
+          {"simulated_read_stall_ns", distribution(replay.read_stall_ns)},
           {"assumptions", replay.scenario.assumptions},
           {"scenario", scenario::parse_document(replay.scenario.text)}};
 }

@@ -121,6 +121,7 @@ std::string cause_text(const IncidentReport& report) {
   std::map<std::string, int> counts;
   for (const InferredFault* const fault : faults) {
     std::string title = fault_title(incident.logs, *fault);
+    if (fault->is_definite() && fault->types.size() > 1) title += " (or degraded links)";
     if (!fault->earliest && fault->until && *fault->until <= incident.logs.nodes.at(fault->node).server_log_from)
       title += " before its log begins";
     if (fault->cause != nullptr) title += " with " + explained_error(incident.logs, *fault->cause);

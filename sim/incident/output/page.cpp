@@ -86,11 +86,11 @@ std::string replay_html(const IncidentReport& report, const Replay& replay) {
     for (const std::string& cell : wording::replay_cells(report, replay, compared))
       table += fmt::format("<td>{}</td>", cell);
   }
-  return fmt::format("<p class=\"note\" data-tone=\"{}\">{}</p>\n{}{}",
+  return fmt::format("<p class=\"note\" data-tone=\"{}\">{}</p>\n{}<p>{}</p>\n{}",
                      replay.verdict == Replay::Verdict::kNotReproduced ? "warn" : "neutral",
                      wording::replay_verdict(replay),
                      replay.compared.empty() ? "" : "<div class=\"wide\"><table>" + table + "</tr></table></div>\n",
-                     list_html(replay.scenario.assumptions));
+                     wording::replay_impact(replay), list_html(replay.scenario.assumptions));
 }
 
 }  // namespace
@@ -102,8 +102,13 @@ std::string incident_page(const IncidentReport& report) {
   for (const InferredFault& fault : incident.faults) {
     std::string evidence;
     for (const Evidence& each : fault.evidence) evidence += entry_html(report, each.line, each.text);
-    faults += fmt::format("<h3>{} {}</h3>\n{}", wording::time_text(report, fault.at),
-                          markup_text(wording::fault_text(report, fault)), entries_html(evidence));
+    std::vector<std::string> explanations;
+    explanations.reserve(fault.explanations.size());
+    for (const Explanation& each : fault.explanations)
+      explanations.push_back(wording::explanation_text(incident.logs, fault, each));
+    faults +=
+        fmt::format("<h3>{} {}</h3>\n{}{}", wording::time_text(report, fault.at),
+                    markup_text(wording::fault_text(report, fault)), entries_html(evidence), list_html(explanations));
   }
   std::string disruptions;
   for (const Disruption& each : incident.disruptions)

@@ -58,6 +58,10 @@ struct NextStep {
 [[nodiscard]] std::string source_text(const IncidentReport& report, Citation source);
 /// "crash of controller 2 (the active controller), between ... and ..., for 16 s".
 [[nodiscard]] std::string fault_text(const IncidentReport& report, const InferredFault& fault);
+/// "ruled out: pause of broker 102. In every replay the broker is fenced, which the logs do not show."
+[[nodiscard]] std::string explanation_text(const Logs& logs, const InferredFault& fault, const Explanation& each);
+/// The simulated stalls of clients; empty without a run.
+[[nodiscard]] std::string replay_impact(const Replay& replay);
 [[nodiscard]] std::string elections(const IncidentReport& report, bool complete);
 [[nodiscard]] std::string replay_verdict(const Replay& replay);
 inline constexpr std::array<const char*, 5> kReplayColumns{"after the fault", "observed", "simulated (p5, p50, p95)",

@@ -38,6 +38,14 @@ std::string lead_text(const IncidentReport& report, const report::Paint& paint) 
   return paragraph(report::printable_text(lead.state)) + (rows.empty() ? "" : '\n' + rows);
 }
 
+std::string fault_item(const IncidentReport& report, const InferredFault& fault) {
+  std::string item = timed_line(report, fault.at, wording::fault_text(report, fault), 2);
+  for (const Evidence& evidence : fault.evidence) item += cited_line(report, evidence.line, evidence.text, 6);
+  for (const Explanation& each : fault.explanations)
+    item += paragraph(wording::explanation_text(report.incident.logs, fault, each), 8).replace(6, 1, "-");
+  return item;
+}
+
 std::string errors_text(const IncidentReport& report, bool complete) {
   const std::vector<ErrorGroup>& groups = report.incident.errors;
   const auto explained = std::ranges::upper_bound(groups, ErrorGroup::Status::kUnexplained, {}, &ErrorGroup::status);
@@ -73,13 +81,7 @@ std::string incident_text(const IncidentReport& report, bool complete, bool colo
     return list;
   };
   section("Inferred faults", report::abridged(incident.faults, complete ? SIZE_MAX : kMostFaultsShown, "faults", 2,
-                                              [&](const InferredFault& fault) {
-                                                std::string item =
-                                                    timed_line(report, fault.at, wording::fault_text(report, fault), 2);
-                                                for (const Evidence& evidence : fault.evidence)
-                                                  item += cited_line(report, evidence.line, evidence.text, 6);
-                                                return item;
-                                              }));
+                                              [&](const InferredFault& fault) { return fault_item(report, fault); }));
   section("Disruptions",
           report::abridged(incident.disruptions, complete ? SIZE_MAX : kMostFaultsShown, "disruptions", 2,
                            [&](const Disruption& each) {
@@ -100,9 +102,10 @@ std::string incident_text(const IncidentReport& report, bool complete, bool colo
     report::Table table({kLeft, kRight, kRight, kRight, kLeft});
     table.row({wording::kReplayColumns.begin(), wording::kReplayColumns.end()});
     for (const Compared& compared : replay->compared) table.row(wording::replay_cells(report, *replay, compared));
+    const std::string impact = wording::replay_impact(*replay);
     section("Replay", paragraph(wording::replay_verdict(*replay), 2) +
                           (replay->compared.empty() ? "" : '\n' + table.text(2)) + '\n' +
-                          bullets(replay->scenario.assumptions));
+                          (impact.empty() ? "" : paragraph(impact, 2) + '\n') + bullets(replay->scenario.assumptions));
   }
   section("Notes", bullets(wording::notes(report)));
   if (const std::optional<wording::NextStep> next = wording::next_step(report))

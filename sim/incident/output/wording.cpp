@@ -13,6 +13,9 @@ namespace {
 
 using report::count_text;
 
+constexpr std::array kConsequences{"leader loss detected", "controller elected",         "ZooKeeper leader elected",
+                                   "broker fenced",        "broker removed from an ISR", "peer removed from an ISR"};
+
 /// With its final slash; empty if the input is not one directory.
 std::string shared_directory(const IncidentReport& report) {
   const std::string& path = report.request.paths.front();
@@ -98,7 +101,7 @@ std::string source_text(const IncidentReport& report, Citation source) {
 
 std::string fault_text(const IncidentReport& report, const InferredFault& fault) {
   const History& history = report.incident.history;
-  std::string text = (fault.types.size() > 1 ? "unknown: " : "") + fault_title(report.incident.logs, fault);
+  std::string text = (fault.is_definite() ? "" : "unknown: ") + fault_title(report.incident.logs, fault);
   if (history.controller_at(fault.at) == fault.node) text += " (the active controller)";
   if (const Term* const term = history.ensemble.at_time(fault.at); term != nullptr && term->leader == fault.node)
     text += " (the leader)";
@@ -113,6 +116,35 @@ std::string fault_text(const IncidentReport& report, const InferredFault& fault)
   if (!fault.until) return text + ", with no end in the logs";
   return text + (fault.is_vague() ? ", until " + time_text(report, *fault.until)
                                   : ", for about " + length_text(*fault.until - fault.at));
+}
+
+std::string explanation_text(const Logs& logs, const InferredFault& fault, const Explanation& each) {
+  const std::string title = explanation_title(logs, fault, each);
+  if (!each.is_tested) return fmt::format("possible, not simulated: {}", title);
+  if (!each.contradiction) {
+    const bool has_estimate = each.has_estimate() && each.write_stall >= kSecond;
+    return fmt::format(
+        "fits the logs: {}{}", title,
+        has_estimate ? fmt::format(" (a simulated producer stalls for {})", length_text(each.write_stall)) : "");
+  }
+  const char* const consequence = kConsequences.at(static_cast<std::size_t>(each.contradiction->quantity));
+  return fmt::format(
+      "ruled out: {} (\"{}\" is {})", title, consequence,
+      each.contradiction->is_logged ? "in the logs, and in no replay" : "in every replay, and not in the logs");
+}
+
+std::string replay_impact(const Replay& replay) {
+  if (replay.runs == 0) return {};
+  const auto range = [](const measure::Sorted& stalls) {
+    const auto at = [&](std::uint32_t quantile) {
+      return length_text(stalls.quantile(quantile).value_or(0) / 1'000'000);
+    };
+    return fmt::format("{} ({} to {})", at(500'000), at(kLowQuantile), at(kHighQuantile));
+  };
+  return fmt::format(
+      "Simulated, not observed: the longest stall is {} for an acks=all producer and {} for a consumer. These are the "
+      "median and the 5th to 95th percentile, for Java clients with default settings.",
+      range(replay.write_stall_ns), range(replay.read_stall_ns));
 }
 
 std::string elections(const IncidentReport& report, bool complete) {
@@ -132,21 +164,20 @@ std::string replay_verdict(const Replay& replay) {
           "The simulator does not reproduce the incident: {} of {} observations differ from {}. Do not rely on this "
           "scenario for those figures.",
           differing, replay.compared.size(), count_text(replay.runs, "run", "runs"));
-    case Replay::Verdict::kNothingToCompare: return "There is no election or fencing to compare with a simulation.";
+    case Replay::Verdict::kNothingToCompare:
+      return "There is no election, fencing or ISR change to compare with a simulation.";
   }
   return {};
 }
 
 std::vector<std::string> replay_cells(const IncidentReport& report, const Replay& replay, const Compared& compared) {
-  constexpr std::array kLabels{"leader loss detected", "controller elected", "ZooKeeper leader elected",
-                               "broker fenced"};
   const measure::Sorted& simulated = compared.simulated_ns;
   const auto at = [&](std::uint32_t quantile) {
     return length_text(simulated.quantile(quantile).value_or(0) / 1'000'000);
   };
   return {
       fmt::format("{} {}", time_text(report, report.incident.faults[compared.fault].at),
-                  kLabels.at(static_cast<std::size_t>(compared.quantity))),
+                  kConsequences.at(static_cast<std::size_t>(compared.quantity))),
       compared.observed_ns ? length_text(*compared.observed_ns / 1'000'000) : "never",
       simulated.count() == 0 ? "never" : fmt::format("{}, {}, {}", at(kLowQuantile), at(500'000), at(kHighQuantile)),
       fmt::format("{} of {}", simulated.count(), replay.runs), compared.agrees ? "agrees" : "DIFFERS"};

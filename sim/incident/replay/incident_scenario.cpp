@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <span>
+
 #include "sim/cluster/keys/catalog.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/ops/log_file.hpp"
@@ -17,7 +19,6 @@ namespace {
 using cluster::Coordination;
 using scenario::Document;
 
-constexpr Millis kLead = 10 * kSecond;
 constexpr Millis kTail = kMinute;
 constexpr std::size_t kMostFaults = 200;
 constexpr Millis kLongestReplay = 6 * kHour;
@@ -26,15 +27,27 @@ std::string span_value(Millis length) {
   return scenario::duration_value(std::chrono::milliseconds(std::max<Millis>(length, 1)));
 }
 
+/// What the logs leave open, and how much of the incident is simulated.
+struct Choices {
+  Millis lead = 10 * kSecond;
+  Millis tail = kTail;
+  int loss_percent = 60;
+  /// If not empty, the only brokers. Each then replicates from all others, and there is no consumer.
+  std::set<Node> brokers{};
+};
+
 class ScenarioWriter {
  public:
-  explicit ScenarioWriter(const Incident& incident)
-      : incident_(incident), logs_(incident.logs), mode_(incident.nodes.mode()), release_(choose_release()) {}
+  ScenarioWriter(const Incident& incident, const Choices& choices)
+      : incident_(incident),
+        logs_(incident.logs),
+        choices_(choices),
+        mode_(incident.nodes.mode()),
+        release_(choose_release()) {}
 
-  IncidentScenario write() && {
-    const std::vector<InferredFault>& faults = incident_.faults;
-    const Millis origin = (faults.empty() ? logs_.from : faults.front().at) - kLead;
-    Millis end = origin + kLead;
+  IncidentScenario write(std::span<const InferredFault> faults) && {
+    const Millis origin = (faults.empty() ? logs_.from : faults.front().at) - choices_.lead;
+    Millis end = origin + choices_.lead;
     for (const InferredFault& fault : faults)
       end = std::max(end, fault.listening.value_or(fault.until.value_or(fault.at)));
     if (faults.size() > kMostFaults || end - origin > kLongestReplay) {
@@ -43,15 +56,17 @@ class ScenarioWriter {
                       "incident with --since and --until",
                       kMostFaults, kLongestReplay / kHour, faults.size(), (end - origin + kHour - 1) / kHour));
     }
+    Document clients{{"producers", 1}, {"consumers", 1}};
+    if (!choices_.brokers.empty()) clients = {{"producers", 1}, {"every", "500ms"}};
     Document document{
         {"version", 1},
         {"name", "incident"},
         {"description", fmt::format("The faults inferred from a cluster's logs. Time 0 is {}.", iso_text(origin))},
         {"coordination", line(mode_)},
         {"kafka", release_},
-        {"duration", span_value(((end + kTail - origin) / kSecond + 1) * kSecond)},
-        {"cluster", cluster_section(origin + kLead)},
-        {"workload", Document::array({{{"clients", {{"producers", 1}, {"consumers", 1}}}}})},
+        {"duration", span_value(((end + choices_.tail - origin) / kSecond + 1) * kSecond)},
+        {"cluster", cluster_section(origin + choices_.lead)},
+        {"workload", Document::array({{{"clients", std::move(clients)}}})},
         {"faults", Document::array()}};
     for (const InferredFault& fault : faults) document["faults"].push_back(fault_item(fault, origin));
     assumptions_.emplace_back("Settings that no log or properties file states have their defaults.");
@@ -110,7 +125,10 @@ class ScenarioWriter {
     } else {
       section["zookeeper"] = nodes_section(ids.servers, cluster::KeyRole::kZookeeperServer, "ZooKeeper servers");
     }
-    section["brokers"] = nodes_section(ids.brokers, cluster::KeyRole::kBroker, "brokers");
+    std::vector<std::int32_t> brokers = ids.brokers;
+    std::erase_if(
+        brokers, [&](std::int32_t id) { return !choices_.brokers.empty() && !choices_.brokers.contains({false, id}); });
+    section["brokers"] = nodes_section(brokers, cluster::KeyRole::kBroker, "brokers");
     const auto combined = std::ranges::count_if(
         logs_.nodes, [](const auto& each) { return each.second.is_voter && each.second.is_broker; });
     if (combined > 0 && combined == std::ssize(ids.controllers)) {
@@ -137,9 +155,12 @@ class ScenarioWriter {
                                   ? "The logs name no topic; one with six partitions is assumed."
                                   : "Topics have the partitions and replicas that the logs mention, evenly placed.");
     if (counts.empty()) counts[{6, std::min(3, brokers)}] = 1;
+    if (!choices_.brokers.empty()) counts = {{{2 * brokers, brokers}, 1}};
     Document topics = Document::array();
-    for (const auto& [shape, count] : counts)
+    for (const auto& [shape, count] : counts) {
       topics.push_back({{"count", count}, {"partitions", shape.first}, {"replication", shape.second}});
+      if (logs_.min_isr > 0) topics.back()["min_insync_replicas"] = std::min(logs_.min_isr, shape.second);
+    }
     return topics;
   }
 
@@ -147,8 +168,7 @@ class ScenarioWriter {
     return fmt::format("{} as {}-{}", role, node.is_zookeeper ? "zookeeper" : "node", node.id);
   }
 
-  [[nodiscard]] std::string target_of(const InferredFault& fault) const {
-    const Node node = fault.node;
+  [[nodiscard]] std::string target_of(Node node, const InferredFault& fault) const {
     if (node.is_zookeeper)
       return labelled(incident_.history.ensemble.is_other(node, fault.at) ? "follower:any" : "coordinator:leader",
                       node);
@@ -157,56 +177,101 @@ class ScenarioWriter {
     return mode_ == Coordination::kKraft ? fmt::format("broker:id={}", node.id) : labelled("broker:any", node);
   }
 
+  [[nodiscard]] std::string broker_target(Node node, const InferredFault& fault) const {
+    return logs_.nodes.at(node).is_voter ? labelled("broker:any", node) : target_of(node, fault);
+  }
+
+  /// The two ends of the links of a network fault.
+  [[nodiscard]] Document ends_of(const InferredFault& fault, Explanation::Links links) const {
+    const std::string own = target_of(fault.node, fault);
+    if (links != Explanation::Links::kBrokers)
+      return {{"from", own}, {"to", links == Explanation::Links::kAll ? "*" : "coordinators"}, {"both", true}};
+    Document ends{
+        {"from", Document::array({broker_target(fault.node, fault)})}, {"to", Document::array()}, {"both", true}};
+    for (const Node peer : fault.broker_peers) ends["to"].push_back(broker_target(peer, fault));
+    // On combined nodes, a fault spares the controllers only if it names both roles of one node on different sides.
+    // A label selects a follower for this broker, whose controller no broker needs.
+    if (logs_.nodes.at(fault.node).is_voter) ends["to"].push_back(labelled("follower:any", fault.node));
+    return ends;
+  }
+
   Document fault_item(const InferredFault& fault, Millis origin) {
-    FaultType type = fault.types.front();
-    if (fault.types.size() > 1)
-      assumptions_.push_back(fmt::format("The {} is replayed as a {}.", fault_title(logs_, fault), line(type)));
-    if (type == FaultType::kPartition)
-      assumptions_.push_back(
-          fmt::format("The partition isolates {} from all other nodes.", node_name(logs_, fault.node)));
+    using enum FaultType;
+    const Explanation chosen = fault.likeliest();
+    FaultType type = chosen.type;
+    if (fault.types.size() > 1 || type >= kPartition)
+      assumptions_.push_back(fmt::format("The fault is replayed as: {}.", explanation_title(logs_, fault, chosen)));
+    if (type == kBadLink)
+      assumptions_.push_back(fmt::format("Those links lose {}% of their packets.", choices_.loss_percent));
     if (fault.is_wiped && mode_ != Coordination::kKraft) {
       assumptions_.push_back(
           fmt::format("The disk loss of {} is not modelled in ZooKeeper mode.", node_name(logs_, fault.node)));
-    } else if (fault.is_wiped && type != FaultType::kCrash) {
+    } else if (fault.is_wiped && type != kCrash) {
       assumptions_.push_back(
           fmt::format("The {} is replayed as a crash, because the node lost its disk.", fault_title(logs_, fault)));
-      type = FaultType::kCrash;
+      type = kCrash;
     }
-    Document action{{type == FaultType::kPartition ? "isolate" : "node", target_of(fault)}};
+    std::string name = line(type);
+    Document action{{type == kPartition ? "isolate" : "node", target_of(fault.node, fault)}};
     const NodeLog& log = logs_.nodes.at(fault.node);
-    // A network fault affects only the roles that it names.
-    if (type == FaultType::kPartition && log.is_voter && log.is_broker)
-      action["isolate"] = {target_of(fault), labelled("broker:any", fault.node)};
-    if (type == FaultType::kCrash || type == FaultType::kStop) {
+    if (type == kBadLink || chosen.links != Explanation::Links::kAll) {
+      action = ends_of(fault, chosen.links);
+      if (type == kBadLink) action["loss"] = choices_.loss_percent / 100.0;
+      if (type == kPartition) name = "cut";
+    } else if (type == kPartition && log.is_voter && log.is_broker) {
+      action["isolate"] = {target_of(fault.node, fault), broker_target(fault.node, fault)};
+    } else if (type == kStalledDisk) {
+      action["node"] = broker_target(fault.node, fault);
+    }
+    if (type <= kStop) {
       if (fault.listening) action["restart_after"] = span_value(*fault.listening - fault.at);
       if (fault.is_machine) action["machine"] = true;
       if (fault.is_wiped && mode_ == Coordination::kKraft) action["wipe"] = true;
-    } else if (fault.until || type == FaultType::kPause) {
+    } else if (fault.until || type == kPause || type == kStalledDisk) {
       action["for"] = span_value(fault.until.value_or(fault.at + kLongestReplay + kTail) - fault.at);
     }
-    return {{"at", span_value(fault.at - origin)}, {line(type), std::move(action)}};
+    return {{"at", span_value(fault.at - origin)}, {name, std::move(action)}};
   }
 
   const Incident& incident_;
   const Logs& logs_;
+  Choices choices_;
   Coordination mode_;
   std::vector<std::string> assumptions_;
   std::string release_;
 };
 
-}  // namespace
-
-IncidentScenario scenario_of(const Incident& incident) {
+IncidentScenario write_scenario(const Incident& incident, std::span<const InferredFault> faults,
+                                const Choices& choices) {
   if (incident.history.conflict) throw tools::FileError("no scenario can be written: " + *incident.history.conflict);
   if (incident.nodes.mode() == Coordination::kMigration)
     throw tools::FileError(
         "expected the logs of one metadata mode for a scenario, found both; a migration cannot be replayed");
   try {
-    return ScenarioWriter(incident).write();
+    return ScenarioWriter(incident, choices).write(faults);
   } catch (const scenario::ScenarioError& error) {
     const scenario::Diagnostic& first = error.diagnostics().front();
     throw tools::FileError(fmt::format("no scenario can be written: {}: {}", first.pointer, first.message));
   }
+}
+
+}  // namespace
+
+IncidentScenario scenario_of(const Incident& incident) { return write_scenario(incident, incident.faults, {}); }
+
+std::string trial_scenario(const Incident& incident, InferredFault fault, int loss_percent) {
+  constexpr std::size_t kBrokers = 3;
+  while (fault.broker_peers.size() >= kBrokers) fault.broker_peers.erase(fault.broker_peers.begin());
+  Choices choices{
+      .lead = 2 * kSecond, .tail = 20 * kSecond, .loss_percent = loss_percent, .brokers = fault.broker_peers};
+  const Node controller = incident.history.controller_at(fault.at);
+  for (const auto& [node, log] : incident.logs.nodes) {
+    if (log.is_broker && (log.is_voter || node == fault.node || node == controller)) choices.brokers.insert(node);
+  }
+  for (const auto& [node, log] : incident.logs.nodes) {
+    if (log.is_broker && choices.brokers.size() < kBrokers) choices.brokers.insert(node);
+  }
+  return write_scenario(incident, {&fault, 1}, choices).text;
 }
 
 }  // namespace kraftsim::incident

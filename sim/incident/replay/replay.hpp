@@ -14,7 +14,6 @@
 
 namespace kraftsim::incident {
 
-enum class Quantity : std::uint8_t { kDetected, kElected, kEnsembleElected, kFenced };
 /// The JSON name.
 [[nodiscard]] std::string line(Quantity quantity);
 
@@ -34,6 +33,8 @@ struct Replay {
   IncidentScenario scenario;
   std::uint64_t runs = 0;  // in which every fault struck a node in the same role as in the incident
   std::vector<Compared> compared{};
+  measure::Sorted write_stall_ns{};  // the longest of each of these runs, for its producer
+  measure::Sorted read_stall_ns{};   // and for its consumer
   Verdict verdict = Verdict::kNothingToCompare;
 };
 [[nodiscard]] std::string line(Replay::Verdict verdict);

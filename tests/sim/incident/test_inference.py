@@ -4,14 +4,9 @@ import datetime
 import json
 import random
 import shutil
-import tarfile
 
 import pytest
-from incident_logs import ARCHIVE, command, conclusions, moment, nodes, read, rewrite, stock
-
-OVERLAPPING = "4.4.0-dedicated-overlapping"  # a failover hides one of its faults, so it has a test of its own
-with tarfile.open(ARCHIVE) as archive:
-    NAMES = sorted({name.split("/")[0] for name in archive.getnames()} - {OVERLAPPING})
+from incident_logs import NAMES, OVERLAPPING, command, conclusions, moment, nodes, read, rewrite, stock
 
 
 def truth_of(incident):

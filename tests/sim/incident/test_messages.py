@@ -42,9 +42,22 @@ def test_a_warning_prevents_an_all_clear_only_if_it_persists(seed, tmp_path):
     assert persistent["verdict"] == "inconclusive"
     assert [(each["status"], each["count"]) for each in persistent["errors"]] == [("unexplained", count)]
     assert text in persistent["summary"]
-    for times in ([0], [0] * count, [i * 3600 for i in range(count)]):
+    assert result_at([i * 3600 for i in range(count + 5)])["verdict"] == "inconclusive"
+    for times in ([0], [0] * count, [i * 3600 for i in range(9)]):
         result = result_at(times)
         assert (result["verdict"], result["errors"]) == ("all_clear", [])
+
+
+@pytest.mark.parametrize("word", ["Failed to", "unable to", "Could not", "timed out.", "Error", "rejected"])
+def test_an_info_line_that_reports_a_failure_prevents_an_all_clear_if_it_persists(word, tmp_path):
+    text = random_text(random.Random(word))
+
+    def verdict(message, count):
+        return read(log_with(tmp_path, [(5 * i, ("INFO", message, APIS, [])) for i in range(count)]))["verdict"]
+
+    assert verdict(f"{word} {text}", 300) == "inconclusive"
+    assert verdict(f"{word} {text}", 10) == "all_clear"
+    assert verdict(f"{text} (reason: {word})", 300) == "all_clear"
 
 
 def test_one_serious_warning_prevents_an_all_clear(tmp_path):
