@@ -29,6 +29,7 @@ class DisruptionFinder {
     add_zookeeper_connections();
     add_unreachable_peers();
     add_partition_effects();
+    add_incomplete_isrs();
     add_under_min_isr();
     add_delayed_writes();
     add_fencings();
@@ -85,6 +86,11 @@ class DisruptionFinder {
   [[nodiscard]] bool is_out_at_end(Node node) {
     const InferredFault* const fault = last_fault(node, kNever);
     return fault != nullptr && !fault->until;
+  }
+
+  [[nodiscard]] bool is_starting_at_end(Node node) const {
+    const Incarnation& last = findings_.incarnations.at(node).back();
+    return last.start != nullptr && last.ready == nullptr && last.exit == nullptr;
   }
 
   [[nodiscard]] bool has_shut_down(Node node, Millis since) const {
@@ -300,42 +306,69 @@ class DisruptionFinder {
 
   /// Producers retry at least once a second. A reassignment ends with a new leader epoch, and no line about the ISR.
   [[nodiscard]] bool has_stopped_rejecting(const Event& last) const {
-    const auto is_new_epoch = [&](const Event& event) {
-      return event.node == last.node && is(event, kHostsPartition) && event.detail == 1;
-    };
-    return last.at + kLongestPartitionGap <= logs_.to ||
-           (last.at + 4 * kSecond <= logs_.to &&
-            first_event(logs_, last.at - kSecond, kNever, is_new_epoch) != nullptr);
+    const auto change = last_leadership_.find(last.node);
+    const bool has_new_epoch = change != last_leadership_.end() && change->second->at + kSecond >= last.at;
+    return last.at + kLongestPartitionGap <= logs_.to || (last.at + 4 * kSecond <= logs_.to && has_new_epoch);
+  }
+
+  /// A replica logs the next leader too, but the line is not matched with this one if it is in another file.
+  [[nodiscard]] bool is_continued_elsewhere(const Event& offline) const {
+    const auto change = last_leadership_.find(offline.node);
+    return change != last_leadership_.end() && change->second->at > offline.at &&
+           change->second->source.file != offline.source.file;
+  }
+
+  /// The partitions whose ISR is incomplete at the end, of leaders that have been running since.
+  void add_incomplete_isrs() {
+    std::map<Node, Millis> last_expansions;
+    Millis last_change = 0;
+    for (const Event& event : logs_.events) {
+      if (is(event, kIsrExpanded)) last_expansions[event.node] = event.at;
+      if (is(event, kMinIsrChanged)) last_change = event.at;
+    }
+    std::map<std::pair<Node, Disruption::Kind>, std::vector<const IsrRecord*>> incomplete;
+    for (const auto& [partition, isr] : logs_.isrs) {
+      if (isr.size >= isr.size_before_shrinks || next_exit(isr.leader, isr.at)) continue;
+      const bool is_below = isr.size <= isr.largest_below_minimum && last_change < isr.shrunk_at;
+      incomplete[{isr.leader, is_below ? kUnderMinIsr : kUnderReplicated}].push_back(&isr);
+    }
+    for (const auto& [key, isrs] : incomplete) {
+      const auto [node, kind] = key;
+      const IsrRecord* const first = std::ranges::min(isrs, {}, &IsrRecord::shrunk_at);
+      add(kind,
+          kind == kUnderMinIsr ? under_min_isr_text(node, isrs.size())
+                               : "partitions of " + name(node) + " under-replicated",
+          Line{first->shrunk_at, first->shrink}, std::nullopt);
+      found_.back().may_have_ended = logs_.has_kraft && std::ranges::none_of(isrs, &IsrRecord::has_state_changes) &&
+                                     last_expansions[node] > std::ranges::max(isrs, {}, &IsrRecord::at)->at;
+    }
   }
 
   void add_partition_effects() {
     constexpr Millis kGap = kLongestPartitionGap;
     Millis last_repair = 0;
     std::map<Node, std::vector<Millis>> online;
-    const Event* unrepaired = nullptr;
     for (const Event& event : logs_.events) {
       if (is_repair(event)) last_repair = event.at;
+      if (is(event, kHostsPartition) && event.detail == 1) last_leadership_[event.node] = &event;
       if (is(event, kPartitionsOnline)) online[event.node].push_back(event.at);
-      if (is(event, kIsrExpanded, kReady)) unrepaired = nullptr;
-      if (is(event, kIsrShrunk, kIsrShrinkProposed) && unrepaired == nullptr) unrepaired = &event;
       if (is(event, kLogDirectoryFailed) && next_exit(event.node, event.at).value_or(kNever) > event.at + 5 * kSecond)
         add(kLogDirectoryOffline, "a log directory of " + name(event.node) + " offline", line_of(event),
             next_exit(event.node, event.at));
     }
-    if (unrepaired != nullptr && !is_out_at_end(unrepaired->node))
-      add(kUnderReplicated, "partitions of " + name(unrepaired->node) + " under-replicated", line_of(*unrepaired),
-          std::nullopt);
     const auto add_series = [&](Disruption::Kind kind, auto is_wanted, const char* one, const char* many) {
       for (const Series& series : series_of(kGap, is_wanted)) {
         const Node node = series.first->node;
-        const bool lasts = kind != kDataLoss && last_repair < series.last->at && !is_out_at_end(node) &&
+        const bool is_of_replica = is(*series.first, kPartitionOffline) && series.first->detail == 2;
+        const bool may_be_repaired =
+            is_of_replica ? is_continued_elsewhere(*series.last) : last_repair >= series.last->at;
+        const bool lasts = kind != kDataLoss && !may_be_repaired && !is_out_at_end(node) &&
                            (kind != kWritesRejected || !has_stopped_rejecting(*series.last));
         std::optional<Millis> to = lasts ? std::nullopt : std::optional(series.last->at);
         const auto elected = std::ranges::lower_bound(online[node], series.last->at);
         if (kind == kPartitionsOffline && elected != online[node].end()) to = *elected;
         // The partitions of a starting broker have no leader until it is unfenced.
-        const bool is_of_replica = is(*series.first, kPartitionOffline) && series.first->detail == 2;
-        if (is_of_replica && to.value_or(logs_.to) < series.first->at + 5 * kSecond) continue;
+        if (is_of_replica && (to ? *to < series.first->at + 5 * kSecond : is_starting_at_end(node))) continue;
         const bool is_of_controller = is(*series.first, kPartitionOffline) && series.first->detail == 1;
         add(kind, report::count_text(series.count, one, many) + (is_of_controller ? "" : " on " + name(node)),
             line_of(*series.first), to);
@@ -356,32 +389,41 @@ class DisruptionFinder {
         "partitions without a leader");
   }
 
-  /// A leader's log has no line if another broker takes over the partitions, so any later repair may be the end.
+  [[nodiscard]] std::string under_min_isr_text(Node node, std::uint64_t partitions) const {
+    return fmt::format("{} on {} below min.insync.replicas, so that acks=all writes fail,",
+                       report::count_text(partitions, "partition", "partitions"), name(node));
+  }
+
+  /// The periods that end. A leader does not log every expansion, so the first that it logs counts.
   void add_under_min_isr() {
     std::map<Node, Series> open;
-    Millis last_repair = 0;
-    const auto end = [&](const Series& series, std::optional<Millis> to) {
-      add(kUnderMinIsr,
-          fmt::format("{} on {} below min.insync.replicas, so that acks=all writes fail,",
-                      report::count_text(series.count, "partition", "partitions"), name(series.first->node)),
-          line_of(*series.first), to);
+    const auto end = [&](const Series& series, Millis to) {
+      const Node node = series.first->node;
+      add(kUnderMinIsr, under_min_isr_text(node, series.count), line_of(*series.first),
+          std::min(to, next_exit(node, series.first->at).value_or(kNever)));
       found_.back().may_begin_earlier = series.first->detail == 1;
     };
     for (const Event& event : logs_.events) {
       if (is(event, kIsrBelowMinimum)) {
         Series& series = open.try_emplace(event.node, Series{&event, &event, 0}).first->second;
-        series.last = &event;
-        series.count += static_cast<std::uint64_t>(event.count);
+        if (event.detail == series.first->detail) series.count += static_cast<std::uint64_t>(event.count);
       }
-      if (is_repair(event)) last_repair = event.at;
-      const auto own = is(event, kMinIsrRestored, kShuttingDown, kStarting) ? open.find(event.node) : open.end();
+      const bool is_end =
+          is(event, kMinIsrChanged, kShuttingDown, kStarting) || (is(event, kIsrExpanded) && event.detail == 0);
+      const auto own = is_end ? open.find(event.node) : open.end();
       if (own == open.end()) continue;
-      end(own->second, std::min(event.at, next_exit(event.node, own->second.first->at).value_or(kNever)));
+      end(own->second, event.at);
       open.erase(own);
     }
     for (const auto& [node, series] : open) {
-      end(series, next_exit(node, series.first->at));
-      found_.back().may_have_ended = found_.back().is_lasting && last_repair > series.last->at + kSecond;
+      const auto is_lasting = [leader = node](const auto& each) {
+        return each.second.leader == leader && each.second.size <= each.second.largest_below_minimum;
+      };
+      if (next_exit(node, series.first->at)) {
+        end(series, kNever);
+      } else if (std::ranges::none_of(logs_.isrs, is_lasting)) {
+        end(series, series.first->at);  // another broker has taken over, or only state-change.log has the expansion
+      }
     }
   }
 
@@ -402,8 +444,10 @@ class DisruptionFinder {
       const InferredFault* const fault = last_fault(absence.broker, absence.left->at);
       if (fault != nullptr && fault->types.front() != FaultType::kStop && fault->at + 2 * kMinute > absence.left->at &&
           fault->types.front() < FaultType::kPartition) {
-        add(kPartitionsOffline, fmt::format("partitions led by broker {} unavailable", absence.broker.id), *fault,
-            absence.left->at);
+        add(kPartitionsOffline,
+            fmt::format("partitions led by broker {} {}unavailable", absence.broker.id,
+                        fault->types.back() >= FaultType::kPartition ? "possibly " : ""),
+            *fault, absence.left->at);
       }
       // While a broker is down, its fault says more.
       const bool is_down = fault != nullptr && fault->types.front() <= FaultType::kStop &&
@@ -418,8 +462,8 @@ class DisruptionFinder {
   void add_unfinished_starts() {
     for (const auto& [node, incarnations] : findings_.incarnations) {
       const Incarnation& last = incarnations.back();
-      if (!node.is_zookeeper && last.start != nullptr && last.ready == nullptr && last.exit == nullptr &&
-          logs_.nodes.at(node).server_log_from && !is_out_at_end(node))
+      if (!node.is_zookeeper && is_starting_at_end(node) && logs_.nodes.at(node).server_log_from &&
+          !is_out_at_end(node))
         add(kStuckStarting, name(node) + " still starting", line_of(*last.start), std::nullopt);
     }
   }
@@ -429,6 +473,7 @@ class DisruptionFinder {
   const History& history_;
   const Observed& observed_;
   std::map<Node, std::vector<const InferredFault*>> faults_of_;
+  std::map<Node, const Event*> last_leadership_;  // the last line in which a broker takes on a role for a partition
   std::set<Millis> no_broker_from_;
   std::vector<Disruption> found_;
 };
@@ -436,13 +481,13 @@ class DisruptionFinder {
 }  // namespace
 
 std::string line(Disruption::Kind kind) {
-  constexpr std::array kNames{"data_loss",          "no_broker",
-                              "no_controller",      "no_ensemble_leader",
-                              "no_zookeeper",       "writes_rejected",
-                              "under_min_isr",      "writes_delayed",
-                              "partitions_offline", "log_directory_offline",
-                              "node_down",          "unreachable_peer",
-                              "still_starting",     "fenced",
+  constexpr std::array kNames{"data_loss",       "no_broker",
+                              "no_controller",   "no_ensemble_leader",
+                              "no_zookeeper",    "writes_rejected",
+                              "under_min_isr",   "partitions_offline",
+                              "writes_delayed",  "log_directory_offline",
+                              "node_down",       "unreachable_peer",
+                              "still_starting",  "fenced",
                               "under_replicated"};
   return kNames.at(static_cast<std::size_t>(kind));
 }

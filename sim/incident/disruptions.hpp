@@ -20,8 +20,8 @@ struct Disruption {
     kNoZookeeper,  // a broker had no connection to it
     kWritesRejected,
     kUnderMinIsr,
-    kWritesDelayed,
     kPartitionsOffline,
+    kWritesDelayed,
     kLogDirectoryOffline,
     kNodeDown,
     kUnreachablePeer,
@@ -38,7 +38,7 @@ struct Disruption {
   bool may_have_ended = false;  // it lasts, but the line that would show its end is not in these logs
 
   /// Clients or the whole control plane are affected, and not only the redundancy.
-  [[nodiscard]] bool is_outage() const { return kind >= Kind::kNoBroker && kind <= Kind::kUnderMinIsr; }
+  [[nodiscard]] bool is_outage() const { return kind >= Kind::kNoBroker && kind <= Kind::kWritesDelayed; }
 };
 /// The JSON name.
 [[nodiscard]] std::string line(Disruption::Kind kind);

@@ -56,10 +56,10 @@ using Episode = std::span<ClassifiedRun* const>;
 
 /// One unknown error or exception can have ended a thread, so only warnings and known symptoms can be isolated.
 bool is_isolated(const ErrorTemplate& error, Episode episode) {
-  // Healthy servers log some failures at INFO, such as those of clients.
-  const std::int64_t few_lines = error.is_warning() && error.level < Level::kWarn ? 19 : 4;
-  constexpr Millis kBrief = 10 * kSecond;
   const bool is_unknown_warning = error.is_warning() && error.kind == ErrorKind::kUnknown;
+  // Healthy servers log some failures at INFO, such as those of clients.
+  const std::int64_t few_lines = is_unknown_warning && error.level < Level::kWarn ? 19 : 4;
+  constexpr Millis kBrief = 10 * kSecond;
   if (error.kind != ErrorKind::kSymptom && !is_unknown_warning) return false;
   std::int64_t lines = 0;
   for (const ClassifiedRun* const each : episode) lines += each->run->count;

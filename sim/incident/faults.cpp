@@ -25,6 +25,8 @@ void Inference::explain(Node node, Millis from, Millis to) {
     // An expiry is late by the failover, because a new leader restarts all sessions.
     const Millis began = symptom.earliest > -kNever ? symptom.earliest : symptom.latest - 2 * timeouts.fetch;
     if (began > to && symptom.seen() > to + kSecond) continue;
+    // If the node had been back for a whole replica.lag.time.max.ms, the follower lags for another reason.
+    if (is(*symptom.event, EventType::kIsrShrinkProposed) && symptom.latest > to + kSecond) continue;
     const bool is_of_its_quorum =
         has_quorum_role && !symptom.subject.is_known() && symptom.subject.is_zookeeper == node.is_zookeeper;
     // Brokers can lose their sessions for want of a leader.

@@ -46,7 +46,8 @@ void note_gaps(Logs& logs, const History& history) {
     if (log.is_broker && last + kLongestSilence < logs.to &&
         first_event(logs, last - kLongestSilence, last, is_exit) == nullptr)
       ended.insert(node);
-    const bool led = std::ranges::count(history.quorum, node, &Term::leader) > 0;
+    const bool led =
+        std::ranges::count(history.quorum, node, &Term::leader) > 0 || node == history.controller_at(kNever);
     if (led && has_peers && !log.controller_log_from) without_controller.insert(node);
   }
   const auto add = [&](const std::set<Node>& nodes, std::string_view start, std::string_view consequence) {
@@ -138,6 +139,24 @@ void note_open_timeout(Logs& logs, const std::vector<InferredFault>& faults) {
                                   node_name(logs, open->node), logs.cite(open->source)));
 }
 
+/// Without a fault, the timeouts of one node matter if they outlast a broker's session, or last to the end.
+void note_repeated_timeouts(Logs& logs) {
+  constexpr Millis kLongestGap = 15 * kSecond;
+  const Millis session = Timeouts(logs).broker_session;
+  std::map<std::pair<Node, Node>, std::pair<Millis, Millis>> series;
+  for (const Event& event : logs.events) {
+    if (!is(event, EventType::kRequestTimeout, EventType::kConnectTimeout)) continue;
+    auto& [first, last] = series[{event.node, event.peer()}];
+    if (event.at > last + kLongestGap) first = event.at;
+    last = event.at;
+    if (last < first + session && (last < first + kSecond || last + session < logs.to)) continue;
+    logs.gaps.push_back(fmt::format("The logs do not show why {} times out repeatedly waiting for {} ({}).",
+                                    node_name(logs, event.node), node_name(logs, event.peer()),
+                                    logs.cite(event.source)));
+    return;
+  }
+}
+
 /// In ZooKeeper mode, no line may name the controller until it is replaced. Only its own fault leads to that.
 void add_first_controller(const Logs& logs, const std::vector<InferredFault>& faults, Terms& terms) {
   if (terms.empty() || !terms.front().elected || terms.front().epoch <= 1) return;
@@ -222,6 +241,7 @@ Incident::Incident(Logs read) : logs(std::move(read)), clock_offsets(correct_clo
   drop_refuted_exits(logs, faults);
   note_unchecked_clocks(logs, faults);
   note_open_timeout(logs, faults);
+  if (faults.empty()) note_repeated_timeouts(logs);
   add_first_controller(logs, faults, history.zookeeper_controllers);
   const Findings findings{logs, history, incarnations, faults, nodes};
   observed = observe(findings);

@@ -151,7 +151,12 @@ class StallFinder {
   /// Of the earliest fault in the group.
   [[nodiscard]] Node main_suspect(const std::vector<Symptom*>& group) const {
     const auto later = std::ranges::upper_bound(group, group.front()->latest + kSameFault, {}, &Symptom::latest);
-    const std::map<Node, int> scores = inference_.scores_of({group.begin(), later});
+    std::map<Node, int> scores = inference_.scores_of({group.begin(), later});
+    // The lossy links of one broker fail at different times, so later symptoms count too.
+    if (std::ranges::all_of(group, &Symptom::is_of_replication)) {
+      const std::map<Node, int> overall = inference_.scores_of({group.begin(), group.end()});
+      for (auto& [node, score] : scores) score = overall.at(node);
+    }
     return std::ranges::max_element(scores, {}, [](const auto& each) { return each.second; })->first;
   }
 

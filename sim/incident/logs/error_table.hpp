@@ -69,6 +69,7 @@ inline constexpr KnownError kErrors[] = {
     {"could not be established", kSymptom, "a peer is down or unreachable"},
     {"marked as failed", kSymptom, "a follower has stopped fetching a partition, as it does at a change of leader"},
     {"This error may be returned transiently", kSymptom},
+    {"Unable to send a heartbeat", kSymptom, "a broker cannot reach the active controller"},
     {"Unable to open socket to", kSymptom},
     {"Interrupting SendWorker", kSymptom},
     {"Send worker leaving thread", kSymptom},

@@ -86,6 +86,10 @@ void shift_times(Logs& logs, const std::map<Node, Millis>& shifts) {
     }
   }
   logs.shared_period.reset();
+  for (auto& [partition, isr] : logs.isrs) {
+    isr.at += shift_of(isr.leader);
+    isr.shrunk_at += shift_of(isr.leader);
+  }
   for (Event& event : logs.events) event.at += shift_of(event.node);
   for (std::deque<ErrorRun>* const runs : {&logs.errors, &logs.warnings}) {
     for (ErrorRun& run : *runs) {

@@ -96,7 +96,6 @@ enum class EventType : std::uint8_t {
   kIsrShrunk,          // peer
   kIsrExpanded,        // detail: 1 if the ISR is below its minimum
   kIsrBelowMinimum,    // detail: 1 if it may have been so before
-  kMinIsrRestored,     // of every partition that the node had reported
   kMinIsrChanged,
   kUncleanElection,  // detail: 1 according to the new leader
   kTruncatedCommitted,
@@ -123,6 +122,7 @@ enum class EventType : std::uint8_t {
   kNewPartition,
   kRelease,
   kPartitionElected,
+  kIsrStated,
   kSettings,
   kSetting,
   // These tell a broker's ZooKeeper sessions from those of other clients, and are not stored either.
@@ -201,8 +201,8 @@ inline constexpr Millis kLongestPartitionGap = 30 * kSecond;
 
 struct NodeLog {
   bool is_broker = false;
-  bool is_voter = false;                    // of the KRaft quorum
-  std::optional<Millis> server_log_from{};  // the first line of the log that reports timeouts and shutdowns
+  bool is_voter = false;                        // of the KRaft quorum
+  std::optional<Millis> server_log_from{};      // the first line of the log that reports timeouts and shutdowns
   std::optional<Millis> controller_log_from{};  // the first line of the log that reports fencings
   bool is_quiet = false;                        // its server log was read, and has no line in the selected period
   bool has_server_info = false;     // lines below WARN, other than those of the controller and the log cleaner
@@ -215,6 +215,18 @@ struct TopicShape {
   std::int32_t replication = 0;  // 0: unknown
 };
 
+/// The last that a partition's leaders have logged about its ISR.
+struct IsrRecord {
+  Millis at = 0;
+  Node leader{};
+  std::size_t size = 0;
+  std::size_t largest_below_minimum = 0;
+  bool has_state_changes = false;       // only state-change.log has every change in KRaft mode
+  std::size_t size_before_shrinks = 0;  // the largest; 0 if none is logged
+  Millis shrunk_at = 0;                 // the last time
+  Citation shrink{};
+};
+
 struct Logs {
   std::vector<std::string> files;
   std::set<std::uint32_t> reversed_files;  // whose newest line comes first
@@ -225,6 +237,7 @@ struct Logs {
   std::map<Node, NodeLog> nodes;
   keys::Values ensemble_settings;
   std::map<std::string, TopicShape, std::less<>> topics;
+  std::map<std::string, IsrRecord, std::less<>> isrs;  // by partition
   bool has_kraft = false;
   bool has_zookeeper = false;
   std::optional<std::string> release;  // if a node states it

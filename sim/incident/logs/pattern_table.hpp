@@ -164,6 +164,7 @@ inline constexpr Pattern kPatterns[] = {
     {kKafka, kOld, kNew, kHostsPartition, "Follower {name} starts at leader epoch", 1},
     {kKafka, kOld, kNew, kPartitionOffline, "Follower {name} starts at leader epoch *Current leader is -1.", 2},
     {kKafka, kOld, kNew, kHostsPartition, "Leader {name} *starts at leader epoch *ISR [{kept}]", 1},
+    {kKafka, kOld, kNew, kIsrStated, "Skipped the become-leader state change for {name} * isr=[{kept}]"},
     {kKraftController, kOld, kNew, kUncleanElection, "UNCLEAN partition change for"},
     {kKafka, kOld, kNew, kUncleanElection, "The topic partition *was marked as RECOVERING", 1},
     {kKafka, kOld, kNew, kTruncatedCommitted, "Truncating * to offset * below high watermark"},

@@ -25,6 +25,17 @@ bool may_be_warning(EventType type) {
          type == kSessionLost || type == kSessionInterrupted || type == kFatalError;
 }
 
+/// The controller's other loggers write to server.log, also with its context.
+bool is_of_controller_log(const Record& record, const Context& context) {
+  const std::string_view logger = record.line.logger;
+  if (logger.starts_with("kafka.") || logger.starts_with("org.apache."))
+    return logger.starts_with("kafka.controller.") || logger.starts_with("org.apache.kafka.controller.");
+  return context.is_controller || std::ranges::any_of(record.matches, [](const Match& match) {
+           return match.pattern->speaker == Speaker::kKraftController || match.pattern->type == kControllerElected ||
+                  match.pattern->type == kBroker;
+         });
+}
+
 }  // namespace
 
 void keep_setting(std::string_view key, std::string_view value, keys::Values& settings) {
@@ -44,7 +55,6 @@ void Stream::finish() {
   latest_.clear();
   shrinks_.clear();
   offline_.clear();
-  under_min_isr_.clear();
   errors.latest.clear();
 }
 
@@ -135,10 +145,7 @@ void Stream::add_record(const Record& record) {
     logs_->nodes[context.node].is_broker |= context.is_broker;
     logs_->nodes[context.node].is_voter |= context.is_controller;
   }
-  const auto is_of_controller = [](const Match& match) {
-    return match.pattern->speaker == Speaker::kKraftController || match.pattern->type == kControllerElected;
-  };
-  if (context.is_controller || std::ranges::any_of(record.matches, is_of_controller))
+  if (is_of_controller_log(record, context))
     keep_earliest((context.node.is_known() ? logs_->nodes[context.node] : log).controller_log_from,
                   std::max(now_, period_.since));
   for (const Match& match : record.matches) add_match(match, context);
@@ -216,10 +223,16 @@ void Stream::add_match(const Match& match, const Context& context) {
   if (context.is_raft && pattern.speaker == Speaker::kKafkaClient)
     logs_->nodes[event.peer()].is_voter = logs_->has_kraft = true;
   if (is(event, kPartitionOffline, kPartitionElected, kHostsPartition)) track_offline(match, event);
+  if (is(event, kIsrShrinkProposed, kIsrExpanded, kHostsPartition, kIsrStated) && !match.kept.empty())
+    note_isr(match, event);
   if (!note_facts(match)) return;
 
   const bool has_shrunk = is(event, kIsrShrinkProposed, kIsrExpanded) && track_isr(match, event);
-  if (is(event, kIsrExpanded, kHostsPartition)) track_min_isr(match, event, has_shrunk);
+  if (is(event, kIsrExpanded) && event.detail == 1) {
+    logs_->min_isr = std::max(logs_->min_isr, static_cast<std::int32_t>(ids_in(match.kept).size()) + 1);
+    const std::uint8_t was_below = has_shrunk ? 0 : 1;
+    store({.at = now_, .node = event.node, .source = source_, .type = kIsrBelowMinimum, .detail = was_below});
+  }
   if (has_shrunk) return;
 
   if (match.ids) {
@@ -261,7 +274,9 @@ bool Stream::track_isr(const Match& match, const Event& event) {
     store({.at = now_, .node = event.node, .source = source_, .peer_id = id, .type = type});
   };
   for (const std::int32_t id : members) {
-    if (shrink.removed.erase(id) > 0) store_for(id, kHeardFrom);
+    // A leader logs no update if it learns of the new ISR from the metadata log first.
+    const bool had_left = shrink.leaving.contains(id) && now_ > shrink.proposed.value_or(now_) + 2 * kSecond;
+    if (shrink.removed.erase(id) > 0 || had_left) store_for(id, kHeardFrom);
   }
   // If the first update after a proposal has the follower, the controller has rejected the proposal.
   std::erase_if(shrink.leaving, is_member);
@@ -273,24 +288,6 @@ bool Stream::track_isr(const Match& match, const Event& event) {
   }
   if (shrink.removed.empty()) shrinks_.erase(found);
   return has_shrunk;
-}
-
-void Stream::track_min_isr(const Match& match, const Event& event, bool has_shrunk) {
-  const bool is_below = event.type == kIsrExpanded && event.detail == 1;
-  if (!is_below && under_min_isr_.empty()) return;
-  std::set<std::string, std::less<>>& below = under_min_isr_[event.node];
-  const std::string partition(match.name.substr(0, 2 * kLongestTopicName));
-  Event change{
-      .at = now_, .node = event.node, .source = source_, .type = is_below ? kIsrBelowMinimum : kMinIsrRestored};
-  if (is_below) {
-    logs_->min_isr = std::max(logs_->min_isr, static_cast<std::int32_t>(ids_in(match.kept).size()) + 1);
-    change.detail = has_shrunk ? 0 : 1;
-    if (below.size() < kMostTrackedPartitions && below.insert(partition).second) store(change);
-  } else if (below.erase(partition) > 0 && below.empty()) {
-    latest_.erase({kIsrBelowMinimum, kUnknownId});
-    store(change);
-  }
-  if (below.empty()) under_min_isr_.erase(event.node);
 }
 
 void Stream::track_offline(const Match& match, Event& event) {
@@ -346,6 +343,33 @@ void Stream::note_partition(const Match& match) {
   TopicShape& shape = logs_->topics[std::string(match.name.substr(0, dash))];
   shape.partitions = std::max(shape.partitions, *index + 1);
   shape.replication = std::max(shape.replication, static_cast<std::int32_t>(replicas.size()));
+}
+
+/// Files are not read in order of time.
+void Stream::note_isr(const Match& match, const Event& event) {
+  if (now_ > period_.until || !event.node.is_known()) return;
+  const std::string_view partition = match.name.substr(0, 2 * kLongestTopicName);
+  auto known = logs_->isrs.find(partition);
+  if (known == logs_->isrs.end()) {
+    if (logs_->isrs.size() >= kMostTrackedPartitions) return;
+    known = logs_->isrs.emplace(partition, IsrRecord{}).first;
+  }
+  IsrRecord& isr = known->second;
+  if (match.ids && now_ >= period_.since) {
+    isr.size_before_shrinks = std::max(isr.size_before_shrinks, ids_in(*match.ids).size());
+    if (now_ >= isr.shrunk_at) std::tie(isr.shrunk_at, isr.shrink) = std::pair(now_, source_);
+  }
+  isr.has_state_changes |= is(event, kHostsPartition, kIsrStated);
+  const std::size_t size = ids_in(match.kept).size();
+  if (is(event, kIsrExpanded) && event.detail == 1)
+    isr.largest_below_minimum = std::max(isr.largest_below_minimum, size);
+  if (now_ < isr.at) return;
+  // The minimum can have been lowered.
+  if (is(event, kIsrExpanded) && event.detail == 0)
+    isr.largest_below_minimum = std::min(isr.largest_below_minimum, size - 1);
+  isr.at = now_;
+  isr.leader = event.node;
+  isr.size = size;
 }
 
 void Stream::store(const Event& event) {

@@ -84,10 +84,9 @@ class Stream {
   /// Returns whether the match is also an event.
   bool note_facts(const Match& match);
   void note_partition(const Match& match);
+  void note_isr(const Match& match, const Event& event);
   /// Notes the followers that leave and return. Returns whether the line is the outcome of a shrink.
   bool track_isr(const Match& match, const Event& event);
-  /// Counts each partition below its minimum once, and notes when none is left.
-  void track_min_isr(const Match& match, const Event& event, bool has_shrunk);
   /// Counts each offline partition once, and notes when all of them have a leader again.
   void track_offline(const Match& match, Event& event);
   void store(const Event& event);
@@ -107,7 +106,6 @@ class Stream {
   std::vector<Event> disconnects_;  // that a failed attempt to connect may yet explain
   std::map<std::pair<EventType, std::int32_t>, std::size_t> latest_;  // of events that are counted, by type and peer
   std::map<std::string, Shrink, std::less<>> shrinks_;                // by partition
-  std::map<Node, std::set<std::string, std::less<>>> under_min_isr_;  // partitions, by their leader
   std::map<std::string, Millis, std::less<>> offline_;                // partitions, and when each was last reported
 };
 

@@ -74,10 +74,15 @@ std::string state_text(const IncidentReport& report) {
   }
   if (!lasting.empty()) {
     const std::vector<std::string>& gaps = incident.logs.gaps;
+    const bool is_of_isr = std::ranges::any_of(incident.disruptions, [](const Disruption& each) {
+      return each.may_have_ended &&
+             (each.kind == Disruption::Kind::kUnderMinIsr || each.kind == Disruption::Kind::kUnderReplicated);
+    });
+    const char* const reason = is_of_isr ? "Add state-change.log, which has every change of an ISR."
+                                         : "The server no longer logs elections, so its release may be unsupported.";
     return fmt::format(
         "Whether the cluster has recovered is unknown. These logs are incomplete, and show no end of: {}. {}",
-        abridged_list(lasting),
-        gaps.empty() ? "The server no longer logs elections, so its release may be unsupported." : gaps.front());
+        abridged_list(lasting), gaps.empty() ? reason : gaps.front());
   }
   return "Whether the cluster has recovered is unknown: " +
          (incident.open_error != nullptr

@@ -110,6 +110,21 @@ std::vector<std::size_t> testable_faults(const std::vector<InferredFault>& fault
   return found;
 }
 
+void note_default_timeouts(Incident& incident) {
+  const auto has_dropped_one = [](const InferredFault& fault) {
+    return std::ranges::any_of(fault.explanations,
+                               [](const Explanation& each) { return each.contradiction.has_value(); });
+  };
+  const keys::Declaration& key = incident.logs.has_kraft ? keys::kBrokerSessionTimeout : keys::kZookeeperSessionTimeout;
+  const auto states_it = [&](const auto& each) { return each.second.settings.contains(key.name); };
+  if (std::ranges::any_of(incident.logs.nodes, states_it) || std::ranges::none_of(incident.faults, has_dropped_one))
+    return;
+  incident.logs.notes.push_back(
+      fmt::format("Explanations are ruled out on the assumption that {} has its default of {}. If it does not, add the "
+                  "nodes' properties files.",
+                  key.name, key.default_value));
+}
+
 }  // namespace
 
 bool test_explanations(Incident& incident) {
@@ -137,6 +152,7 @@ bool test_explanations(Incident& incident) {
     fault.explanations = std::move(tested);
     keep_remaining_types(fault);
   }
+  note_default_timeouts(incident);
   return true;
 }
 

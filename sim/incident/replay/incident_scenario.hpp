@@ -16,8 +16,8 @@ struct IncidentScenario {
 
 /// Throws tools::FileError if the incident cannot be a scenario.
 [[nodiscard]] IncidentScenario scenario_of(const Incident& incident);
-/// The incident's cluster with as few brokers as it needs and only this fault, which must end. Degraded links lose that share of
-/// their packets. Throws as `scenario_of` does.
+/// The incident's cluster with as few brokers as it needs and only this fault, which must end. Degraded links
+/// lose that share of their packets. Throws as `scenario_of` does.
 [[nodiscard]] std::string trial_scenario(const Incident& incident, InferredFault fault, int loss_percent);
 
 }  // namespace kraftsim::incident

@@ -6,7 +6,7 @@ import random
 import shutil
 
 import pytest
-from incident_logs import GRAY_NAMES, command, moment, read, stock
+from incident_logs import GRAY_NAMES, command, moment, read, rewrite, stock
 
 CUT = "replication-cut"
 SLACK = datetime.timedelta(seconds=2.5)
@@ -129,3 +129,21 @@ def test_both_crashes_and_the_offline_partitions_are_found(name, gray_failures):
     assert [fault["node_id"] for fault in result["faults"]] == [102, 101]
     offline = [each for each in result["disruptions"] if "without a leader" in each["text"]]
     assert max(moment(each["until"]) - moment(each["at"]) for each in offline) > datetime.timedelta(seconds=15)
+
+
+def test_a_default_that_rules_out_an_explanation_is_named(gray_failures, tmp_path):
+    def without_settings(_, record):
+        return [] if "Config values" in record[2] else stock(*record)
+
+    def names_it(logs):
+        return any("broker.session.timeout.ms" in note for note in read(logs)["notes"])
+
+    assert names_it(rewrite(gray_failures / CUT, tmp_path, without_settings))
+    assert not names_it(gray_failures / CUT)
+
+
+def test_a_slow_disk_is_one_of_the_explanations_of_its_isr_shrinks(gray_failures):
+    [fault] = read(gray_failures / "slow-disk")["faults"]
+    assert fault["node_id"] == 102
+    assert ("stall_disk", None) in explanations(fault, "consistent")
+    assert ("pause", None) in explanations(fault, "contradicted")

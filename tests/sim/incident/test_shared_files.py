@@ -140,3 +140,14 @@ def test_a_node_that_fences_its_own_broker_was_paused_since_its_last_line(tmp_pa
     [fault] = result["faults"]
     assert (fault["type"], fault["earliest"][11:19], fault["until"][11:19]) == ("pause", "10:00:01", "11:00:00")
     assert result["final_state"] == "working"
+
+
+def test_a_node_that_logs_after_a_failed_start_was_already_running(tmp_path):
+    server = "kafka.server.ControllerServer"
+    failed = [
+        at(0, "INFO", "[ControllerServer id=1] Starting controller", server),
+        at(3, "ERROR", "Encountered fatal fault", server, "java.net.BindException: Address already in use"),
+    ]
+    later = [at(3600, "INFO", "[GroupCoordinator 1]: Stabilized group shop", "kafka.coordinator.GroupCoordinator")]
+    assert read(write(tmp_path / "alone/server.log", failed))["faults"]
+    assert read(write(tmp_path / "second/server.log", failed + later))["faults"] == []
