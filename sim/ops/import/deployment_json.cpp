@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/ops/config/secrets.hpp"
+#include "sim/support/control_characters.hpp"
 
 namespace kraftsim::tools {
 namespace shown {
@@ -95,7 +96,7 @@ std::string deployment_json(const Deployment& deployment) {
   Json& of_brokers = result["broker_configs"] = Json::object();
   for (const auto& [id, values] : deployment.broker_configs) of_brokers[std::to_string(id)] = shown::settings(values);
   result["notes"] = array_of(deployment.notes, shown::note);
-  return result.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return support::replace_controls(result.dump(2, ' ', false, Json::error_handler_t::replace), '?', "\n") + "\n";
 }
 
 }  // namespace kraftsim::tools

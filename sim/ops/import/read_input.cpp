@@ -11,6 +11,7 @@
 #include "sim/ops/import/import_files.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/support/control_characters.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::tools {
@@ -50,12 +51,14 @@ std::string unused_name(const std::vector<std::string>& paths) {
 std::string as_operand(const std::string& path) { return path.starts_with('-') ? "./" + path : path; }
 
 scenario::ImportSummary summary_of(const Imported& imported) {
-  scenario::ImportSummary summary{.notes = imported.notes};
+  const auto printable = [](const std::string& text) { return support::replace_controls(text, '?', "\n"); };
+  scenario::ImportSummary summary;
+  for (const std::string& note : imported.notes) summary.notes.push_back(printable(note));
   for (const Problem& problem : imported.problems) {
     summary.problems.push_back({.code = std::string(code_name(problem.code)),
                                 .severity = std::string(severity_name(problem.severity)),
-                                .message = problem.what,
-                                .text = text(problem)});
+                                .message = printable(problem.what),
+                                .text = printable(text(problem))});
   }
   return summary;
 }
