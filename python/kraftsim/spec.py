@@ -1054,6 +1054,8 @@ class Deployment(SpecObject):
     - assumptions: Assumptions that the assessment lists with its verdict.
     - conditions: Assumptions on which a pass depends. They are printed in the line of the verdict.
     - weaknesses: An assessment does not pass while this list has an entry.
+    - alternatives: An assessment is inconclusive if one of these gets another verdict. Remove an entry that you can
+      rule out.
     """
 
     format: Literal["scenario", "properties", "compose", "kubernetes", "helm", "strimzi", "confluent_operator"] | None = None
@@ -1068,7 +1070,8 @@ class Deployment(SpecObject):
     assumptions: Sequence[str] | None = None
     conditions: Sequence[str] | None = None
     weaknesses: Sequence[Weakness] | None = None
-    _classes = {"rolling_restart": "RollingRestart", "topic_parts": "TopicPart", "weaknesses": "Weakness"}
+    alternatives: Sequence[Alternative] | None = None
+    _classes = {"rolling_restart": "RollingRestart", "topic_parts": "TopicPart", "weaknesses": "Weakness", "alternatives": "Alternative"}
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
@@ -1083,6 +1086,22 @@ class Weakness(SpecObject):
     text: str
     fix: Sequence[str] | None = None
     certain: bool | None = None
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class Alternative(SpecObject):
+    """Another cluster that the imported files may describe.
+
+    - doubt: What the files leave open.
+    - assumed: The choice that the scenario makes.
+    - other: The other choice.
+    - set: The overrides that make the other choice, each as "POINTER=VALUE".
+    """
+
+    doubt: str
+    assumed: str
+    other: str
+    set: Sequence[str]
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)

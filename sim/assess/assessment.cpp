@@ -59,11 +59,11 @@ ModeAssessment assess_mode(const Subject& subject, Batches& batches) {
     assessment.reasons.emplace_back(batches.interrupted() ? "the assessment was interrupted"
                                                           : "none of the selected failures applies to this cluster");
   }
-  if (options.only.empty() && assessment.verdict == Verdict::kPass) find_conditions(subject, surveyed, batches);
-  if (options.only.empty() && !assessment.rows.empty() && assessment.verdict != Verdict::kPass) {
+  if (options.only.empty() && (is_decided || !assessment.rows.empty())) {
+    const bool has_passed = assessment.verdict == Verdict::kPass;
     batches.begin_reruns();
     weigh_assumptions(subject, scope, surveyed, batches);
-    if (options.suggest) suggest_changes(subject, scope, surveyed, batches);
+    if (options.suggest && !has_passed && !assessment.rows.empty()) suggest_changes(subject, scope, surveyed, batches);
   }
   assessment.runs = batches.runs();
   return std::move(assessment);

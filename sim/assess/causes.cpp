@@ -76,11 +76,10 @@ class CauseFinder {
   }
 
  private:
-  void add(CauseKind kind, std::string text) {
+  void add(CauseKind kind, std::string text, bool is_assumed = false) {
     using enum CauseKind;
     const bool is_decisive = is_structural(kind) || kind == kUncleanElection || kind == kUnflushedData ||
                              kind == kSupervisor || kind == kRollGate || kind == kWeakAcks || kind == kEphemeralStorage;
-    const bool is_assumed = evidence_.subject.assumes_topic() && (kind == kSingleReplica || kind == kMinIsr);
     Cause cause{kind, std::move(text), is_decisive, is_assumed};
     if (std::ranges::count(causes_, cause) == 0) causes_.push_back(std::move(cause));
   }
@@ -155,10 +154,18 @@ class CauseFinder {
                     procedure.gates(), is_scenario ? "" : "; a StatefulSet waits only for readiness"));
   }
 
+  /// Otherwise the risk is that of __consumer_offsets, or of the input's own topics.
+  [[nodiscard]] bool is_of_assumed_topic(const Exposure::Risk& risk) const {
+    return evidence_.subject.assumes_topic() && risk.replicas == evidence_.subject.spec().topics.front().replication;
+  }
+
   /// "topic orders has", "topics a, b and others have".
   [[nodiscard]] std::string topics_with(const Exposure::Risk& risk) const {
     constexpr std::size_t kMostNames = 3;
-    if (evidence_.subject.assumes_topic()) return "a topic with the brokers' defaults has";
+    if (is_of_assumed_topic(risk)) {
+      return evidence_.subject.may_limit_replication() ? "a topic with a replica on every broker has"
+                                                       : "a topic with the brokers' defaults has";
+    }
     std::set<std::string> names;
     bool has_more = false;
     for (const measure::PartitionOutage& outage : measures_.availability->outages) {
@@ -240,10 +247,12 @@ class CauseFinder {
     for (const auto& [risk, count] : risks()) {
       if (causes_.size() - before == kMostPlacementCauses) break;
       if (risk.replicas == 1 && risk.min_isr == 1) {
-        add(CauseKind::kSingleReplica, topics_with(risk) + " replication factor 1");
+        add(CauseKind::kSingleReplica, topics_with(risk) + " replication factor 1", is_of_assumed_topic(risk));
       } else if (risk.min_isr > risk.replicas || (risk.min_isr == risk.replicas && risk.lost < risk.replicas)) {
-        add(CauseKind::kMinIsr, fmt::format("{} replication factor {} with min.insync.replicas {}", topics_with(risk),
-                                            risk.replicas, risk.min_isr));
+        add(CauseKind::kMinIsr,
+            fmt::format("{} replication factor {} with min.insync.replicas {}", topics_with(risk), risk.replicas,
+                        risk.min_isr),
+            is_of_assumed_topic(risk));
       } else {
         add(CauseKind::kReplicasTogether,
             fmt::format("{} of {} replicas of {} are {}, with min.insync.replicas {}", risk.lost, risk.replicas,

@@ -44,7 +44,9 @@ std::vector<std::string> configuration_problems(const Subject& subject) {
 void list_assumptions(const Subject& subject, const Scope& scope, ModeAssessment& assessment) {
   const cluster::ClusterSpec& spec = subject.spec();
   std::vector<std::string>& list = assessment.assumptions;
-  if (subject.assumes_topic()) {
+  if (subject.assumes_topic() && subject.may_limit_replication()) {
+    list.emplace_back("The input has no topics, so one with a replica on every broker is assumed.");
+  } else if (subject.assumes_topic()) {
     list.push_back(fmt::format("The input has no topics, so one with the default replication factor of {} is assumed.",
                                spec.topics.front().replication));
   }

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <utility>
 
+#include "sim/assess/evidence_gaps.hpp"
 #include "sim/assess/procedure.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
 #include "sim/cluster/recovery_spec.hpp"
@@ -102,10 +104,26 @@ bool ignores_load(const Row& row) {
   return !row.passes() && std::ranges::any_of(row.causes, is_fixed);
 }
 
-}  // namespace
+void set_deciding(ModeAssessment& assessment, std::string deciding) {
+  assessment.verdict = Verdict::kInconclusive;
+  assessment.defects.clear();  // they remain weaknesses
+  assessment.reasons.insert(assessment.reasons.begin(), "an assumption decides the verdict: " + deciding);
+  assessment.deciding_assumption = std::move(deciding);
+}
 
-void find_conditions(const Subject& subject, Survey& surveyed, Batches& batches) {
-  surveyed.assessment.conditions = subject.deployment().conditions;
+/// The brokers of Kafka 3.3 are slow to give up on a controller whose machine has failed (KAFKA-14392).
+void find_release_condition(const Subject& subject, Survey& surveyed, Batches& batches) {
+  const bool is_open = subject.is_imported() && subject.uses_kraft() && !subject.stated().has("kafka");
+  const auto is_power_loss = [](const Row& row) { return row.failures.front().kind == FailureKind::kPowerLoss; };
+  if (!is_open || subject.spec().kraft_version > 0 || std::ranges::none_of(surveyed.assessment.rows, is_power_loss))
+    return;
+  const std::optional<Subject> oldest = subject.alternative({.set = {R"(/kafka="3.3")"}});
+  if (!oldest || survey(*oldest, {.kinds = {FailureKind::kPowerLoss}}, batches).rows_pass()) return;
+  surveyed.assessment.conditions.emplace_back("Kafka is 3.4 or later (with 3.3, it does not tolerate a power loss)");
+}
+
+/// That a wait takes place, if the rolling restart fails without it.
+void find_wait_condition(const Subject& subject, Survey& surveyed, Batches& batches) {
   const auto is_roll = [](const Row& row) {
     return row.failures.front().kind == FailureKind::kRollingRestart && row.passes();
   };
@@ -118,7 +136,7 @@ void find_conditions(const Subject& subject, Survey& surveyed, Batches& batches)
       "restart then fails; initialDelaySeconds in the readiness probe works in all)");
 }
 
-void weigh_assumptions(const Subject& subject, const Scope& scope, Survey& surveyed, Batches& batches) {
+void weigh_assumed_values(const Subject& subject, const Scope& scope, Survey& surveyed, Batches& batches) {
   ModeAssessment& assessment = surveyed.assessment;
   if (assessment.rows.empty() || surveyed.rows_pass() || !assessment.defects.empty()) return;
   Assumptions assumptions(subject, surveyed.failing_part(scope), batches);
@@ -128,10 +146,72 @@ void weigh_assumptions(const Subject& subject, const Scope& scope, Survey& surve
       if (deciding.empty()) deciding = (assumptions.*about)();
     }
   }
-  if (deciding.empty() || batches.interrupted()) return;
-  assessment.verdict = Verdict::kInconclusive;
-  assessment.reasons.insert(assessment.reasons.begin(), "an assumption decides the verdict: " + deciding);
-  assessment.deciding_assumption = std::move(deciding);
+  if (!deciding.empty() && !batches.interrupted()) set_deciding(assessment, std::move(deciding));
+}
+
+/// An unhealthy cluster counts as one that fails.
+Verdict verdict_of(const Subject& subject, const Scope& scope, Batches& batches) {
+  if (!defects_of(subject).empty()) return Verdict::kFail;
+  Survey surveyed = survey(subject, scope, batches);
+  weigh_assumed_values(subject, scope, surveyed, batches);
+  return std::min(surveyed.assessment.verdict, Verdict::kFail);
+}
+
+/// None unless it questions a pass, or is better than any other verdict.
+std::optional<Verdict> other_verdict(const Subject& other, const Scope& scope, const Survey& surveyed,
+                                     Batches& batches) {
+  const Verdict own = std::min(surveyed.assessment.verdict, Verdict::kFail);
+  if (own == Verdict::kPass) {
+    const Verdict verdict =
+        defects_of(other).empty() ? survey(other, scope, batches).assessment.verdict : Verdict::kFail;
+    return verdict == own ? std::nullopt : std::optional(verdict);
+  }
+  if (own == Verdict::kInconclusive && !weaknesses_of(other).empty()) return std::nullopt;
+  const Scope failing = surveyed.failing_part(scope);
+  if (!failing.kinds.empty() && verdict_of(other, failing, batches) >= own) return std::nullopt;
+  const Verdict verdict = verdict_of(other, scope, batches);
+  return verdict < own ? std::optional(verdict) : std::nullopt;
+}
+
+/// Whether both have the same nodes and topics, so that they share every structural cause.
+bool differs_only_in_release(const scenario::Alternative& other) {
+  return other.set.size() == 1 && other.set.front().starts_with("/kafka=");
+}
+
+const char* outcome_words(Verdict verdict) {
+  if (verdict == Verdict::kPass) return "passes";
+  return verdict == Verdict::kInconclusive ? "does not pass" : "fails";
+}
+
+void weigh_alternatives(const Subject& subject, const Scope& scope, Survey& surveyed, Batches& batches) {
+  ModeAssessment& assessment = surveyed.assessment;
+  for (const scenario::Alternative& each : subject.deployment().alternatives) {
+    if (differs_only_in_release(each) && std::ranges::any_of(assessment.rows, ignores_load)) continue;
+    const std::optional<Subject> other = subject.alternative(each);
+    const std::optional<Verdict> verdict = other ? other_verdict(*other, scope, surveyed, batches) : std::nullopt;
+    if (batches.interrupted()) {
+      if (assessment.verdict != Verdict::kPass) return;
+      assessment.verdict = Verdict::kInconclusive;
+      assessment.reasons.emplace_back("the assessment was interrupted");
+      return;
+    }
+    if (!verdict) continue;
+    const bool fails_less = *verdict == Verdict::kInconclusive && assessment.verdict != Verdict::kPass;
+    return set_deciding(assessment, fmt::format("{}; the cluster {} with {}, and {} with {}", each.doubt,
+                                                outcome_words(assessment.verdict), each.assumed,
+                                                fails_less ? "may pass" : outcome_words(*verdict), each.other));
+  }
+}
+
+}  // namespace
+
+void weigh_assumptions(const Subject& subject, const Scope& scope, Survey& surveyed, Batches& batches) {
+  weigh_assumed_values(subject, scope, surveyed, batches);
+  weigh_alternatives(subject, scope, surveyed, batches);
+  if (surveyed.assessment.verdict != Verdict::kPass) return;
+  surveyed.assessment.conditions = subject.deployment().conditions;
+  find_release_condition(subject, surveyed, batches);
+  find_wait_condition(subject, surveyed, batches);
 }
 
 }  // namespace kraftsim::assess

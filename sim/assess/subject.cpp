@@ -67,6 +67,32 @@ Subject Subject::changed(const Overrides& change) const {
   return Subject(std::move(input));
 }
 
+std::optional<Subject> Subject::alternative(const scenario::Alternative& other) const {
+  Input input = input_;
+  Overrides change;
+  bool is_settled = true;
+  for (const std::string& text : other.set) {
+    const std::size_t equals = text.find('=');
+    if (equals == std::string::npos) {
+      throw NotAssessable(fmt::format("deployment.alternatives: expected POINTER=VALUE, got '{}'", text));
+    }
+    const scenario::Override& set =
+        change.emplace_back(scenario::Override{text.substr(0, equals), text.substr(equals + 1)});
+    is_settled = is_settled && std::ranges::count(input.read.overrides, set.pointer, &scenario::Override::pointer) > 0;
+  }
+  if (is_settled) return std::nullopt;
+  input.read.overrides.insert(input.read.overrides.begin(), change.begin(), change.end());
+  try {
+    if (std::ranges::count(change, "/coordination", &scenario::Override::pointer) > 0) {
+      input.read.only.reset();
+      input.read.only = scenario::read_text(input.text, input.path, input.read).coordination.front();
+    }
+    return Subject(std::move(input));
+  } catch (const scenario::ScenarioError&) {
+    return std::nullopt;
+  }
+}
+
 ObjectView Subject::stated() const { return {scenario::object_type("scenario"), &root_, {}, root_.place}; }
 
 void Subject::reread() { prepared_ = read(run_overrides({{"/faults", "[]"}}, std::chrono::hours(24))); }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -36,6 +37,8 @@ class Subject {
 
   /// The same cluster with a change. Throws like the constructor.
   [[nodiscard]] Subject changed(const Overrides& change) const;
+  /// The other cluster, with the user's overrides. None if they settle the doubt, or do not fit that cluster.
+  [[nodiscard]] std::optional<Subject> alternative(const scenario::Alternative& other) const;
 
   [[nodiscard]] cluster::Coordination mode() const { return *input_.read.only; }
   [[nodiscard]] bool uses_kraft() const { return mode() == cluster::Coordination::kKraft; }
@@ -59,6 +62,10 @@ class Subject {
   [[nodiscard]] bool is_imported() const { return deployment_.format != scenario::DeploymentFormat::kScenario; }
   /// The scenario has no topics, so the assessment adds one.
   [[nodiscard]] bool assumes_topic() const { return assumes_topic_; }
+  /// Whether that topic may have fewer replicas than default.replication.factor, because there are too few brokers.
+  [[nodiscard]] bool may_limit_replication() const {
+    return spec().brokers.size() < 3 && spec().topics.front().replication == std::ssize(spec().brokers);
+  }
   /// The scenario has no acks=all producers, so the assessment adds its sampling clients.
   [[nodiscard]] bool adds_clients() const { return adds_clients_; }
   /// The change after which that topic has another replication factor.

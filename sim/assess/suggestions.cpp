@@ -154,7 +154,6 @@ class Search {
     if (has_new_failure(trail.survey) || std::ranges::any_of(found_, is_same)) return;
     if (is_disturbed(trail.subject) && !is_disturbed(subject_)) return;
     weigh_assumptions(trail.subject, scope_, trail.survey, batches_);
-    if (trail.survey.assessment.verdict == Verdict::kPass) find_conditions(trail.subject, trail.survey, batches_);
     if (batches_.interrupted()) return;
     Suggestion suggestion{.title = trail.changes.title,
                           .changes = trail.changes.changes,

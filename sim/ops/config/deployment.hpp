@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -66,6 +67,23 @@ struct Deployment {
     Origin origin{};
   };
 
+  /// The stated replication factor of the topics in which an application, such as Kafka Connect, keeps its state.
+  struct ApplicationTopics {
+    std::string_view application{};  // a literal
+    std::string_view key{};          // a literal
+    std::int64_t replicas = 0;
+    Origin origin{};
+    bool uses_this_cluster = false;  // false: the input does not show which cluster it uses
+  };
+
+  /// One way to read files whose meaning depends on something that they do not state, such as a chart's version.
+  /// The reader takes `number`, and sets the other members.
+  struct Reading {
+    std::size_t number = 0;  // 0: the likeliest
+    std::size_t count = 1;
+    std::string title{};  // "Bitnami's chart 24 to 31, which does not read replicaCount"; empty if nothing is in doubt
+  };
+
   /// The software that generates the nodes' configurations and restarts them.
   enum class Manager : std::uint8_t { kNone, kStrimzi, kConfluentOperator, kHelmChart };
 
@@ -81,6 +99,10 @@ struct Deployment {
   std::map<std::string, Feature, std::less<>> features{};  // those that the input shows
   std::vector<Note> notes{};
   std::vector<Defect> defects{};
+  std::vector<ApplicationTopics> application_topics{};
+  bool racks_are_hosts = false;  // the operator takes broker.rack from the name of the machine
+  Reading reading{};
+  std::vector<Deployment> other_readings{};  // of the same files; these have none of their own
   std::set<std::string> conditions{};  // see scenario::DeploymentFacts
   /// Each file that was read, with its format ("Docker Compose file").
   std::vector<std::pair<std::string, std::string>> files{};

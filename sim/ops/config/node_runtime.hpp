@@ -51,8 +51,25 @@ template <class Value> struct Sourced {
   Origin origin{};
 };
 
+/// How a Compose service is connected. Only services of the same project can be compared.
+struct ComposeNetwork {
+  /// A fixed port of the machine that is forwarded to the container.
+  struct Port {
+    std::string address{};  // empty: all addresses of the machine
+    std::uint16_t number = 0;
+    Origin origin{};
+  };
+  std::string project{};
+  std::string service{};             // its replicas and processes share its ports
+  std::set<std::string> networks{};  // empty if it has a network_mode instead
+  std::vector<Port> ports{};
+  bool has_other_names = false;  // extra_hosts, external_links or dns resolve names that the project does not define
+};
+
 struct NodeRuntime {
   enum class Manager : std::uint8_t { kNone, kKubernetes, kDocker };
+  /// The widest failure domains over which a required constraint spreads the pod and its peers evenly.
+  enum class Spread : std::uint8_t { kNone, kHosts, kZones };
 
   Sourced<Manager> manager{};  // kNone: nothing restarts the process, or the input does not show it
   std::optional<Sourced<std::chrono::milliseconds>> grace{};
@@ -66,6 +83,9 @@ struct NodeRuntime {
   bool needs_ready_peers = false;  // other pods are created, or get DNS names, only when they or earlier ones are ready
   std::set<std::string> zones{};   // or else the hosts, to which the pod is confined
   Sourced<std::string> host{};     // the only machine on which it can run; empty if the input names none
+  Spread spread = Spread::kNone;
+  std::int32_t spread_zones = 0;  // the zones that a required or preferred spread expects; 0: it has none
+  std::optional<ComposeNetwork> compose{};
   std::optional<Sourced<std::int32_t>> dns_ttl_s{};  // of its JVM; negative: for ever
   /// The capacity in bytes of each volume, by mount path; 0 if it is unknown. "/" stands for the node's data volume.
   std::map<std::string, Sourced<std::int64_t>> volumes{};

@@ -24,14 +24,10 @@ namespace {
 
 using Inputs = std::vector<DetectedInput>;
 
-std::vector<Yaml> take_documents(Inputs& inputs) {
-  std::vector<Yaml> documents;
-  for (DetectedInput& input : inputs) std::ranges::move(input.documents, std::back_inserter(documents));
-  return documents;
-}
+using Documents = std::map<InputFormat, std::vector<Yaml>>;
 
 /// Each of these formats describes a whole cluster, so only one of them may have nodes.
-void read_orchestrated(std::map<InputFormat, Inputs>& by_format, Deployment& deployment) {
+void read_orchestrated(std::map<InputFormat, Inputs>& by_format, const Documents& documents, Deployment& deployment) {
   using Reader = void (*)(const std::vector<Yaml>&, Deployment&);
   constexpr std::pair<InputFormat, Reader> kReaders[] = {{InputFormat::kCompose, read_compose},
                                                          {InputFormat::kHelmValues, read_helm_values},
@@ -41,7 +37,7 @@ void read_orchestrated(std::map<InputFormat, Inputs>& by_format, Deployment& dep
     Inputs& inputs = by_format[format];
     if (inputs.empty()) continue;
     const std::size_t before = deployment.nodes.size();
-    read(take_documents(inputs), deployment);
+    read(documents.at(format), deployment);
     if (deployment.nodes.size() == before) continue;
     std::string source = fmt::format("{} ({})", inputs.front().file.name, format_name(format));
     if (!first.empty()) refuse_two_clusters("different kinds of deployment", first, source);
@@ -68,26 +64,25 @@ void drop_mounted(Inputs& inputs, const Deployment& deployment) {
   std::erase_if(inputs, [&](const DetectedInput& input) { return mounted.contains(identity_of(input.file.name)); });
 }
 
-void add_server_properties(Inputs& inputs, Deployment& deployment) {
+void add_server_properties(const Inputs& inputs, Deployment& deployment) {
   if (deployment.nodes.empty() && !inputs.empty()) deployment.settings_place = "server.properties";
   std::map<std::string, int> parts;
   for (const DetectedInput& input : inputs) ++parts[input.file.name];
-  for (DetectedInput& input : inputs) {
+  for (const DetectedInput& input : inputs) {
     const Origin origin = Origin::file(input.file.name, parts[input.file.name] > 1 ? input.file.first_line : 0);
-    deployment.nodes.push_back(
-        {.from = origin.text(), .settings = std::move(input.settings), .is_whole = true, .origin = origin});
+    deployment.nodes.push_back({.from = origin.text(), .settings = input.settings, .is_whole = true, .origin = origin});
   }
 }
 
-void add_zookeeper_configs(Inputs& inputs, Deployment& deployment) {
+void add_zookeeper_configs(const Inputs& inputs, Deployment& deployment) {
   std::vector<ZookeeperConfigFile> files;
   const bool is_unused = metadata_mode(deployment) == MetadataMode::kKraft;
-  for (DetectedInput& input : inputs) {
+  for (const DetectedInput& input : inputs) {
     if (is_unused) {
       deployment.ignore("a ZooKeeper configuration, because the cluster runs in KRaft mode", {},
                         Origin::file(input.file.name));
     } else {
-      files.push_back({input.file.name, std::move(input.settings)});
+      files.push_back({input.file.name, input.settings});
     }
   }
   read_zookeeper_config_files(std::move(files), deployment);
@@ -116,6 +111,27 @@ void expect_rendered(const Deployment& deployment) {
       if (has_template_syntax(node.settings.value(key))) throw FileError(template_error(node.settings.origin(key)));
     }
   }
+}
+
+void read_all(std::map<InputFormat, Inputs>& by_format, const Documents& documents, Deployment& deployment) {
+  read_orchestrated(by_format, documents, deployment);
+  drop_mounted(by_format[InputFormat::kServerProperties], deployment);
+  add_server_properties(by_format[InputFormat::kServerProperties], deployment);
+  expect_node_limit(deployment);
+  for (const DetectedInput& input : by_format[InputFormat::kTopicsDescription]) {
+    read_topics_description(input.file, deployment);
+  }
+  for (const DetectedInput& input : by_format[InputFormat::kConfigsDescription]) {
+    read_configs_description(input.file, deployment);
+  }
+  for (const DetectedInput& input : by_format[InputFormat::kFeaturesDescription]) {
+    read_features_description(input.file, deployment);
+  }
+  add_zookeeper_configs(by_format[InputFormat::kZookeeperConfig], deployment);
+  expect_node_limit(deployment);
+  convert_settings(deployment);
+  expect_rendered(deployment);
+  expect_one_cluster(deployment);
 }
 
 }  // namespace
@@ -147,31 +163,25 @@ Deployment read_detected(std::vector<DetectedInput> inputs) {
   Deployment deployment;
   ignore_other_charts(inputs);
   std::map<InputFormat, Inputs> by_format;
+  Documents documents;
   for (DetectedInput& input : inputs) {
     if (!is_supported(input.format)) throw FileError(format_error(input.file.name, input.format));
     std::pair<std::string, std::string> file(input.file.name, format_name(input.format));
     if (deployment.files.empty() || deployment.files.back() != file) deployment.files.push_back(std::move(file));
     for (Note& note : input.notes) deployment.add_note(std::move(note));
+    std::ranges::move(input.documents, std::back_inserter(documents[input.format]));
     by_format[input.format].push_back(std::move(input));
   }
-  read_orchestrated(by_format, deployment);
-  drop_mounted(by_format[InputFormat::kServerProperties], deployment);
-  add_server_properties(by_format[InputFormat::kServerProperties], deployment);
-  expect_node_limit(deployment);
-  for (const DetectedInput& input : by_format[InputFormat::kTopicsDescription]) {
-    read_topics_description(input.file, deployment);
+  Deployment start = deployment;
+  read_all(by_format, documents, deployment);
+  while (++start.reading.number < deployment.reading.count) {
+    try {
+      Deployment other = start;
+      read_all(by_format, documents, other);
+      deployment.other_readings.push_back(std::move(other));
+    } catch (const FileError&) {  // NOLINT(bugprone-empty-catch): read in this way, the files describe no cluster
+    }
   }
-  for (const DetectedInput& input : by_format[InputFormat::kConfigsDescription]) {
-    read_configs_description(input.file, deployment);
-  }
-  for (const DetectedInput& input : by_format[InputFormat::kFeaturesDescription]) {
-    read_features_description(input.file, deployment);
-  }
-  add_zookeeper_configs(by_format[InputFormat::kZookeeperConfig], deployment);
-  expect_node_limit(deployment);
-  convert_settings(deployment);
-  expect_rendered(deployment);
-  expect_one_cluster(deployment);
   return deployment;
 }
 

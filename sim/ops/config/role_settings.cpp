@@ -123,8 +123,9 @@ RoleSettings::Setting RoleSettings::setting(const cluster::ConfigKey& key) const
     }
   }
   // A stated value stays in the scenario when its "kafka" is changed, as it stays in the file during an upgrade.
-  result.must_be_stated =
-      result.usual.origin && (result.usual.number != fallback.number || result.usual.number != key.default_value);
+  const bool may_differ = !release_ && !key.declared->history.empty();
+  result.must_be_stated = result.usual.origin && (may_differ || result.usual.number != fallback.number ||
+                                                  result.usual.number != key.default_value);
   return result;
 }
 

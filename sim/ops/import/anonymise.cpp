@@ -89,6 +89,7 @@ void anonymise(Quorum& quorum, Deployment& deployment) {
     if (!is_internal_topic(topic.name)) names.name("topic", topic.name);
     names.origin(topic.origin);
   }
+  for (Deployment::ApplicationTopics& topics : deployment.application_topics) names.origin(topics.origin);
   for (auto& [id, origin] : deployment.known_brokers) names.origin(origin);
   names.settings(deployment.cluster_config);
   for (auto& [id, settings] : deployment.broker_configs) names.settings(settings);

@@ -19,8 +19,7 @@ namespace kraftsim::tools {
 
 namespace fs = std::filesystem;
 
-void Importer::read(const std::vector<fs::path>& paths) {
-  ClusterFiles files = read_cluster_files(paths);
+void Importer::read(ClusterFiles files, const fs::path& first) {
   deployment_ = std::move(files.deployment);
   described_ = std::move(files.described);
   std::set<std::int32_t> voters;
@@ -32,7 +31,7 @@ void Importer::read(const std::vector<fs::path>& paths) {
     if (state_ == nullptr && !node.unreadable.empty()) throw FileError(node.unreadable);
   }
   find_mode();
-  require_a_cluster(paths.front());
+  require_a_cluster(first);
   std::vector<Problem> found = find_problems(quorum_);
   if (options_.anonymous) anonymise(found);
   problems_.insert(problems_.end(), found.begin(), found.end());

@@ -53,6 +53,7 @@ class Checks {
     check_voter_storage();
     check_voter_racks();
     for (const ConfiguredTopics& topics : kConfiguredTopics) check_configured(topics);
+    check_application_topics();
     check_existing_topics();
     check_replica_racks();
     return std::move(problems_);
@@ -170,10 +171,30 @@ class Checks {
       const bool is_assumed = topics.topic.empty() && cluster_.topics.empty() &&
                               std::cmp_less_equal(*factor, cluster_.brokers.value_or(kSafeFactor));
       problems_[i].is_simulated = is_assumed || !(is_set || topics.is_always_used);
+      problems_[i].is_certain = is_set && topics.is_always_used &&
+                                cluster_.broker_settings.origin(topics.factor_key).kind != Origin::Kind::kAssumption;
       if (*factor != kSafeFactor || cluster_.brokers.value_or(kSafeFactor) < kSafeFactor) {
         problems_[i].fix.push_back(fmt::format("{}={}", topics.factor_key, kSafeFactor));
       }
       if (min_isr >= kSafeFactor) problems_[i].fix.push_back(fmt::format("{}={}", topics.min_isr_key, kSafeFactor - 1));
+    }
+  }
+
+  void check_application_topics() {
+    const std::int64_t min_isr = setting(keys::kMinInsyncReplicas.name, 1).value_or(1);
+    std::set<std::string_view> reported;
+    for (const Deployment::ApplicationTopics& topics : cluster_.application_topics) {
+      if (has_one_broker() || topics.replicas > min_isr || !reported.insert(topics.application).second) continue;
+      const bool is_single = topics.replicas == 1;
+      Problem& problem =
+          add(is_single ? ProblemCode::kReplicationFactorOne : ProblemCode::kMinIsrTooHigh,
+              fmt::format("{} is {}{}: {} cannot write to its internal topics while a broker with one of their "
+                          "replicas is down",
+                          topics.key, topics.replicas,
+                          is_single ? "" : fmt::format(" and min.insync.replicas is {}", min_isr), topics.application));
+      problem.add_origin(topics.origin);
+      problem.is_simulated = false;
+      problem.is_certain = topics.uses_this_cluster;
     }
   }
 

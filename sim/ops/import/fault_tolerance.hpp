@@ -28,6 +28,7 @@ struct ClusterOutline {
   Properties broker_settings{};                        // dynamic defaults included
   bool has_broker_settings = false;                    // an absent key has Kafka's default
   std::span<const Deployment::Topic> topics{};
+  std::span<const Deployment::ApplicationTopics> application_topics{};  // empty if `topics` lists all that exist
 };
 
 /// Whether it is the topic of consumer offsets or of transactions.

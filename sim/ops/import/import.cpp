@@ -11,9 +11,11 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/ops/config/config_values.hpp"
+#include "sim/ops/config/secrets.hpp"
 #include "sim/ops/import/imported_topics.hpp"
 #include "sim/ops/import/importer.hpp"
 #include "sim/ops/storage/topic_checkpoint.hpp"
+#include "sim/ops/utf8_text.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/reader.hpp"
@@ -23,8 +25,22 @@ namespace kraftsim::tools {
 
 namespace fs = std::filesystem;
 
-Importer::Importer(const std::vector<fs::path>& paths, ImportOptions options) : options_(std::move(options)) {
-  read(paths);
+namespace printable_scenario {
+namespace {
+
+/// A scenario's texts quote the input, but must be UTF-8 without control characters.
+void make_printable(scenario::Document& value) {
+  if (value.is_string()) value = without_control_characters(to_valid_utf8(value.get_ref<const std::string&>()));
+  if (!value.is_structured()) return;
+  for (scenario::Document& each : value) make_printable(each);
+}
+
+}  // namespace
+}  // namespace printable_scenario
+
+Importer::Importer(ClusterFiles files, const fs::path& first, ImportOptions options) : options_(std::move(options)) {
+  keep_other_readings(files, first);
+  read(std::move(files), first);
 }
 
 Importer::Importer(const Quorum& quorum) : quorum_{.nodes = {}, .voters = quorum.voters, .dynamic = quorum.dynamic} {
@@ -50,7 +66,7 @@ void Importer::analyse() {
   take_settings();
 }
 
-Imported Importer::run() {
+Importer::Document Importer::scenario_document() {
   analyse();
   Document cluster = Document::object();
   cluster[with_zookeeper_ ? "zookeeper" : "controllers"] = with_zookeeper_ ? servers() : controllers();
@@ -77,6 +93,7 @@ Imported Importer::run() {
   if (broker_count_.value > 0) document["workload"] = Document::array({{{"create_topics", new_topics()}}});
   document["faults"] =
       Document::array({{{"at", "10s"}, {"crash", {{"node", "active_controller"}, {"restart_after", "20s"}}}}});
+  printable_scenario::make_printable(document);
   check_scenario(scenario::text_of(without_broker_sessions(document)));
   check_broker_sessions();
   const bool has_two_voters = std::ranges::count(problems_, ProblemCode::kTwoVoters, &Problem::code) > 0;
@@ -84,6 +101,13 @@ Imported Importer::run() {
     if (!has_two_voters || problem.code != ProblemCode::kTooFewVoters) problems_.push_back(std::move(problem));
   }
   document["deployment"] = deployment_facts();
+  printable_scenario::make_printable(document["deployment"]);
+  return document;
+}
+
+Imported Importer::run() {
+  Document document = scenario_document();
+  write_alternatives(document);
   std::string checkpoint = move_topics_to_checkpoint(document["cluster"]);
   return {.scenario = scenario::text_of(document),
           .checkpoint = std::move(checkpoint),
@@ -123,6 +147,7 @@ void Importer::check_scenario(const std::string& text) {
 ClusterOutline Importer::outline() const {
   ClusterOutline result{.uses_zookeeper = with_zookeeper_, .topics = deployment_.topics};
   if (!release_.stated.empty()) result.release = scenario::version_number(release_.stated);
+  if (!has_placement(deployment_.topics)) result.application_topics = deployment_.application_topics;
   if (voters_.is_certain) result.voters = voters_.value;
   if (broker_count_.is_certain && broker_count_.value > 0) result.brokers = broker_count_.value;
   const auto is_configured_broker = [&](const QuorumNode& node) { return is_broker(node); };
@@ -185,7 +210,7 @@ std::string Importer::with_real_ids(std::string message) const {
 
 Imported import_cluster(const std::vector<fs::path>& paths, const ImportOptions& options) {
   if (paths.empty()) throw FileError("expected at least one file to import");
-  return Importer(paths, options).run();
+  return Importer(read_cluster_files(paths), paths.front(), options).run();
 }
 
 std::vector<Problem> find_timeout_conflicts(const Quorum& quorum) {

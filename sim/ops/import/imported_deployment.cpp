@@ -177,35 +177,6 @@ void Importer::write_rolls(Document& facts) {
   }
 }
 
-/// Single points of failure that the scenario cannot express.
-void Importer::check_placement() {
-  std::map<bool, std::set<std::string>> zones;  // of brokers, and of the other nodes; "": any zone, or a simulated one
-  for (const Process& process : processes()) {
-    const bool has_rack = process.settings->contains("broker.rack") &&
-                          process.settings->origin("broker.rack").kind == Origin::Kind::kFile &&
-                          !has_placeholder(process.settings->value("broker.rack"));
-    const bool is_confined = !process.runtime->zones.empty() && !has_rack;
-    zones[process.role == ProcessRole::kBroker || process.role == ProcessRole::kCombined].merge(
-        is_confined ? std::set(process.runtime->zones) : std::set<std::string>{""});
-  }
-  for (const auto& [of_brokers, names] : zones) {
-    const bool ignores_zones = of_brokers && !racks_origin_ && names.size() < broker_count_.value;
-    if (names.contains("") || (names.size() > 2 && !ignores_zones)) continue;
-    report_.withhold_pass(
-        fmt::format("the {} are confined to {}, whose loss is not simulated", of_brokers ? "brokers" : "voters",
-                    names.size() > 2 ? "zones or hosts that are not their racks" : "fewer than three zones or hosts"));
-  }
-  const std::vector<std::string> connect = usual_broker_settings().list("zookeeper.connect");
-  const auto is_listed = [&](const Deployment::ZookeeperServer& server) {
-    return std::ranges::count(server.hosts, address_host(connect.front())) > 0;
-  };
-  if (with_zookeeper_ && voters_.value > 1 && connect.size() == 1 &&
-      std::ranges::count_if(deployment_.zookeeper, is_listed) == 1) {
-    report_.withhold_pass(
-        "zookeeper.connect names only one of the ZooKeeper servers, so brokers lose their sessions when it fails");
-  }
-}
-
 /// A scenario has one value for all processes, so it gets the largest.
 void Importer::write_dns_cache(Document& scenario) {
   constexpr std::int32_t kJvmDefault = 30;
@@ -258,6 +229,8 @@ std::vector<std::string> Importer::deployment_assumptions() const {
   assume(std::ranges::count(problems_, ProblemCode::kLogDirectoryTemporary, &Problem::code) > 0,
          "Nothing deletes files in /tmp, where the log directories are. Many systems do.");
   assume(release_.stated.empty(), fmt::format("The release is unknown; Kafka {} is simulated.", release_.simulated));
+  assume(!release_.guess.empty(), fmt::format("Kafka {} is simulated: {}.", release_.simulated, release_.guess));
+  assume(!deployment_.reading.title.empty(), fmt::format("The values are for {}.", deployment_.reading.title));
   assume(!voters_.is_certain, fmt::format("The input does not list the voters; {} assumed.", voters_.value));
   assume(!broker_count_.is_certain,
          fmt::format("The input does not list the brokers; {} assumed.", broker_count_.value));
@@ -282,6 +255,8 @@ Importer::Document Importer::deployment_facts() {
   if (!deployment_.fixed_settings.empty()) facts["fixed_settings"] = deployment_.fixed_settings;
   write_rolls(facts);
   check_placement();
+  add_placement_conditions();
+  check_creation_defaults();
   if (!voters_.is_certain && (voters_.value == 1 || voters_.origin.kind == Origin::Kind::kAssumption)) {
     facts["voters_assumed"] = true;
   }
@@ -290,15 +265,6 @@ Importer::Document Importer::deployment_facts() {
     facts["assumptions"] = assumptions;
   write_topic_parts(facts);
   for (const std::string& condition : deployment_.conditions) facts["conditions"].push_back(condition);
-  const Properties of_brokers = usual_broker_settings();
-  const bool has_broker_settings =
-      std::ranges::any_of(quorum_.nodes, [&](const QuorumNode& node) { return is_broker(node); });
-  if (has_broker_settings && !deployment_.topics.empty() &&
-      !of_brokers.contains(keys::kDefaultReplicationFactor.name) &&
-      config_boolean(of_brokers.value("auto.create.topics.enable")).value_or(true)) {
-    facts["conditions"].push_back(
-        "no topic is created automatically, which would give it one replica (default.replication.factor)");
-  }
 
   const auto add_weakness = [&](const std::string& text, const std::vector<std::string>& fix) {
     Document& weakness = facts["weaknesses"].emplace_back(Document{{"text", text}});

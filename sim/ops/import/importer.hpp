@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/ops/config/role_settings.hpp"
@@ -18,13 +19,15 @@
 #include "sim/ops/import/release_choice.hpp"
 #include "sim/ops/quorum/cluster_files.hpp"
 #include "sim/ops/storage/zookeeper_cluster.hpp"
+#include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::tools {
 
 class Importer {
  public:
-  Importer(const std::vector<std::filesystem::path>& paths, ImportOptions options);
+  /// `first` names the input in errors.
+  Importer(ClusterFiles files, const std::filesystem::path& first, ImportOptions options);
   /// From the configurations of KRaft nodes alone.
   explicit Importer(const Quorum& quorum);
 
@@ -58,6 +61,8 @@ class Importer {
 
   // import.cpp
   void analyse();
+  /// The scenario, without its alternatives and before its topics move to a checkpoint.
+  Document scenario_document();
   void check_scenario(const std::string& text);
   [[nodiscard]] std::string with_real_ids(std::string message) const;
   [[nodiscard]] ClusterOutline outline() const;
@@ -69,7 +74,7 @@ class Importer {
   [[nodiscard]] static Document without_broker_sessions(Document scenario);
 
   // cluster_reader.cpp
-  void read(const std::vector<std::filesystem::path>& paths);
+  void read(ClusterFiles files, const std::filesystem::path& first);
   std::vector<QuorumNode> read_disks(const ClusterFiles& files);
   void read_zookeeper(const std::vector<std::filesystem::path>& folders, std::vector<QuorumNode>& nodes);
   void infer_stopped_brokers(ClusterState& state);
@@ -137,11 +142,20 @@ class Importer {
   [[nodiscard]] std::vector<Process> processes() const;
   void write_machines(Document& cluster);
   void write_rolls(Document& facts);
-  void check_placement();
   void write_dns_cache(Document& scenario);
   void write_topic_parts(Document& facts) const;
   [[nodiscard]] std::vector<std::string> deployment_assumptions() const;
   [[nodiscard]] Document deployment_facts();
+
+  // imported_placement.cpp
+  void check_placement();
+  void add_placement_conditions();
+
+  // imported_alternatives.cpp
+  void keep_other_readings(ClusterFiles& files, const std::filesystem::path& first);
+  void check_creation_defaults();
+  void add_release_alternative(const Document& scenario);
+  void write_alternatives(Document& scenario);
 
   // ignored_input.cpp
   void report_ignored_settings();
@@ -167,6 +181,8 @@ class Importer {
   std::optional<RoleSettings> coordinator_settings_;  // of controllers or ZooKeeper servers
   std::optional<RoleSettings> broker_settings_;
   Document exceptions_ = Document::object();  // nodes that differ from their role
+  std::vector<std::pair<std::string, Document>> other_readings_;  // the title and scenario of each
+  std::vector<scenario::Alternative> alternatives_;
   ImportReport report_;
   std::vector<Problem> problems_;
   std::vector<Problem> timeout_conflicts_;  // among problems_

@@ -135,8 +135,8 @@ ReleaseChoice choose_release(const ReleaseEvidence& evidence, cluster::Coordinat
         fmt::format("the Kafka release is unknown; simulating {}, the newest {}. Set \"kafka\" in the "
                     "scenario to the release that the cluster runs",
                     newest, in_mode));
-    report.read(kRow, newest, Origin::assumed("the input does not specify it"));
-    return {"", newest};
+    report.read(kRow, newest, Origin::assumed("the release is unknown"));
+    return {"", newest, "", /*may_be_older=*/true};
   }
   release_choice::check_mode_exists(*shown, mode, problems);
   const auto later = std::ranges::upper_bound(supported, series_of(*shown), {}, series_of);
@@ -145,7 +145,8 @@ ReleaseChoice choose_release(const ReleaseEvidence& evidence, cluster::Coordinat
     const std::string stated =
         release_choice::patch_differs_from_series(*shown, mode) ? shown->text() : shown->series();
     report.read(kRow, shown->text(), shown->origin);
-    return {stated, stated};
+    return {stated, stated, shown->origin.kind == Origin::Kind::kAssumption ? shown->origin.source : "",
+            shown->is_upper_bound};
   }
   const char* const relation = later == supported.begin() ? "older than any"
                                : later == supported.end() ? "newer than any"

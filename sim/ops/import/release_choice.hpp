@@ -23,6 +23,8 @@ struct ReleaseEvidence {
 struct ReleaseChoice {
   std::string stated{};     // the scenario's "kafka"; empty if the release is unknown
   std::string simulated{};  // `stated`, or the newest release of the metadata mode
+  std::string guess{};      // why `stated` is assumed; empty if the input states it
+  bool may_be_older = false;
 };
 
 /// Adds the release, and each assumption about it, to `report`.

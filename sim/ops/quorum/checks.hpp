@@ -89,11 +89,14 @@ struct Check {
 [[nodiscard]] std::span<const Check> release_checks();
 [[nodiscard]] std::span<const Check> voter_checks();
 [[nodiscard]] std::span<const Check> endpoint_checks();
+[[nodiscard]] std::span<const Check> security_checks();
 [[nodiscard]] std::span<const Check> registration_checks();
 [[nodiscard]] std::span<const Check> election_checks();
 [[nodiscard]] std::span<const Check> zookeeper_checks();
 /// The problems that only deployment files or the output of kafka-topics show.
 [[nodiscard]] std::vector<Problem> deployment_problems(const Quorum& quorum);
+/// The problems of the networks, names and published ports of containers.
+[[nodiscard]] std::vector<Problem> container_network_problems(const Quorum& quorum);
 /// The checks for the cluster's metadata mode, in the order of the report.
 [[nodiscard]] std::vector<Check> applicable_checks(const Quorum& quorum);
 
@@ -116,6 +119,9 @@ struct Check {
 [[nodiscard]] NodeSettings as_kafka_reads(const QuorumNode& node);
 /// The same; nothing if it is refused or unresolved.
 [[nodiscard]] std::optional<NodeSettings> accepted_settings(const QuorumNode& node);
+
+/// The address at which other brokers replicate from this one; nothing if it is unknown.
+[[nodiscard]] std::optional<Endpoint> inter_broker_address(const QuorumNode& node);
 
 /// Whether each node resolves `host` to itself.
 [[nodiscard]] bool is_local_host(std::string_view host);

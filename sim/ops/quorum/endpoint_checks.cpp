@@ -95,6 +95,13 @@ std::string why_unreachable(const HostIndex& hosts, const QuorumNode& target, co
     if (is_isolated(*other)) return fmt::format("at {}, which is the host of {}", address.host, named(*other));
   }
   if (bound.empty()) return {};
+  const auto is_loopback = [](const Endpoint& listener) {
+    return listener.host == "localhost" || listener.host == "127.0.0.1";
+  };
+  if (from_others && is_isolated(target) && has_host(target, address.host) && std::ranges::all_of(bound, is_loopback)) {
+    return fmt::format("at {}, but {} binds the controller listener to {}, so other nodes cannot reach it",
+                       address.host, target.settings_from, bound.front().host);
+  }
   const auto accepts_local = [](const Endpoint& listener) { return is_local_host(listener.host); };
   if (is_local && !address.host.empty() && std::ranges::none_of(bound, accepts_local)) {
     return fmt::format("at {}, which every node resolves to itself, but {} binds the controller listener to {}",
@@ -143,7 +150,8 @@ void static_voter_addresses(const Quorum& quorum, Findings& found) {
   }
 }
 
-/// One voter's host is unknown to a deployment that defines those of all others. DNS may still resolve it.
+/// A voter's host is unknown to a Compose project, or to a deployment that defines those of all others. DNS may still
+/// resolve it.
 void unknown_voter_host(const Quorum& quorum, Findings& found) {
   const HostIndex hosts(quorum);
   if (quorum.dynamic) return;
@@ -156,7 +164,9 @@ void unknown_voter_host(const Quorum& quorum, Findings& found) {
       const auto target = by_id.find(voter.first);
       return target == by_id.end() || !has_host(*target->second, voter.second.host);
     };
-    if (voters.size() < 2 || std::ranges::count_if(voters, is_unmatched) != 1) continue;
+    const auto unmatched = std::ranges::count_if(voters, is_unmatched);
+    const bool knows_all_names = node.runtime.compose && !node.runtime.compose->has_other_names;
+    if (voters.size() < 2 || unmatched == 0 || (unmatched > 1 && !knows_all_names)) continue;
     const auto& [id, address] = *std::ranges::find_if(voters, is_unmatched);
     const std::string& host = address.host;
     const QuorumNode* const target = by_id.contains(id) ? by_id.at(id) : nullptr;
@@ -164,6 +174,7 @@ void unknown_voter_host(const Quorum& quorum, Findings& found) {
     const auto is_qualified = [&](const auto& voter) { return has_domain(voter.second.host); };
     if (hosts.contains(host)) continue;
     if (has_domain(host) && !std::ranges::all_of(voters, is_qualified)) continue;  // probably an external name
+    if (has_domain(host) && unmatched > 1) continue;
     found
         .warning(fmt::format("controller.quorum.voters of {} lists node {} at {}, but the deployment gives no node "
                              "that host name. Unless it resolves to {}, that voter is unreachable",
@@ -194,23 +205,6 @@ void bootstrap_addresses(const Quorum& quorum, Findings& found) {
               Advice(KafkaDocs::kProvisioning), has_no_other ? Severity::kProblem : Severity::kWarning})
         .setting(node, kBootstrapKey);
   }
-}
-
-std::vector<Endpoint> advertised_broker_listeners(const QuorumNode& node) {
-  if (!node.is_zookeeper_broker() && !node.settings.has("process.roles", "broker")) return {};
-  const std::vector<Endpoint> controller = controller_listeners(node, "advertised.listeners");
-  std::vector<Endpoint> listeners = known_listeners(node, "advertised.listeners");
-  std::erase_if(listeners, [&](const Endpoint& listener) {
-    return listener.host.empty() || listener.port == 0 || std::ranges::count(controller, listener) > 0;
-  });
-  return listeners;
-}
-
-/// Only the inter-broker listener is compared: other listeners may be for local tools, or behind a load balancer.
-std::optional<Endpoint> inter_broker_address(const QuorumNode& node) {
-  const std::vector<Endpoint> listeners = advertised_broker_listeners(node);
-  const auto found = std::ranges::find(listeners, inter_broker_listener(node.settings), &Endpoint::name);
-  return found == listeners.end() || node.id.value() < 0 ? std::nullopt : std::optional(*found);
 }
 
 void shared_advertised_address(const Quorum& quorum, Findings& found) {
@@ -248,6 +242,9 @@ void advertised_addresses(const Quorum& quorum, Findings& found) {
     } else if (other == &node && listener != bound.end() &&
                std::ranges::count(bound, address->port, &Endpoint::port) == 0) {
       why = fmt::format("the listener is bound to port {}", listener->port);
+    } else if (other == &node && listener != bound.end() && listener->port == address->port &&
+               (listener->host == "localhost" || listener->host == "127.0.0.1")) {
+      why = fmt::format("the listener is bound to {}", listener->host);
     }
     if (why.empty()) continue;
     found
@@ -274,6 +271,20 @@ constexpr Check kChecks[] = {
 
 }  // namespace
 }  // namespace endpoint_rules
+
+/// Only the inter-broker listener is compared: other listeners may be for local tools, or behind a load balancer.
+std::optional<Endpoint> inter_broker_address(const QuorumNode& node) {
+  if (node.id.value() < 0 || (!node.is_zookeeper_broker() && !node.settings.has("process.roles", "broker"))) return {};
+  const bool advertises_bound = is_isolated(node) && node.settings_are_whole &&
+                                !node.settings.contains("advertised.listeners") &&
+                                !node.settings.contains("advertised.host.name");
+  const char* const key = advertises_bound ? "listeners" : "advertised.listeners";
+  const std::vector<Endpoint> listeners = known_listeners(node, key);
+  const auto found = std::ranges::find(listeners, inter_broker_listener(node.settings), &Endpoint::name);
+  if (found == listeners.end() || found->host.empty() || found->port == 0) return {};
+  if (std::ranges::count(endpoint_rules::controller_listeners(node, key), *found) > 0) return {};
+  return *found;
+}
 
 std::span<const Check> endpoint_checks() { return endpoint_rules::kChecks; }
 

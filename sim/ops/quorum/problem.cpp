@@ -60,6 +60,12 @@ constexpr ProblemCodeInfo kCodes[] = {
     {kSharedAdvertisedAddress, "shared-advertised-address", "Two brokers advertise the same address."},
     {kAdvertisedAddressMismatch, "advertised-address-mismatch",
      "A broker's inter-broker address does not lead to that broker."},
+    {kInterBrokerListenerMismatch, "inter-broker-listener-mismatch",
+     "A broker lacks another broker's inter-broker listener, or gives it another security protocol."},
+    {kPublishedPortConflict, "published-port-conflict", "Two nodes of a Compose project publish the same host port."},
+    {kNodeUnreachable, "node-unreachable",
+     "Containers share no network, or use a host name that the deployment does not define."},
+    {kNodeNotAuthorized, "node-not-authorized", "The authorizer rejects the requests of other nodes."},
     {kRoleMismatch, "role-mismatch", "process.roles contradicts the voter set, a registration or replicas."},
     {kRegistrationMismatch, "registration-mismatch", "A node's listeners or rack differ from its registration."},
     {kUnreadableLog, "unreadable-log", "A metadata log, snapshot or quorum-state file is corrupt or inaccessible."},
@@ -121,7 +127,8 @@ bool Problem::withholds_pass() const {
 
 bool Problem::is_certain_defect() const {
   using enum ProblemCode;
-  constexpr ProblemCode kCertain[] = {kClusterIdMismatch,
+  constexpr ProblemCode kCertain[] = {kAdvertisedAddressMismatch,
+                                      kClusterIdMismatch,
                                       kControllerListenerMismatch,
                                       kControllerProtocolMismatch,
                                       kDuplicateNodeId,
@@ -135,8 +142,14 @@ bool Problem::is_certain_defect() const {
                                       kReplicasOnMissingBroker,
                                       kReplicationFactorExceedsBrokers,
                                       kSharedAdvertisedAddress,
-                                      kSharedVoterAddress};
-  return severity == Severity::kProblem && std::ranges::count(kCertain, code) > 0;
+                                      kSharedVoterAddress,
+                                      kInterBrokerListenerMismatch,
+                                      kNodeNotAuthorized,
+                                      kPublishedPortConflict,
+                                      kVoterAddressMismatch,
+                                      kZookeeperServerIdConflict,
+                                      kZookeeperStandalone};
+  return is_certain || (severity == Severity::kProblem && std::ranges::count(kCertain, code) > 0);
 }
 
 void Problem::add_node(std::int32_t id) {

@@ -56,6 +56,10 @@ enum class ProblemCode : std::uint8_t {
   kControllerProtocolMismatch,
   kSharedAdvertisedAddress,
   kAdvertisedAddressMismatch,
+  kInterBrokerListenerMismatch,
+  kPublishedPortConflict,
+  kNodeUnreachable,
+  kNodeNotAuthorized,
   kRoleMismatch,
   kRegistrationMismatch,
   // Metadata log and elections
@@ -122,6 +126,7 @@ struct Problem : cluster::Problem {
   std::vector<std::int32_t> nodes{};
   std::vector<Origin> origins{};
   std::optional<bool> is_simulated{};  // overrides ProblemCodeInfo::why_assessable for this problem
+  bool is_certain = false;             // a certain defect, although its code or severity does not imply one
   std::vector<std::string> fix{};      // as scenario::Weakness::fix
 };
 

@@ -59,7 +59,7 @@ std::vector<checks::Check> checks::applicable_checks(const Quorum& quorum) {
   std::vector<Check> applicable;
   for (const std::span<const Check> topic :
        {identity_checks(), storage_checks(), voter_checks(), config_checks(), release_checks(), endpoint_checks(),
-        registration_checks(), election_checks(), zookeeper_checks()}) {
+        security_checks(), registration_checks(), election_checks(), zookeeper_checks()}) {
     std::ranges::copy_if(topic, std::back_inserter(applicable), [&](const Check& check) {
       return check.scope == Check::Scope::kAll || (check.scope == Check::Scope::kKraft ? uses_kraft : uses_zookeeper);
     });
@@ -83,6 +83,7 @@ std::vector<Problem> find_problems(const Quorum& quorum) {
     if (!is_newer || check.any_format) check.run(quorum, found);
   }
   std::ranges::move(checks::deployment_problems(quorum), std::back_inserter(problems));
+  std::ranges::move(checks::container_network_problems(quorum), std::back_inserter(problems));
   const bool has_second_quorum =
       std::ranges::count(quorum.nodes, QuorumNode::Membership::kOtherQuorum, &QuorumNode::membership) > 0 ||
       std::ranges::any_of(problems, [](const Problem& problem) {

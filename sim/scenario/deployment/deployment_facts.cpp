@@ -18,6 +18,16 @@ std::vector<ObjectType> deployment_objects() {
                   .kind = Kind::kBoolean,
                   .fallback = "false",
                   .what = "The cluster certainly fails or loses data because of it, so the verdict is FAIL."}}};
+  const ObjectType alternative{
+      .name = "alternative",
+      .what = "Another cluster that the imported files may describe.",
+      .fields = {{.name = "doubt", .required = true, .what = "What the files leave open."},
+                 {.name = "assumed", .required = true, .what = "The choice that the scenario makes."},
+                 {.name = "other", .required = true, .what = "The other choice."},
+                 {.name = "set",
+                  .shape = Shape::kList,
+                  .required = true,
+                  .what = "The overrides that make the other choice, each as \"POINTER=VALUE\"."}}};
   const ObjectType topic_part{.name = "topic_part",
                               .what = "A simulated topic that stands for some partitions of a real one.",
                               .fields = {{.name = "name", .required = true, .what = "The name of the simulated topic."},
@@ -74,8 +84,14 @@ std::vector<ObjectType> deployment_objects() {
            .shape = Shape::kList,
            .of = "weakness",
            .what = "An assessment does not pass while this list has an entry."},
+          {.name = "alternatives",
+           .kind = Kind::kObject,
+           .shape = Shape::kList,
+           .of = "alternative",
+           .what = "An assessment is inconclusive if one of these gets another verdict. Remove an entry that you can "
+                   "rule out."},
       }};
-  return {deployment, weakness, topic_part};
+  return {deployment, weakness, alternative, topic_part};
 }
 
 DeploymentFacts read_deployment_facts(const ObjectView& scenario) {
@@ -84,6 +100,9 @@ DeploymentFacts read_deployment_facts(const ObjectView& scenario) {
   std::vector<Weakness> weaknesses;
   for (const ObjectView& each : view.objects("weaknesses"))
     weaknesses.push_back({each.text("text"), each.texts("fix"), each.boolean("certain")});
+  std::vector<Alternative> alternatives;
+  for (const ObjectView& each : view.objects("alternatives"))
+    alternatives.push_back({each.text("doubt"), each.text("assumed"), each.text("other"), each.texts("set")});
   std::map<std::string, std::string> titles;
   for (const ObjectView& each : view.objects("topic_parts")) titles[each.text("name")] = each.text("title");
   return {.format = static_cast<DeploymentFormat>(format),
@@ -96,6 +115,7 @@ DeploymentFacts read_deployment_facts(const ObjectView& scenario) {
           .assumptions = view.texts("assumptions"),
           .conditions = view.texts("conditions"),
           .weaknesses = std::move(weaknesses),
+          .alternatives = std::move(alternatives),
           .topic_titles = std::move(titles)};
 }
 

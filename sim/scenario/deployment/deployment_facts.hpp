@@ -35,6 +35,14 @@ struct Weakness {
   bool is_certain = false;         // the cluster fails because of it
 };
 
+/// Another cluster that the input may describe, because it does not state something.
+struct Alternative {
+  std::string doubt{};             // "the input does not state the Kafka release"
+  std::string assumed{};           // "Kafka 4.1"
+  std::string other{};             // "Kafka 3.3"
+  std::vector<std::string> set{};  // "POINTER=VALUE": the overrides that turn the scenario into the other cluster
+};
+
 struct DeploymentFacts {
   DeploymentFormat format = DeploymentFormat::kScenario;
   std::string settings_place{};
@@ -46,6 +54,7 @@ struct DeploymentFacts {
   std::vector<std::string> assumptions{};
   std::vector<std::string> conditions{};
   std::vector<Weakness> weaknesses{};
+  std::vector<Alternative> alternatives{};
   std::map<std::string, std::string> topic_titles{};  // by the name of a simulated topic that is part of a real one
 
   /// How a report names a simulated topic.

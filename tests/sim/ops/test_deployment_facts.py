@@ -94,7 +94,7 @@ def test_a_stateful_set_rolls_by_its_readiness_probe(imported, tmp_path, contain
         (stateful_set(probe_of(9092)), stateful_set(probe_of(9092), podManagementPolicy="OrderedReady"), "Parallel"),
         (stateful_set(probe_of(9092, "livenessProbe")), stateful_set(probe_of(8080, "livenessProbe")), "liveness"),
         (stateful_set(pod=confined_to("a", "b", "c")), stateful_set(pod=confined_to("a", "b")), "three zones"),
-        (stateful_set(), stateful_set(pod={"nodeSelector": {"disk": "ssd"}}), "scheduling constraint"),
+        (stateful_set(), stateful_set(pod={"schedulerName": "packer"}), "scheduling constraint"),
     ],
 )
 def test_weaknesses_of_pods(imported, tmp_path, sound, weak, text):

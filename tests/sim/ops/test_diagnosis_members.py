@@ -57,7 +57,7 @@ def ensemble(image: str, variable: str, ids: str, extra: dict, connect: str = "z
         (ensemble(CONFLUENT, "ZOOKEEPER_SERVER_ID", "111", {"ZOOKEEPER_SERVERS": ADDRESSES}), [CONFLICT]),
         (ensemble(CONFLUENT, "ZOOKEEPER_SERVER_ID", "123", {}), [STANDALONE]),
         (ensemble(CONFLUENT, "ZOOKEEPER_SERVER_ID", "123", {}, "z1:2181"), []),
-        (ensemble(CONFLUENT, "ZOOKEEPER_SERVER_ID", "123", {}, "elsewhere:2181"), []),
+        (ensemble(CONFLUENT, "ZOOKEEPER_SERVER_ID", "123", {}, "elsewhere:2181"), ["node-unreachable"]),
         (ensemble(CONFLUENT, "ZOOKEEPER_SERVER_ID", "123", {"ZOOKEEPER_SERVERS": "${UNSET}"}), []),
         (ensemble(CONFLUENT, "ZOOKEEPER_SERVER_ID", "123", {"ZOOKEEPER_SERVER_1": "z1:2888:3888"}), []),
         (ensemble("example/zookeeper", "ZOO_MY_ID", "123", {}), []),

@@ -73,6 +73,10 @@ class DefinitionMerger {
     scalar(definition, "network_mode", service.network_mode);
     names(definition, "links", service.links);
     networks(definition, service.networks);
+    ports(definition, service.ports);
+    for (const char* key : {"extra_hosts", "external_links", "dns", "dns_search"}) {
+      if (definition.find({key}) != nullptr) service.resolves_other_names = true;
+    }
 
     volumes(definition, service.volumes);
     if (const Yaml* value = attribute(definition, "tmpfs", service.tmpfs)) {
@@ -222,10 +226,29 @@ class DefinitionMerger {
   void networks(const Yaml& map, std::map<std::string, std::set<std::string>>& field) const {
     const Yaml* value = attribute(map, "networks", field);
     if (value == nullptr) return;
+    for (const Yaml& name : value->items) {
+      scope_.budget->charge(name.text.size(), name.origin);
+      field.try_emplace(name.text);
+    }
     for (const auto& [name, network] : value->entries) {
       scope_.budget->charge(name.size(), network.origin);
       if (attribute(*value, name, field[name]) == nullptr) continue;
       for (const char* key : {"aliases", "ipv4_address", "ipv6_address"}) names(network, key, field[name]);
+    }
+  }
+
+  void ports(const Yaml& map, std::vector<Text>& field) const {
+    const Yaml* value = attribute(map, "ports", field);
+    if (value == nullptr) return;
+    for (const Yaml* item : one_or_many(*value)) {
+      if (item->text_at({"mode"}) == "host" || item->text_at({"protocol"}) == "udp") continue;
+      try {
+        Text port = item->kind == Yaml::Kind::kMap ? scope_.text(*item, "published") : scope_.text(*item);
+        if (item->kind == Yaml::Kind::kMap)
+          port.value = fmt::format("{}:{}:", scope_.text(*item, "host_ip").value, port.value);
+        field.push_back(std::move(port));
+      } catch (const FileError&) {  // NOLINT(bugprone-empty-catch): the cluster can be read without this port
+      }
     }
   }
 

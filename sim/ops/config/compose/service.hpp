@@ -108,6 +108,8 @@ struct Service {
   Text network_mode{};
   std::set<std::string> links{};                            // "SERVICE" or "SERVICE:ALIAS"
   std::map<std::string, std::set<std::string>> networks{};  // the aliases and fixed addresses in each
+  std::vector<Text> ports{};          // in the short syntax, without those that Swarm publishes on each task's machine
+  bool resolves_other_names = false;  // it has extra_hosts, external_links or dns
 
   std::map<std::string, Mount> volumes{};  // these four by their path in the container
   std::map<std::string, Mount> tmpfs{};

@@ -65,6 +65,30 @@ void add_placement(const Service& service, NodeRuntime& runtime) {
   }
 }
 
+/// From "[ADDRESS:]PUBLISHED:TARGET[/PROTOCOL]". Nothing unless it publishes one fixed TCP port.
+std::optional<ComposeNetwork::Port> published_port(const Text& port) {
+  const std::size_t last = port.value.rfind(':');
+  if (last == std::string::npos || port.value.ends_with("/udp")) return std::nullopt;
+  const std::string host = port.value.substr(0, last);
+  const std::size_t colon = host.rfind(':');
+  const auto number = to_number<std::uint16_t>(host.substr(colon + 1));
+  if (number.value_or(0) == 0) return std::nullopt;
+  const std::string address = colon == std::string::npos ? "" : host.substr(0, colon);
+  return ComposeNetwork::Port{address == "0.0.0.0" ? "" : address, *number, port.origin};
+}
+
+ComposeNetwork network_of(const Service& service, std::string project, std::string name) {
+  ComposeNetwork network{
+      .project = std::move(project), .service = std::move(name), .has_other_names = service.resolves_other_names};
+  if (!service.network_mode.value.empty()) return network;
+  for (const auto& [key, aliases] : service.networks) network.networks.insert(key);
+  if (network.networks.empty()) network.networks.insert("default");
+  for (const Text& text : service.ports) {
+    if (auto port = published_port(text)) network.ports.push_back(*std::move(port));
+  }
+  return network;
+}
+
 struct MountMatch {
   const Mount* mount = nullptr;
   std::string rest{};  // of the path, below the mount
@@ -138,6 +162,7 @@ Container ServiceContainers::container(const SurveyedService& entry, int number,
   result.ephemeral_storage = memory_storage(entry);
   result.runtime = service_runtime(service);
   add_placement(service, result.runtime);
+  result.runtime.compose = network_of(service, storage_root_, entry.name);
   for (const std::string& source : service.volumes_from) {
     const auto other = project_.services.find(source.substr(0, source.find(':')));
     if (other == project_.services.end()) continue;

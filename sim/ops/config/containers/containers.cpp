@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/ops/config/application_topics.hpp"
 #include "sim/ops/config/compose/container_survey.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/containers/cluster.hpp"
@@ -241,6 +242,17 @@ class ContainerReader {
     remaining_work_ -= allowed - work.remaining();
   }
 
+  void note_unknown_release(const Image& image, const Origin& origin, bool is_kraft) {
+    if (parse_release(std::string_view(image.tag).substr(image.tag.starts_with('v') ? 1 : 0), {})) {
+      deployment_.ignore("an image's tag, which may be its own version and not Kafka's", image.tag, origin);
+    }
+    const bool is_maintained = image.vendor == Image::Vendor::kConfluent || image.vendor == Image::Vendor::kBitnami ||
+                               image.vendor == Image::Vendor::kApache;
+    if (!is_kraft && is_maintained && is_one_of(image.tag, {"", "latest"})) {
+      deployment_.conditions.insert("the brokers' image was pulled before Kafka 4.0, which has no ZooKeeper mode");
+    }
+  }
+
   struct SharedNote {
     Note note{};
     Words names{};
@@ -409,6 +421,7 @@ class ContainerReader {
                                  container.image_origin});
       }
     }
+    if (!release) note_unknown_release(startup.image(), container.image_origin, is_kraft);
     for (Deployment::Topic& topic : outcome.topics) {
       if (topics_.insert(topic.name).second) deployment_.topics.push_back(std::move(topic));
     }
@@ -461,6 +474,7 @@ void read_containers(const std::vector<Container>& containers, Deployment& deplo
   containers::ContainerReader reader(deployment);
   for (const Container& container : containers) reader.read(container, reading);
   reader.finish();
+  for (const Container& container : containers) add_application_topics_of_container(container.environment, deployment);
 }
 
 }  // namespace kraftsim::tools

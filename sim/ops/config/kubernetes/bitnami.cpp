@@ -283,7 +283,9 @@ void read_bitnami_chart(const Yaml& values, std::optional<int> chart_major, Depl
   }
   BitnamiCluster(chart, deployment).add();
   review_bitnami_extensions(chart, deployment);
-  note_unread_keys(chart, deployment);
+  if (const std::vector<std::string> unread = unread_keys(chart); !unread.empty()) {
+    deployment.ignore("values that this version of the chart does not read", name_list(unread), values.origin);
+  }
   deployment.manager = Deployment::Manager::kHelmChart;
 }
 

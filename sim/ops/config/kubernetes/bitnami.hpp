@@ -40,6 +40,7 @@ struct BitnamiChart {
 [[nodiscard]] inline Origin bitnami_default() { return Origin::default_of("the Bitnami chart"); }
 
 /// Throws FileError if no generation accepts the values, or if the possible ones give different clusters.
+/// Values with the keys of several generations have a Deployment::Reading for each.
 [[nodiscard]] BitnamiChart identify_bitnami_chart(const Yaml& values, std::optional<int> chart_major,
                                                   const std::optional<Release>& release, Deployment& deployment);
 
@@ -52,7 +53,7 @@ struct BitnamiChart {
 void review_bitnami_extensions(const BitnamiChart& chart, Deployment& deployment);
 
 /// Helm accepts the keys of other generations without a warning.
-void note_unread_keys(const BitnamiChart& chart, Deployment& deployment);
+[[nodiscard]] std::vector<std::string> unread_keys(const BitnamiChart& chart);
 
 struct NamedSetting {
   std::string_view value_name;

@@ -8,6 +8,7 @@
 #include "sim/ops/config/kubernetes/bitnami.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/helm.hpp"
+#include "sim/ops/log_file.hpp"
 
 namespace kraftsim::tools::operators {
 namespace {
@@ -109,6 +110,39 @@ std::string layout_text(const BitnamiChart& chart) {
                      brokers == 1 ? "" : "s", layout.uses_zookeeper ? "ZooKeeper" : "KRaft");
 }
 
+/// `likeliest`, and each generation that accepts the values and reads at least as many of their keys.
+std::vector<BitnamiChart> plausible_charts(const BitnamiChart& likeliest, const std::optional<Release>& release) {
+  using enum ChartGeneration;
+  const Yaml& values = *likeliest.values;
+  const std::size_t unread = unread_keys(likeliest).size();
+  std::vector<BitnamiChart> charts{likeliest};
+  for (const ChartGeneration generation : {kUpTo21, k22To23, k24To31, kFrom32}) {
+    const bool fits_release = !release || (release->major >= 4) == (generation == kFrom32);
+    const bool fits_listeners = generation >= k24To31 || section(values, {"listeners"}).entries.empty();
+    if (generation == likeliest.generation || !fits_release || !fits_listeners) continue;
+    try {
+      const LayoutOrError result = layout_in(generation, values);
+      const BitnamiChart chart{&values, generation, result.layout};
+      const std::vector<std::string> its_unread = unread_keys(chart);
+      if (result.error.empty() && its_unread.size() <= unread && its_unread != unread_keys(likeliest)) {
+        charts.push_back(chart);
+      }
+    } catch (const FileError&) {  // NOLINT(bugprone-empty-catch): a key that only this generation reads is invalid
+    }
+  }
+  return charts;
+}
+
+BitnamiChart choose_reading(const std::vector<BitnamiChart>& charts, Deployment::Reading& reading) {
+  const BitnamiChart& chart = charts.at(reading.number);
+  const std::vector<std::string> unread = unread_keys(chart);
+  reading.count = charts.size();
+  if (charts.size() == 1 && unread.empty()) return chart;
+  reading.title = fmt::format("Bitnami's chart {}", chart_versions(chart.generation));
+  if (!unread.empty()) reading.title += fmt::format(" (which does not read {})", name_list(unread));
+  return chart;
+}
+
 }  // namespace
 
 BitnamiChart identify_bitnami_chart(const Yaml& values, std::optional<int> chart_major,
@@ -136,6 +170,7 @@ BitnamiChart identify_bitnami_chart(const Yaml& values, std::optional<int> chart
                                       error, kSupplyRenderedChart));
   }
   if (!chart_major) {
+    chosen = choose_reading(plausible_charts(*chosen, release), deployment.reading);
     deployment.assume(fmt::format("the values are for Bitnami's Kafka chart, version {}, judging by their keys",
                                   chart_versions(chosen->generation)),
                       {}, values.origin);

@@ -106,7 +106,7 @@ bool fits_bitnami_chart(const Yaml& values) {
   return values.kind == Yaml::Kind::kMap && unknown * kKeysPerUnknownKey <= std::ssize(values.entries);
 }
 
-void note_unread_keys(const BitnamiChart& chart, Deployment& deployment) {
+std::vector<std::string> unread_keys(const BitnamiChart& chart) {
   const Yaml& values = *chart.values;
   std::vector<std::string> unread;
   const auto check = [&](std::string_view key) {
@@ -132,8 +132,7 @@ void note_unread_keys(const BitnamiChart& chart, Deployment& deployment) {
     check_all_sections("extraConfigYaml");
   }
   if (chart.generation != ChartGeneration::kFrom32) check_all_sections("overrideConfiguration");
-  if (unread.empty()) return;
-  deployment.ignore("values that this version of the chart does not read", name_list(unread), values.origin);
+  return unread;
 }
 
 }  // namespace kraftsim::tools::operators

@@ -9,6 +9,7 @@
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/kubernetes/placement.hpp"
 #include "sim/ops/limits.hpp"
 #include "sim/support/text.hpp"
 
@@ -92,13 +93,20 @@ Properties ClusterBuilder::wiring_settings(const KafkaPod& pod) const {
 }
 
 void ClusterBuilder::assume_rack(Properties& settings, const std::string& node_label, const Origin& origin) {
-  constexpr std::int32_t kZones = 3;
-  const bool is_per_host = node_label == "kubernetes.io/hostname";
+  if (node_label.ends_with("region")) {
+    deployment_.ignore(
+        "the brokers' rack is their region, which the machines of a Kubernetes cluster usually share, so the replicas "
+        "are not spread over zones",
+        {}, origin, kWithholdsPass);
+    return;
+  }
+  const bool is_per_host = node_label == kHostLabel;
+  deployment_.racks_are_hosts = is_per_host;
   const std::string reason = is_per_host ? "each broker runs on its own Kubernetes node, which is its rack"
                                          : "the brokers are spread evenly over three zones, which are their racks";
   if (assumed_racks_ == 0) deployment_.assume(reason, {}, origin);
-  const std::string rack =
-      is_per_host ? fmt::format("host-{}", assumed_racks_ + 1) : fmt::format("zone-{}", assumed_racks_ % kZones + 1);
+  const std::string rack = is_per_host ? fmt::format("host-{}", assumed_racks_ + 1)
+                                       : fmt::format("zone-{}", assumed_racks_ % kAssumedZones + 1);
   ++assumed_racks_;
   settings.set("broker.rack", rack, Origin::assumed(reason));
 }

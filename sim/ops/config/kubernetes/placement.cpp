@@ -1,26 +1,28 @@
-// Sources: the Kubernetes API reference (PodSpec, Affinity), and the affinity presets of Bitnami's common chart.
+// Sources: the Kubernetes API reference (PodSpec, Affinity, TopologySpreadConstraint), and the affinity presets of
+// Bitnami's common chart.
 #include "sim/ops/config/kubernetes/placement.hpp"
 
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <string_view>
 
 #include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/properties.hpp"
 
 namespace kraftsim::tools::operators {
 namespace {
 
-constexpr const char* kHostLabel = "kubernetes.io/hostname";
+using Spread = NodeRuntime::Spread;
+
 constexpr std::array kLocationLabels{kZoneLabel, "failure-domain.beta.kubernetes.io/zone", kHostLabel};
 constexpr std::string_view kRequiredRules = "requiredDuringSchedulingIgnoredDuringExecution";
+constexpr std::string_view kPreferredRules = "preferredDuringSchedulingIgnoredDuringExecution";
 
 bool is_location_label(std::string_view label) { return std::ranges::count(kLocationLabels, label) > 0; }
 
-/// Labels that all machines of an ordinary cluster have alike.
-bool is_uniform_label(std::string_view label) {
-  return label.ends_with("kubernetes.io/os") || label.ends_with("kubernetes.io/arch") ||
-         label.ends_with("kubernetes.io/region");
-}
+/// Cloud providers, storage drivers and data centres have such labels of their own.
+bool is_zone_label(std::string_view label) { return label.ends_with("zone") || label.ends_with("rack"); }
 
 /// Without `labels`, which an operator or chart generates, any selector is taken to match.
 bool selects_own_pods(const Yaml& term, const Yaml& labels) {
@@ -40,54 +42,80 @@ bool selects_own_pods(const Yaml& term, const Yaml& labels) {
          std::ranges::all_of(section(term, {"labelSelector", "matchExpressions"}).items, holds);
 }
 
-bool has_required_anti_affinity(const Yaml& pod, const Yaml& labels) {
-  if (!is_set(pod, {"affinity"})) return pod.text_at({"podAntiAffinityPreset"}) == "hard";
-  return std::ranges::any_of(
-      section(pod, {"affinity", "podAntiAffinity", kRequiredRules}).items, [&](const Yaml& term) {
-        return is_location_label(term.text_at({"topologyKey"})) && selects_own_pods(term, labels);
-      });
+void read_anti_affinity(const Yaml& pod, const Yaml& labels, NodeRuntime& runtime) {
+  if (!is_set(pod, {"affinity"}) && pod.text_at({"podAntiAffinityPreset"}) == "hard") runtime.spread = Spread::kHosts;
+  for (const Yaml& term : section(pod, {"affinity", "podAntiAffinity", kRequiredRules}).items) {
+    if (!selects_own_pods(term, labels)) continue;
+    runtime.spread =
+        std::max(runtime.spread, is_zone_label(term.text_at({"topologyKey"})) ? Spread::kZones : Spread::kHosts);
+    if (runtime.spread == Spread::kZones) runtime.spread_zones = std::numeric_limits<std::int32_t>::max();
+  }
+  for (const Yaml& preference : section(pod, {"affinity", "podAntiAffinity", kPreferredRules}).items) {
+    const Yaml& term = section(preference, {"podAffinityTerm"});
+    if (!is_zone_label(term.text_at({"topologyKey"})) || !selects_own_pods(term, labels)) continue;
+    runtime.spread_zones = std::max(runtime.spread_zones, kAssumedZones);
+  }
 }
 
-/// Cloud providers and storage drivers have zone labels of their own.
+void read_topology_spread(const Yaml& pod, const Yaml& labels, NodeRuntime& runtime) {
+  for (const Yaml& constraint : section(pod, {"topologySpreadConstraints"}).items) {
+    const std::string label = constraint.text_at({"topologyKey"});
+    if (!selects_own_pods(constraint, labels) || (label != kHostLabel && !is_zone_label(label))) continue;
+    if (constraint.text_at({"whenUnsatisfiable"}) == "DoNotSchedule" && constraint.text_at({"maxSkew"}) == "1") {
+      runtime.spread = std::max(runtime.spread, label == kHostLabel ? Spread::kHosts : Spread::kZones);
+    }
+    if (label == kHostLabel) continue;
+    const auto domains = to_number<std::int32_t>(constraint.text_at({"minDomains"}));
+    runtime.spread_zones = std::max({runtime.spread_zones, kAssumedZones, domains.value_or(0)});
+  }
+}
+
 bool names_other_zone_label(const Yaml& pod) {
-  const auto is_other = [](const std::string& label) { return label.ends_with("zone") && !is_location_label(label); };
+  const auto is_other = [](const std::string& label) { return is_zone_label(label) && !is_location_label(label); };
   bool found = std::ranges::any_of(section(pod, {"nodeSelector"}).entries,
                                    [&](const auto& entry) { return is_other(entry.first); });
   for (const Yaml& term : section(pod, {"affinity", "nodeAffinity", kRequiredRules, "nodeSelectorTerms"}).items) {
     for (const Yaml& expression : section(term, {"matchExpressions"}).items)
-      found = found || is_other(expression.text_at({"key"}));
+      found = found || (is_other(expression.text_at({"key"})) && expression.text_at({"operator"}) == "In");
   }
   return found;
 }
 
-/// The constraints that limit or bias the choice of machines in a way that required_label_values does not show.
-std::vector<const Yaml*> unread_constraints(const Yaml& pod) {
-  std::vector<const Yaml*> unread;
-  for (const auto& [label, value] : section(pod, {"nodeSelector"}).entries) {
-    if (!is_location_label(label) && !is_uniform_label(label)) unread.push_back(&value);
+/// The constraints that can draw the pods to particular machines in a way that required_label_values does not show.
+/// One that selects a pool of machines is not among them: without it, the pods can share a machine too.
+std::vector<const Yaml*> concentrating_constraints(const Yaml& pod) {
+  std::vector<const Yaml*> found;
+  const auto names_host = [](const Yaml& expression) {
+    return expression.text_at({"key"}) == kHostLabel && expression.text_at({"operator"}) == "In";
+  };
+  for (const Yaml& term : section(pod, {"affinity", "nodeAffinity", kRequiredRules, "nodeSelectorTerms"}).items) {
+    if (is_set(term, {"matchFields"})) found.push_back(&term);
   }
-  for (const auto& [kind, rules] : section(pod, {"affinity", "nodeAffinity"}).entries) {
-    if (kind != kRequiredRules && !rules.items.empty()) unread.push_back(&rules);
-    for (const Yaml& term : section(rules, {"nodeSelectorTerms"}).items) {
-      if (is_set(term, {"matchFields"})) unread.push_back(&term);
-      for (const Yaml& expression : section(term, {"matchExpressions"}).items) {
-        const std::string label = expression.text_at({"key"});
-        const bool is_read = is_location_label(label) && expression.text_at({"operator"}) == "In";
-        if (!is_read && !is_uniform_label(label)) unread.push_back(&expression);
-      }
-    }
+  for (const Yaml& rule : section(pod, {"affinity", "nodeAffinity", kPreferredRules}).items) {
+    const Yaml& term = section(rule, {"preference"});
+    if (is_set(term, {"matchFields"}) || std::ranges::any_of(section(term, {"matchExpressions"}).items, names_host))
+      found.push_back(&rule);
   }
   // Helm renders a text, which may be a template.
   for (const char* key : {"affinity", "nodeSelector"}) {
-    if (!pod.text_at({key}).empty()) unread.push_back(field(pod, {key}));
+    if (!pod.text_at({key}).empty()) found.push_back(field(pod, {key}));
   }
-  if (is_set(pod, {"nodeAffinityPreset", "type"})) unread.push_back(field(pod, {"nodeAffinityPreset"}));
   if (is_set(pod, {"schedulerName"}) && pod.text_at({"schedulerName"}) != "default-scheduler")
-    unread.push_back(field(pod, {"schedulerName"}));
-  for (const char* key : {"schedulingGates", "resourceClaims", "runtimeClassName"}) {
-    if (is_set(pod, {key})) unread.push_back(field(pod, {key}));
+    found.push_back(field(pod, {"schedulerName"}));
+  return found;
+}
+
+/// Whether a pod affinity can gather the pods in a failure domain over which nothing spreads them.
+bool gathers_pods(const Yaml& pod, Spread spread) {
+  if (spread == Spread::kZones) return false;
+  bool gathers = spread == Spread::kNone && is_set(pod, {"podAffinityPreset"});
+  for (const auto& [kind, rules] : section(pod, {"affinity", "podAffinity"}).entries) {
+    for (const Yaml& rule : rules.items) {
+      const Yaml& term = kind == kRequiredRules ? rule : section(rule, {"podAffinityTerm"});
+      gathers = gathers || spread == Spread::kNone || term.text_at({"topologyKey"}) != kHostLabel;
+    }
   }
-  return unread;
+  return gathers;
 }
 
 }  // namespace
@@ -118,12 +146,14 @@ void add_placement(NodeRuntime& runtime, const Yaml& pod, bool has_one_pod_per_h
     if (!runtime.zones.empty() || (label == std::string_view(kHostLabel) && !runtime.host.value.empty())) break;
     for (const Yaml* zone : required_label_values(pod, label)) runtime.zones.insert(zone->text);
   }
-  const bool has_known_machines =
-      has_one_pod_per_host || has_required_anti_affinity(pod, labels) || !runtime.host.value.empty();
-  for (const Yaml* constraint : unread_constraints(pod)) {
+  read_anti_affinity(pod, labels, runtime);
+  read_topology_spread(pod, labels, runtime);
+  if (has_one_pod_per_host) runtime.spread = std::max(runtime.spread, Spread::kHosts);
+  const bool has_known_machines = runtime.spread != Spread::kNone || !runtime.host.value.empty();
+  for (const Yaml* constraint : concentrating_constraints(pod)) {
     runtime.ignore(has_known_machines ? "scheduling constraints of pods whose machines are known or distinct"
                                       : "a scheduling constraint may put several nodes on one machine, and no required "
-                                        "pod anti-affinity prevents that",
+                                        "pod anti-affinity or topology spread prevents that",
                    constraint->origin, !has_known_machines);
   }
   if (names_other_zone_label(pod))
@@ -132,10 +162,10 @@ void add_placement(NodeRuntime& runtime, const Yaml& pod, bool has_one_pod_per_h
   if (is_set(preset, {"type"}) && is_location_label(preset.text_at({"key"})))
     runtime.ignore("a nodeAffinityPreset confines the pods to zones or hosts, whose loss is not simulated",
                    preset.origin, kWithholdsPass);
-  for (const Yaml* affinity : {field(pod, {"affinity", "podAffinity"}), field(pod, {"podAffinityPreset"})}) {
-    if (affinity != nullptr && (!affinity->entries.empty() || !affinity->text.empty()))
-      runtime.ignore("a pod affinity may put several nodes on one machine or in one zone", affinity->origin,
-                     kWithholdsPass);
+  if (gathers_pods(pod, runtime.spread)) {
+    runtime.ignore("a pod affinity may put several nodes on one machine or in one zone",
+                   origin_or(pod, {"affinity", "podAffinity"}, origin_or(pod, {"podAffinityPreset"}, pod.origin)),
+                   kWithholdsPass);
   }
 }
 

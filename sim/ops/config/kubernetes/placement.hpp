@@ -2,6 +2,7 @@
 // unread; an unread one withholds a pass if it can put several nodes on one machine or in one zone.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,9 @@
 namespace kraftsim::tools::operators {
 
 inline constexpr const char* kZoneLabel = "topology.kubernetes.io/zone";
+inline constexpr const char* kHostLabel = "kubernetes.io/hostname";
+/// Of a Kubernetes cluster whose zones the input does not list.
+inline constexpr std::int32_t kAssumedZones = 3;
 
 /// The values of a node label to which a node selector or required node affinity confines the pods.
 [[nodiscard]] std::vector<const Yaml*> required_label_values(const Yaml& pod, const std::string& label);

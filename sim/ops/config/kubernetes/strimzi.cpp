@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/ops/config/application_topics.hpp"
 #include "sim/ops/config/containers/container.hpp"
 #include "sim/ops/config/kubernetes/declared_topics.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
@@ -21,7 +22,8 @@ class StrimziReader {
   StrimziReader(const ResourceSet& resources, Deployment& deployment)
       : deployment_(deployment),
         pools_(resources.of(kStrimziGroup, "KafkaNodePool")),
-        topics_(resources.of(kStrimziGroup, "KafkaTopic")) {
+        topics_(resources.of(kStrimziGroup, "KafkaTopic")),
+        connects_(resources.of(kStrimziGroup, "KafkaConnect")) {
     const Resources kafkas = resources.of(kStrimziGroup, "Kafka");
     if (kafkas.size() > 1) {
       reject_two_clusters(kafkas[1]->origin(), kafkas[0]->title_with_origin(), kafkas[1]->title_with_origin());
@@ -36,6 +38,7 @@ class StrimziReader {
       read_cluster();
     }
     read_topics();
+    read_connect_topics();
     return subject_;
   }
 
@@ -210,9 +213,20 @@ class StrimziReader {
     add_declared_topics(std::move(topics), deployment_);
   }
 
+  /// The operator calls a cluster's Services NAME-kafka-bootstrap and NAME-kafka-brokers.
+  void read_connect_topics() {
+    for (const Resource* connect : connects_) {
+      const Yaml& spec = section(*connect->yaml, {"spec"});
+      Properties settings;
+      for (const auto& [key, value] : section(spec, {"config"}).entries) settings.set(key, value.text, value.origin);
+      add_application_topics(settings, spec.text_at({"bootstrapServers"}).starts_with(name_ + "-kafka-"), deployment_);
+    }
+  }
+
   Deployment& deployment_;
   Resources pools_;
   Resources topics_;
+  Resources connects_;
   Resources foreign_;
   const Resource* kafka_ = nullptr;
   const Resource* subject_ = nullptr;  // the Kafka resource, or else the first pool

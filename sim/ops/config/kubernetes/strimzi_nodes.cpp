@@ -131,6 +131,24 @@ class StrimziNodes {
     return required_label_values(pod_template(pool), label);
   }
 
+  /// A topology spread that counts brokers and dedicated controllers together can leave either of them uneven.
+  [[nodiscard]] bool shares_spread_with_other_role(const StrimziPool& pool) const {
+    const auto has_other_role = [&](const StrimziPool& other) {
+      return !other.ids.empty() && (other.is_broker != pool.is_broker || other.is_controller != pool.is_controller);
+    };
+    const auto is_of_all_pods = [](const auto& label) {
+      return label.first.starts_with("app.kubernetes.io/") || label.first == "strimzi.io/cluster" ||
+             label.first == "strimzi.io/name" || label.first == "strimzi.io/kind";
+    };
+    const auto counts_all_pods = [&](const Yaml& constraint) {
+      return !is_set(constraint, {"matchLabelKeys"}) && !is_set(constraint, {"labelSelector", "matchExpressions"}) &&
+             std::ranges::all_of(section(constraint, {"labelSelector", "matchLabels"}).entries, is_of_all_pods);
+    };
+    const std::vector<Yaml>& constraints = section(pod_template(pool), {"topologySpreadConstraints"}).items;
+    return !constraints.empty() && std::ranges::all_of(constraints, counts_all_pods) &&
+           std::ranges::any_of(cluster_.pools, has_other_role);
+  }
+
   void add_pool(const StrimziPool& pool, ClusterBuilder& builder) {
     const StrimziStorage storage = read_strimzi_storage(section(*pool.spec, {"storage"}));
     const Origin storage_origin = origin_or(*pool.spec, {"storage"}, strimzi_default());
@@ -145,6 +163,8 @@ class StrimziNodes {
       node.ephemeral_storage = storage.ephemeral;
       node.runtime = strimzi_kafka_runtime(spec_, pod_template(pool), *storage.metadata_volume, pool.is_broker,
                                            builder.uses_kraft(node));
+      if (shares_spread_with_other_role(pool))
+        node.runtime.spread = std::min(node.runtime.spread, NodeRuntime::Spread::kHosts);
       if (is_set(*pool.spec, {"jvmOptions"})) node.runtime.dns_ttl_s.reset();  // they replace the cluster's
       add_strimzi_jvm_options(node.runtime, *pool.spec);
       Properties settings = builder.wiring_settings(node);
