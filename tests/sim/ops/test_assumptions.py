@@ -6,7 +6,7 @@ import re
 
 import pytest
 import yaml
-from sound_deployments import Compose, Manifests
+from sound_deployments import Compose
 
 ZONE, HOST = "topology.kubernetes.io/zone", "kubernetes.io/hostname"
 OWN_PODS = {"labelSelector": {"matchLabels": {"strimzi.io/name": "shop-kafka"}}}
