@@ -113,3 +113,36 @@ class Values:
         return yaml.safe_dump(self.values)
 
     PLACES = ("initContainers", "sidecars")
+
+
+class Strimzi:
+    def __init__(self):
+        self.kafka = {"version": "4.1.1", "config": {"default.replication.factor": 3, "min.insync.replicas": 2}}
+        self.pool = {"replicas": 3, "roles": ["controller", "broker"], "storage": {"type": "persistent-claim"}}
+        self.documents = []
+        self.add("Kafka", "shop", {"kafka": self.kafka})
+        self.add("KafkaNodePool", "nodes", self.pool)
+        self.add("KafkaTopic", "orders", {"partitions": 3, "replicas": 3})
+
+    def add(self, kind, name, spec):
+        metadata = {"name": name, "labels": {"strimzi.io/cluster": "shop"}}
+        self.documents.append(
+            {"apiVersion": "kafka.strimzi.io/v1beta2", "kind": kind, "metadata": metadata, "spec": spec}
+        )
+
+    def text(self):
+        return yaml.safe_dump_all(self.documents)
+
+
+class Confluent:
+    """Confluent for Kubernetes."""
+
+    def __init__(self):
+        self.controller = {"replicas": 3, "oneReplicaPerNode": True}
+        self.kafka = {"replicas": 3, "dependencies": {"kRaftController": {"clusterRef": {"name": "quorum"}}}}
+
+    def text(self):
+        return yaml.safe_dump_all(
+            {"apiVersion": "platform.confluent.io/v1beta1", "kind": kind, "metadata": {"name": name}, "spec": spec}
+            for kind, name, spec in [("KRaftController", "quorum", self.controller), ("Kafka", "shop", self.kafka)]
+        )

@@ -39,6 +39,7 @@ constexpr auto kHarmlessPrefixes = std::to_array<std::string_view>({"-X",
                                                                     "-Dzookeeper.authProvider",
                                                                     "-Dzookeeper.admin."});
 
+/// A later one overrides an earlier one.
 constexpr auto kVariables = std::to_array<std::string_view>(
     {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_HEAP_OPTS", "KAFKA_JVM_PERFORMANCE_OPTS", "KAFKA_GC_LOG_OPTS",
      "KAFKA_JMX_OPTS", "KAFKA_LOG4J_OPTS", "KAFKA_OPTS", "EXTRA_ARGS", "JVMFLAGS", "SERVER_JVMFLAGS", "_JAVA_OPTIONS"});
@@ -69,9 +70,19 @@ void read_jvm_options(std::string_view options, const Origin& origin, NodeRuntim
 }
 
 void read_jvm_variables(const Properties& variables, NodeRuntime& runtime) {
+  for (const auto& [options, origin] : jvm_options_of(variables)) read_jvm_options(options, origin, runtime);
+}
+
+JvmOptions jvm_options_of(const Properties& variables, const Sourced<std::string>& heap) {
+  JvmOptions options;
   for (const std::string_view name : jvm_options::kVariables) {
-    if (variables.contains(name)) read_jvm_options(variables.value(name), variables.origin(name), runtime);
+    if (variables.contains(name)) {
+      options.push_back({variables.value(name), variables.origin(name)});
+    } else if (name == "KAFKA_HEAP_OPTS") {
+      options.push_back(heap);
+    }
   }
+  return options;
 }
 
 }  // namespace kraftsim::tools

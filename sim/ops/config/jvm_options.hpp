@@ -2,8 +2,10 @@
 // The values of options are never printed, because they may be secrets.
 #pragma once
 
+#include <string>
 #include <string_view>
 
+#include "sim/ops/config/heap_limit.hpp"
 #include "sim/ops/config/node_runtime.hpp"
 #include "sim/ops/config/properties.hpp"
 
@@ -13,5 +15,7 @@ namespace kraftsim::tools {
 void read_jvm_options(std::string_view options, const Origin& origin, NodeRuntime& runtime);
 /// Reads those variables that Kafka's and ZooKeeper's start scripts, or the JVM itself, take options from.
 void read_jvm_variables(const Properties& variables, NodeRuntime& runtime);
+/// The options in those variables. `heap` applies unless they have KAFKA_HEAP_OPTS.
+[[nodiscard]] JvmOptions jvm_options_of(const Properties& variables, const Sourced<std::string>& heap = {});
 
 }  // namespace kraftsim::tools

@@ -6,7 +6,7 @@ import re
 
 import pytest
 import yaml
-from sound_deployments import Compose
+from sound_deployments import Compose, Strimzi
 
 ZONE, HOST = "topology.kubernetes.io/zone", "kubernetes.io/hostname"
 OWN_PODS = {"labelSelector": {"matchLabels": {"strimzi.io/name": "shop-kafka"}}}
@@ -23,20 +23,13 @@ NEW_KEYS = {"kraft": {"enabled": False}, "controller": {"replicaCount": 0}, "bro
 
 
 def strimzi(pod=None, rack=None, replicas=3, more=()):
-    def resource(kind, name, spec):
-        metadata = {"name": name, "labels": {"strimzi.io/cluster": "shop"}}
-        return {"apiVersion": "kafka.strimzi.io/v1beta2", "kind": kind, "metadata": metadata, "spec": spec}
-
-    kafka = {"version": "4.1.1", "config": {"default.replication.factor": 3, "min.insync.replicas": 2}}
-    pool = {"replicas": replicas, "roles": ["controller", "broker"], "storage": {"type": "persistent-claim"}}
-    return yaml.safe_dump_all(
-        [
-            resource("Kafka", "shop", {"kafka": kafka | ({"rack": {"topologyKey": rack}} if rack else {})}),
-            resource("KafkaNodePool", "nodes", pool | {"template": {"pod": json.loads(json.dumps(pod or {}))}}),
-            resource("KafkaTopic", "orders", {"partitions": 3, "replicas": 3}),
-            *(resource(kind, "other", spec) for kind, spec in more),
-        ]
-    )
+    files = Strimzi()
+    if rack:
+        files.kafka["rack"] = {"topologyKey": rack}
+    files.pool |= {"replicas": replicas, "template": {"pod": json.loads(json.dumps(pod or {}))}}
+    for kind, spec in more:
+        files.add(kind, "other", spec)
+    return files.text()
 
 
 def spread(key, skew=1, when="DoNotSchedule"):
@@ -182,9 +175,13 @@ def test_a_pass_names_the_placement_that_it_needs(constraints, rack, replicas, c
 
 @pytest.mark.parametrize(("label", "is_even"), [("strimzi.io/name", False), ("strimzi.io/pool-name", True)])
 def test_a_spread_over_two_pools_does_not_spread_the_voters(label, is_even, imported, write):
-    pod = {"topologySpreadConstraints": [spread(ZONE) | {"labelSelector": {"matchLabels": {label: "x"}}}]}
-    brokers = {"replicas": 3, "roles": ["broker"], "storage": {"type": "persistent-claim"}, "template": {"pod": pod}}
-    scenario = imported(write("kafka.yaml", strimzi(pod, ZONE, more=[("KafkaNodePool", brokers)])))[0]
+    def pod(pool):
+        selector = {"matchLabels": {label: pool if is_even else "shop-kafka"}}
+        return {"topologySpreadConstraints": [spread(ZONE) | {"labelSelector": selector}]}
+
+    brokers = {"replicas": 3, "roles": ["broker"], "storage": {"type": "persistent-claim"}}
+    brokers["template"] = {"pod": pod("other")}
+    scenario = imported(write("kafka.yaml", strimzi(pod("nodes"), ZONE, more=[("KafkaNodePool", brokers)])))[0]
     assert ("conditions" not in scenario["deployment"]) == is_even
 
 

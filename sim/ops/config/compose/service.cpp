@@ -60,6 +60,7 @@ class DefinitionMerger {
       }
     }
     supervision(definition, service);
+    restrictions(definition, service);
     hooks(definition, service);
     if (const Yaml* constraints = definition.find({"deploy", "placement", "constraints"}))
       service.placement = is_reset(*constraints) ? std::vector<Text>() : scope_.texts(*constraints);
@@ -116,6 +117,19 @@ class DefinitionMerger {
     scalar(*value, "delay", service.restart_policy->delay);
     scalar(*value, "max_attempts", service.restart_policy->max_attempts);
     scalar(*value, "window", service.restart_policy->window);
+  }
+
+  void restrictions(const Yaml& definition, Service& service) const {
+    const auto read = [&](const Yaml* map, std::string_view key, Text& field) {
+      try {
+        if (map != nullptr) scalar(*map, key, field);
+      } catch (const FileError&) {  // a variable without a value does not keep the cluster from being read
+        field = {};
+      }
+    };
+    read(&definition, "read_only", service.read_only);
+    read(&definition, "mem_limit", service.memory_limit);
+    read(definition.find({"deploy", "resources", "limits"}), "memory", service.memory_limit);
   }
 
   /// A health check is a script, or a list that begins with CMD or CMD-SHELL.

@@ -87,6 +87,8 @@ struct Service {
   std::optional<Command> entrypoint{};
   std::optional<Command> command{};
   Text working_dir{};
+  Text read_only{};
+  Text memory_limit{};  // mem_limit, or that of `deploy`
 
   Text scale{};
   Text replicas{};

@@ -5,6 +5,7 @@
 
 #include <fmt/ranges.h>
 
+#include "sim/ops/config/byte_sizes.hpp"
 #include "sim/ops/config/compose/restart_policy.hpp"
 
 namespace kraftsim::tools::compose {
@@ -162,6 +163,8 @@ Container ServiceContainers::container(const SurveyedService& entry, int number,
   result.ephemeral_storage = memory_storage(entry);
   result.runtime = service_runtime(service);
   add_placement(service, result.runtime);
+  result.memory_limit = binary_size(service.memory_limit.value);
+  if (service.read_only.value == "true" && !memory_storage(entry)) result.read_only_root = service.read_only.origin;
   result.runtime.compose = network_of(service, storage_root_, entry.name);
   for (const std::string& source : service.volumes_from) {
     const auto other = project_.services.find(source.substr(0, source.find(':')));

@@ -62,6 +62,8 @@ struct Container {
   std::vector<Sourced<std::vector<std::string>>> hooks{};
   bool is_task = false;                    // it accompanies the cluster, as a Job does, and is never taken for a server
   std::vector<std::string> absent_maps{};  // "ConfigMap NAME" for those that it needs and the input lacks
+  std::optional<std::int64_t> memory_limit{};  // in bytes
+  std::optional<Origin> read_only_root{};      // set if it can write only to its volumes
 };
 
 enum class ContainerReading : std::uint8_t {

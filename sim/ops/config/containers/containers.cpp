@@ -302,6 +302,8 @@ class ContainerReader {
       startup.assume("a script that is not in the input does not change the configuration", kWithholdsPass);
     NodeRuntime runtime = container.runtime;
     read_jvm_variables(outcome.variables, runtime);
+    const Sourced<std::string> default_heap{outcome.kafka ? "-Xmx1G" : "", Origin::default_of("kafka-server-start.sh")};
+    check_heap(jvm_options_of(outcome.variables, default_heap), container.memory_limit, runtime);
     std::vector<ContainerCommands> runs = startup.all_commands();
     runs.back().lacks_script = false;  // the assumption above covers it
     if (outcome.kafka) {

@@ -54,6 +54,12 @@ void LogDirectories::report(Deployment& deployment) const {
   std::map<std::string, const Container*> owners;
   for (const Directory& directory : directories_) {
     if (directory.volume == nullptr) {
+      // The image may declare a volume of its own, which is writable.
+      if (directory.is_stated && directory.server->read_only_root) {
+        deployment.ignore(
+            "a log directory is on none of the declared volumes of a container with a read-only root file system", {},
+            *directory.server->read_only_root, kWithholdsPass);
+      }
       // A pod's storage is then simulated as ephemeral.
       if (directory.is_stated && directory.server->runtime.manager.value != NodeRuntime::Manager::kKubernetes)
         deployment.conditions.insert(

@@ -57,6 +57,9 @@ class BitnamiExtensions {
       deployment_.defects.push_back(
           {Deployment::Defect::Kind::kSharedDirectory, section(role, {"persistence", "existingClaim"}).origin});
     }
+    const Yaml& persistence = section(role, {"persistence"});
+    if (replicas > 0 && is_read_only_claim(persistence) && persistence.text_at({"enabled"}) != "false")
+      deployment_.defects.push_back({Deployment::Defect::Kind::kReadOnlyDirectory, persistence.origin});
     for (const char* key : {"command", "args"}) {
       if (!is_set(role, {key}) || joined_text(section(role, {key})) == "/scripts/setup.sh") continue;
       deployment_.ignore("a command that replaces the chart's own; supply the output of `helm template`", {},
@@ -89,7 +92,7 @@ class BitnamiExtensions {
         for (const Yaml& mount : section(spec, {"volumeMounts"}).items) {
           if (mount.text_at({"name"}) != "data") continue;
           container.mount_points[mount.text_at({"mountPath"})] = {
-              .origin = mount.origin, .storage = data_claim_, .is_read_only = mount.text_at({"readOnly"}) == "true"};
+              .origin = mount.origin, .storage = data_claim_, .is_read_only = is_true(mount, {"readOnly"})};
         }
       }
     }

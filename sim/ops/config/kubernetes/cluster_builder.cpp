@@ -93,7 +93,7 @@ Properties ClusterBuilder::wiring_settings(const KafkaPod& pod) const {
 }
 
 void ClusterBuilder::assume_rack(Properties& settings, const std::string& node_label, const Origin& origin) {
-  if (node_label.ends_with("region")) {
+  if (is_region_label(node_label)) {
     deployment_.ignore(
         "the brokers' rack is their region, which the machines of a Kubernetes cluster usually share, so the replicas "
         "are not spread over zones",

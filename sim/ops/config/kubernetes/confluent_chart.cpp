@@ -34,7 +34,7 @@ void read_confluent_chart(const Yaml& kafka, const Yaml& zookeeper, Deployment& 
   const KafkaPod first{.is_broker = true,
                        .origin = origin_or(kafka, {"brokers"}, kafka.origin),
                        .ephemeral_storage = ephemeral_storage(kafka),
-                       .runtime = confluent_chart_runtime(kafka)};
+                       .runtime = confluent_chart_runtime(kafka, "cp-kafka")};
   add_stateful_pods(pods, first, count(kafka, "brokers"), "cp-kafka", "cp-kafka-headless");
   ClusterBuilder builder(pods, std::move(wiring), deployment);
   for (const KafkaPod& pod : pods) {
@@ -55,7 +55,7 @@ void read_confluent_chart(const Yaml& kafka, const Yaml& zookeeper, Deployment& 
                                .servers = count(zookeeper, "servers"),
                                .origin = origin_or(zookeeper, {"servers"}, kafka.origin),
                                .ephemeral_storage = ephemeral_storage(zookeeper),
-                               .runtime = confluent_chart_runtime(zookeeper)};
+                               .runtime = confluent_chart_runtime(zookeeper, "cp-zookeeper")};
     for (const auto& [key, value] :
          {std::pair{keys::kTickTime.name, "2000"}, {keys::kInitLimit.name, "10"}, {keys::kSyncLimit.name, "5"}}) {
       ensemble.settings.set(key, text_or(zookeeper, {key}, value), origin_or(zookeeper, {key}, chart_default));

@@ -83,7 +83,7 @@ class ConfluentNodes {
         .is_broker = is_broker,
         .is_controller = !is_broker,
         .origin = section(yaml, {"spec", "replicas"}).origin,
-        .runtime = confluent_runtime(section(yaml, {"spec"}))};
+        .runtime = confluent_runtime(yaml)};
     add_stateful_pods(pods, first, replicas, name, name);
     if (const Yaml* image = field(yaml, {"spec", "image", "application"})) {
       // Up to Confluent Platform 6, the operator needed images of its own, such as cp-server-operator.
@@ -175,7 +175,7 @@ class ConfluentNodes {
                              .first_id = 0,
                              .origin = section(*resource.yaml, {"spec", "replicas"}).origin,
                              .settings = config_overrides(resource),
-                             .runtime = confluent_runtime(section(*resource.yaml, {"spec"}))};
+                             .runtime = confluent_runtime(*resource.yaml)};
     deployment_.assume(
         "ZooKeeper timeouts that configOverrides does not set have their usual defaults; the operator's own are in the "
         "ConfigMaps that it generates");

@@ -50,6 +50,11 @@ bool is_set(const Yaml& parent, FieldPath path) {
   return !value.text.empty() || !value.items.empty() || !value.entries.empty();
 }
 
+bool is_true(const Yaml& parent, FieldPath path) {
+  const std::string text = support::lower(parent.text_at(path));
+  return text == "true" || text == "yes" || text == "on";
+}
+
 std::string text_or(const Yaml& parent, FieldPath path, std::string_view fallback) {
   const std::string& text = section(parent, path).text;
   return text.empty() ? std::string(fallback) : text;
@@ -86,7 +91,7 @@ std::optional<bool> boolean_at(const Yaml& parent, FieldPath path) {
   const Yaml* value = field(parent, path);
   if (value == nullptr) return std::nullopt;
   const std::string text = support::lower(value->text);  // Kubernetes and Helm read YAML 1.1
-  if (text == "true" || text == "yes" || text == "on") return true;
+  if (is_true(parent, path)) return true;
   if (text == "false" || text == "no" || text == "off") return false;
   reject_type(*value, dotted(path), "true or false");
 }

@@ -29,6 +29,8 @@ inline const Yaml kAbsentValue{};
 [[nodiscard]] const Yaml& section(const Yaml& parent, FieldPath path);
 /// Whether the field is present and is not an empty string, list or map.
 [[nodiscard]] bool is_set(const Yaml& parent, FieldPath path);
+/// Whether the field is a boolean that YAML 1.1 reads as true.
+[[nodiscard]] bool is_true(const Yaml& parent, FieldPath path);
 [[nodiscard]] std::string text_or(const Yaml& parent, FieldPath path, std::string_view fallback);
 /// Of the field, or `fallback` if it is absent.
 [[nodiscard]] Origin origin_or(const Yaml& parent, FieldPath path, const Origin& fallback);

@@ -17,9 +17,10 @@ namespace {
 
 using Check = DeclaredProbe::Check;
 
-NodeRuntime strimzi_pod(const Yaml& pod_template, const Yaml& spec, Check liveness, Check readiness) {
+NodeRuntime strimzi_pod(const Yaml& pod_template, const PodLabels& labels, const Yaml& spec, Check liveness,
+                        Check readiness) {
   const Origin by_default = Origin::default_of("the Strimzi operator");
-  NodeRuntime runtime = pod_runtime(pod_template, by_default);
+  NodeRuntime runtime = pod_runtime(pod_template, by_default, labels);
   const auto probe = [&](Check check, std::string_view key) {
     return with_timing({.check = check, .initial_delay_s = 15, .timeout_s = 5, .origin = by_default},
                        section(spec, {key}));
@@ -43,8 +44,9 @@ std::optional<DeclaredProbe> bitnami_probe(const Yaml& values, std::string_view 
   return DeclaredProbe{.problem = "`enabled` is neither true nor false", .origin = stated.origin};
 }
 
-NodeRuntime bitnami_pod(const Yaml& values, DeclaredProbe liveness, Check port, const NamedPorts& ports) {
-  NodeRuntime runtime = pod_runtime(values, bitnami_default());
+NodeRuntime bitnami_pod(const Yaml& values, const PodLabels& labels, DeclaredProbe liveness, Check port,
+                        const NamedPorts& ports) {
+  NodeRuntime runtime = pod_runtime(values, bitnami_default(), labels);
   runtime.liveness = bitnami_probe(values, "livenessProbe", "customLivenessProbe", true, std::move(liveness), ports);
   runtime.startup = bitnami_probe(values, "startupProbe", "customStartupProbe", false,
                                   {.check = port, .initial_delay_s = 30, .failure_threshold = 15}, ports);
@@ -53,6 +55,18 @@ NodeRuntime bitnami_pod(const Yaml& values, DeclaredProbe liveness, Check port, 
       bitnami_probe(values, "readinessProbe", "customReadinessProbe", true,
                     {.check = ready, .initial_delay_s = 5, .timeout_s = 5, .failure_threshold = 6}, ports);
   return runtime;
+}
+
+/// `resources` replaces the preset.
+std::optional<std::int64_t> bitnami_memory_limit(const Yaml& values, std::string_view default_preset) {
+  constexpr std::pair<std::string_view, std::int64_t> kPresetMebibytes[] = {
+      {"nano", 192},   {"micro", 384},   {"small", 768},    {"medium", 1536},
+      {"large", 3072}, {"xlarge", 6144}, {"2xlarge", 12288}};
+  if (is_set(values, {"resources"})) return memory_limit(values);
+  for (const auto& [name, mebibytes] : kPresetMebibytes) {
+    if (name == text_or(values, {"resourcesPreset"}, default_preset)) return mebibytes << 20;
+  }
+  return std::nullopt;
 }
 
 /// Chart 28.2.6 replaced the TCP connection with pgrep.
@@ -74,10 +88,24 @@ void add_strimzi_jvm_options(NodeRuntime& runtime, const Yaml& spec) {
     read_jvm_options("-D" + property.text_at({"name"}) + "=" + property.text_at({"value"}), property.origin, runtime);
 }
 
-NodeRuntime strimzi_kafka_runtime(const Yaml& kafka, const Yaml& pod, const Yaml& volume, bool is_broker,
-                                  bool uses_kraft) {
+void check_strimzi_heap(NodeRuntime& runtime, const Yaml& spec, const Yaml& pool) {
+  const auto owner = [&](std::string_view key) -> const Yaml& { return is_set(pool, {key}) ? pool : spec; };
+  const Yaml& stated = section(owner("jvmOptions"), {"jvmOptions"});
+  Sourced<std::string> heap{.origin = stated.origin};
+  for (const char* option : {"-Xms", "-Xmx"}) {
+    if (is_set(stated, {option})) heap.value += option + stated.text_at({option}) + " ";
+  }
+  const char* container = is_set(spec, {"template", "zookeeperContainer"}) ? "zookeeperContainer" : "kafkaContainer";
+  const Yaml& parent = is_set(pool, {"template", container}) ? pool : spec;
+  const Properties variables = named_values(section(parent, {"template", container, "env"}));
+  check_heap(jvm_options_of(variables, heap), memory_limit(owner("resources")), runtime);
+}
+
+NodeRuntime strimzi_kafka_runtime(const Yaml& kafka, const Yaml& pod, const PodLabels& labels, const Yaml& volume,
+                                  bool is_broker, bool uses_kraft) {
   using enum DeclaredProbe::Check;
-  NodeRuntime runtime = generated_pods::strimzi_pod(pod, kafka, kProcess, is_broker ? kBrokerPort : kControllerPort);
+  NodeRuntime runtime =
+      generated_pods::strimzi_pod(pod, labels, kafka, kProcess, is_broker ? kBrokerPort : kControllerPort);
   if (!uses_kraft) {
     runtime.assume(
         "Strimzi's liveness probe of a ZooKeeper-mode broker is simulated as a process check; the real one also fails "
@@ -87,18 +115,25 @@ NodeRuntime strimzi_kafka_runtime(const Yaml& kafka, const Yaml& pod, const Yaml
   return runtime;
 }
 
-NodeRuntime strimzi_zookeeper_runtime(const Yaml& spec) {
+NodeRuntime strimzi_zookeeper_runtime(const Yaml& spec, const PodLabels& labels) {
   using enum DeclaredProbe::Check;
-  return generated_pods::strimzi_pod(section(spec, {"template", "pod"}), spec, kZookeeperRequest, kZookeeperRequest);
+  NodeRuntime runtime = generated_pods::strimzi_pod(section(spec, {"template", "pod"}), labels, spec, kZookeeperRequest,
+                                                    kZookeeperRequest);
+  check_strimzi_heap(runtime, spec, kAbsentValue);
+  return runtime;
 }
 
-NodeRuntime confluent_runtime(const Yaml& spec) {
+NodeRuntime confluent_runtime(const Yaml& resource) {
+  const Yaml& spec = section(resource, {"spec"});
   const Origin by_default = Origin::default_of("Confluent for Kubernetes");
   const Yaml& pod_template = section(spec, {"podTemplate"});
-  NodeRuntime runtime = pod_runtime(pod_template, by_default, spec.text_at({"oneReplicaPerNode"}) == "true");
-  read_jvm_variables(named_values(section(pod_template, {"envVars"})), runtime);
+  NodeRuntime runtime =
+      pod_runtime(pod_template, by_default, confluent_labels(resource), spec.text_at({"oneReplicaPerNode"}) == "true");
+  JvmOptions options = jvm_options_of(named_values(section(pod_template, {"envVars"})));
   for (const Yaml& option : section(spec, {"configOverrides", "jvm"}).items)
-    read_jvm_options(option.text, option.origin, runtime);
+    options.push_back({option.text, option.origin});
+  for (const auto& [text, origin] : options) read_jvm_options(text, origin, runtime);
+  check_heap(options, memory_limit(pod_template), runtime);
   runtime.liveness = {.problem = "the check and the defaults of Confluent for Kubernetes are not public",
                       .origin = origin_or(pod_template, {"probe", "liveness"}, by_default),
                       .is_standard = true};
@@ -110,10 +145,13 @@ NodeRuntime confluent_runtime(const Yaml& spec) {
   return runtime;
 }
 
-NodeRuntime confluent_chart_runtime(const Yaml& values) {
-  NodeRuntime runtime = pod_runtime(kAbsentValue, Origin::default_of("the cp-kafka chart"));
-  add_placement(runtime, values, /*has_one_pod_per_host=*/false, kAbsentValue);
-  read_jvm_variables(settings_at(values, {"customEnv"}), runtime);
+NodeRuntime confluent_chart_runtime(const Yaml& values, const std::string& chart_name) {
+  NodeRuntime runtime = pod_runtime(kAbsentValue, Origin::default_of("the cp-kafka chart"), {});
+  add_placement(runtime, values, /*has_one_pod_per_host=*/false, confluent_chart_labels(values, chart_name));
+  const Properties variables = settings_at(values, {"customEnv"});
+  read_jvm_variables(variables, runtime);
+  const Yaml& heap = section(values, {"heapOptions"});
+  check_heap(jvm_options_of(variables, {heap.text, heap.origin}), memory_limit(values), runtime);
   add_stateful_roll(runtime, values, kAbsentValue, 1);  // the charts cannot set maxUnavailable
   return runtime;
 }
@@ -135,12 +173,19 @@ NodeRuntime bitnami_kafka_runtime(const BitnamiChart& chart, const Yaml& role, b
         "Bitnami's chart checks a port before version 28.2.6 and the process since then; supply the output of `helm "
         "template`";
   }
-  NodeRuntime runtime = generated_pods::bitnami_pod(role, std::move(liveness), port, ports);
+  NodeRuntime runtime = generated_pods::bitnami_pod(role, bitnami_kafka_labels(chart, role, of_controllers),
+                                                    std::move(liveness), port, ports);
   add_stateful_roll(runtime, role, chart.has_role_sections() ? section(role, {"minReadySeconds"}) : kAbsentValue,
                     of_controllers ? chart.layout.controllers : chart.layout.brokers);
   runtime.roll.is_parallel = role.text_at({"podManagementPolicy"}) != "OrderedReady";
-  for (const Yaml* parent : {chart.values, &role})
-    read_jvm_variables(named_values(section(*parent, {"extraEnvVars"})), runtime);
+  Properties variables = named_values(section(*chart.values, {"extraEnvVars"}));
+  variables.overlay(named_values(section(role, {"extraEnvVars"})));
+  read_jvm_variables(variables, runtime);
+  const Yaml& heap = section(is_set(role, {"heapOpts"}) ? role : *chart.values, {"heapOpts"});
+  constexpr int kDefaultPresetSince = 28;
+  const bool has_preset = chart.generation == ChartGeneration::kFrom32 || chart.major >= kDefaultPresetSince;
+  check_heap(jvm_options_of(variables, {heap.text, heap.origin}),
+             generated_pods::bitnami_memory_limit(role, has_preset ? "small" : "none"), runtime);
   if (boolean_at(role, {"persistence", "enabled"}).value_or(true) && !is_set(role, {"persistence", "existingClaim"})) {
     const Yaml default_size{.kind = Yaml::Kind::kText, .origin = bitnami_default(), .text = "8Gi"};
     const Yaml* size = field(role, {"persistence", "size"});
@@ -153,11 +198,16 @@ NodeRuntime bitnami_kafka_runtime(const BitnamiChart& chart, const Yaml& role, b
 NodeRuntime bitnami_zookeeper_runtime(const Yaml& values) {
   using Check = DeclaredProbe::Check;
   NodeRuntime runtime = generated_pods::bitnami_pod(
-      values, {.check = Check::kZookeeperRequest, .initial_delay_s = 30, .timeout_s = 5, .failure_threshold = 6},
+      values, bitnami_zookeeper_labels(values),
+      {.check = Check::kZookeeperRequest, .initial_delay_s = 30, .timeout_s = 5, .failure_threshold = 6},
       Check::kZookeeperPort, {{"client", {.check = Check::kZookeeperPort}}});
   add_stateful_roll(runtime, values, kAbsentValue, node_count_at(values, {"replicaCount"}).value_or(1));
   runtime.roll.is_parallel = values.text_at({"podManagementPolicy"}) != "OrderedReady";
-  read_jvm_options(values.text_at({"jvmFlags"}), origin_or(values, {"jvmFlags"}, bitnami_default()), runtime);
+  const Sourced<std::string> flags{values.text_at({"jvmFlags"}), origin_or(values, {"jvmFlags"}, bitnami_default())};
+  read_jvm_options(flags.value, flags.origin, runtime);
+  const Yaml& heap = section(values, {"heapSize"});
+  check_heap({{"-Xmx" + heap.text + "m", heap.origin}, flags}, generated_pods::bitnami_memory_limit(values, "none"),
+             runtime);
   return runtime;
 }
 

@@ -24,31 +24,34 @@ bool is_location_label(std::string_view label) { return std::ranges::count(kLoca
 /// Cloud providers, storage drivers and data centres have such labels of their own.
 bool is_zone_label(std::string_view label) { return label.ends_with("zone") || label.ends_with("rack"); }
 
-/// Without `labels`, which an operator or chart generates, any selector is taken to match.
-bool selects_own_pods(const Yaml& term, const Yaml& labels) {
-  if (is_set(term, {"namespaces"}) || field(term, {"labelSelector"}) == nullptr) return false;
-  if (labels.entries.empty()) return true;
-  const auto has_label = [&](const auto& entry) { return labels.text_at({entry.first}) == entry.second.text; };
-  const auto holds = [&](const Yaml& expression) {
-    const Yaml* value = labels.find({expression.text_at({"key"})});
-    const std::string operation = expression.text_at({"operator"});
-    const bool is_listed =
-        value != nullptr && std::ranges::count(section(expression, {"values"}).items, value->text, &Yaml::text) > 0;
-    return operation == "In"      ? is_listed
-           : operation == "NotIn" ? !is_listed
-                                  : (value != nullptr) == (operation == "Exists");
-  };
-  return std::ranges::all_of(section(term, {"labelSelector", "matchLabels"}).entries, has_label) &&
-         std::ranges::all_of(section(term, {"labelSelector", "matchExpressions"}).items, holds);
+/// Whether all machines of a Kubernetes cluster usually have the same value.
+bool is_shared_label(std::string_view label) {
+  return is_region_label(label) || label.ends_with("kubernetes.io/os") || label.ends_with("kubernetes.io/arch") ||
+         label.ends_with("kubernetes.io/instance-type");
 }
 
-void read_anti_affinity(const Yaml& pod, const Yaml& labels, NodeRuntime& runtime) {
+bool selects_own_pods(const Yaml& term, const PodLabels& labels) {
+  const Yaml* selector = field(term, {"labelSelector"});
+  return !is_set(term, {"namespaces"}) && selector != nullptr && may_select(*selector, labels);
+}
+
+void read_anti_affinity(const Yaml& pod, const PodLabels& labels, NodeRuntime& runtime) {
   if (!is_set(pod, {"affinity"}) && pod.text_at({"podAntiAffinityPreset"}) == "hard") runtime.spread = Spread::kHosts;
   for (const Yaml& term : section(pod, {"affinity", "podAntiAffinity", kRequiredRules}).items) {
     if (!selects_own_pods(term, labels)) continue;
-    runtime.spread =
-        std::max(runtime.spread, is_zone_label(term.text_at({"topologyKey"})) ? Spread::kZones : Spread::kHosts);
-    if (runtime.spread == Spread::kZones) runtime.spread_zones = std::numeric_limits<std::int32_t>::max();
+    // Any other label may be absent from the machines, and the rule then has no effect.
+    const std::string label = term.text_at({"topologyKey"});
+    if (is_zone_label(label)) {
+      runtime.spread = Spread::kZones;
+      runtime.spread_zones = std::numeric_limits<std::int32_t>::max();
+    } else if (label == kHostLabel) {
+      runtime.spread = std::max(runtime.spread, Spread::kHosts);
+    } else if (is_shared_label(label)) {
+      runtime.ignore(
+          "the topologyKey of a required pod anti-affinity is a label that all machines usually share, such as the "
+          "region, so only one of the pods can be scheduled",
+          term.origin, kWithholdsPass);
+    }
   }
   for (const Yaml& preference : section(pod, {"affinity", "podAntiAffinity", kPreferredRules}).items) {
     const Yaml& term = section(preference, {"podAffinityTerm"});
@@ -57,7 +60,7 @@ void read_anti_affinity(const Yaml& pod, const Yaml& labels, NodeRuntime& runtim
   }
 }
 
-void read_topology_spread(const Yaml& pod, const Yaml& labels, NodeRuntime& runtime) {
+void read_topology_spread(const Yaml& pod, const PodLabels& labels, NodeRuntime& runtime) {
   for (const Yaml& constraint : section(pod, {"topologySpreadConstraints"}).items) {
     const std::string label = constraint.text_at({"topologyKey"});
     if (!selects_own_pods(constraint, labels) || (label != kHostLabel && !is_zone_label(label))) continue;
@@ -120,6 +123,8 @@ bool gathers_pods(const Yaml& pod, Spread spread) {
 
 }  // namespace
 
+bool is_region_label(std::string_view label) { return label.ends_with("region"); }
+
 std::vector<const Yaml*> required_label_values(const Yaml& pod, const std::string& label) {
   if (const Yaml* selected = field(pod, {"nodeSelector", label})) return {selected};
   std::vector<const Yaml*> values;
@@ -140,7 +145,7 @@ Sourced<std::string> pinned_host(const Yaml& pod) {
   return hosts.size() == 1 ? Sourced<std::string>{hosts.front()->text, hosts.front()->origin} : Sourced<std::string>{};
 }
 
-void add_placement(NodeRuntime& runtime, const Yaml& pod, bool has_one_pod_per_host, const Yaml& labels) {
+void add_placement(NodeRuntime& runtime, const Yaml& pod, bool has_one_pod_per_host, const PodLabels& labels) {
   runtime.host = pinned_host(pod);
   for (const char* label : kLocationLabels) {
     if (!runtime.zones.empty() || (label == std::string_view(kHostLabel) && !runtime.host.value.empty())) break;

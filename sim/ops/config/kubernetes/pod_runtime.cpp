@@ -2,11 +2,11 @@
 #include "sim/ops/config/kubernetes/pod_runtime.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "sim/ops/config/byte_sizes.hpp"
 #include "sim/ops/config/compose/container_survey.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/placement.hpp"
@@ -21,25 +21,6 @@ namespace {
 std::optional<std::int32_t> whole_number(const Yaml& value) {
   const auto number = to_number<std::int32_t>(value.text);
   return number && *number >= 0 ? number : std::nullopt;
-}
-
-/// Quantities with an exponent or a suffix for fractions are not used for volumes.
-std::optional<std::int64_t> quantity_bytes(std::string_view text) {
-  constexpr std::int64_t kThousand = 1000;
-  constexpr std::pair<std::string_view, std::int64_t> kUnits[] = {
-      {"", 1},           {"k", kThousand},  {"M", 1'000'000},  {"G", 1'000'000'000}, {"T", 1'000'000'000'000},
-      {"Ki", 1LL << 10}, {"Mi", 1LL << 20}, {"Gi", 1LL << 30}, {"Ti", 1LL << 40}};
-  const std::string_view number = text.substr(0, text.find_first_not_of("0123456789."));
-  const std::size_t point = std::min(number.find('.'), number.size());
-  const std::string fraction = std::string(number.substr(std::min(point + 1, number.size()))) + "000";
-  const auto whole = to_number<std::int64_t>(std::string(number.substr(0, point)));
-  const auto thousandths = to_number<std::int64_t>(fraction.substr(0, 3));
-  for (const auto& [suffix, unit] : kUnits) {
-    if (suffix != text.substr(number.size()) || !whole || !thousandths) continue;
-    if (*whole < std::numeric_limits<std::int64_t>::max() / unit)
-      return *whole * unit + *thousandths * unit / kThousand;
-  }
-  return std::nullopt;
 }
 
 DeclaredProbe read_handler(const Yaml& probe, const NamedPorts& ports) {
@@ -69,7 +50,7 @@ const Yaml& volume_size(const std::string& name, const Yaml& pod, const Yaml& wo
 }  // namespace
 }  // namespace pod_fields
 
-NodeRuntime pod_runtime(const Yaml& pod, Origin origin, bool has_one_pod_per_host, const Yaml& labels) {
+NodeRuntime pod_runtime(const Yaml& pod, Origin origin, const PodLabels& labels, bool has_one_pod_per_host) {
   NodeRuntime runtime{.manager = {NodeRuntime::Manager::kKubernetes, std::move(origin)},
                       .has_stable_address = support::lower(pod.text_at({"hostNetwork"})) == "true"};
   add_placement(runtime, pod, has_one_pod_per_host, labels);
@@ -150,15 +131,22 @@ std::vector<Sourced<std::vector<std::string>>> hook_commands(const Yaml& contain
 }
 
 void add_volume(NodeRuntime& runtime, const std::string& path, const Yaml& size) {
-  const auto bytes = pod_fields::quantity_bytes(size.text);
+  const auto bytes = quantity_bytes(size.text);
   runtime.volumes[path] = {bytes.value_or(0), size.origin};
   if (!bytes && !size.text.empty()) runtime.ignore("a volume size that is not a quantity such as 10Gi", size.origin);
 }
 
+bool is_read_only_claim(const Yaml& claim) {
+  return words_of(section(claim, {"accessModes"})) == std::vector<std::string>{"ReadOnlyMany"};
+}
+
+std::optional<std::int64_t> memory_limit(const Yaml& parent) {
+  return quantity_bytes(parent.text_at({"resources", "limits", "memory"}));
+}
+
 NodeRuntime container_runtime(const Yaml& container, const Yaml& pod, const Yaml& workload) {
-  NodeRuntime runtime =
-      pod_runtime(pod, origin_or(pod, {"restartPolicy"}, container.origin), /*has_one_pod_per_host=*/false,
-                  section(workload, {"spec", "template", "metadata", "labels"}));
+  NodeRuntime runtime = pod_runtime(pod, origin_or(pod, {"restartPolicy"}, container.origin),
+                                    stated_labels(section(workload, {"spec", "template", "metadata", "labels"})));
   // Only the pods of a StatefulSet have DNS names of their own. Others are reached through a Service's cluster IP.
   const bool is_stateful = workload.text_at({"kind"}) == "StatefulSet";
   runtime.has_stable_address = runtime.has_stable_address || !is_stateful;

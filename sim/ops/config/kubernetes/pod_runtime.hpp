@@ -2,12 +2,15 @@
 // A value that cannot be read becomes a note, not an error, because the rest of the cluster can be imported without it.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/kubernetes/pod_labels.hpp"
 #include "sim/ops/config/node_runtime.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/ops/config/yaml.hpp"
@@ -16,8 +19,8 @@ namespace kraftsim::tools::operators {
 
 /// A pod that is always restarted and has no probes. `pod` may have terminationGracePeriodSeconds, hostNetwork
 /// and scheduling constraints. `has_one_pod_per_host`: an operator adds the anti-affinity.
-[[nodiscard]] NodeRuntime pod_runtime(const Yaml& pod, Origin origin, bool has_one_pod_per_host = false,
-                                      const Yaml& labels = kAbsentValue);
+[[nodiscard]] NodeRuntime pod_runtime(const Yaml& pod, Origin origin, const PodLabels& labels,
+                                      bool has_one_pod_per_host = false);
 
 /// Overrides the times and the threshold of `defaults` with those that `stated` has.
 [[nodiscard]] DeclaredProbe with_timing(DeclaredProbe defaults, const Yaml& stated);
@@ -40,6 +43,11 @@ void add_stateful_roll(NodeRuntime& runtime, const Yaml& spec, const Yaml& min_r
 
 /// Records a volume. `size` is a resource quantity such as "10Gi", or absent.
 void add_volume(NodeRuntime& runtime, const std::string& path, const Yaml& size);
+
+/// Whether ReadOnlyMany is the only one of the `accessModes` in `claim`.
+[[nodiscard]] bool is_read_only_claim(const Yaml& claim);
+/// In bytes. `parent` has the `resources` of a container.
+[[nodiscard]] std::optional<std::int64_t> memory_limit(const Yaml& parent);
 
 /// One container of a pod or pod template. `workload` is the resource that contains the pod.
 [[nodiscard]] NodeRuntime container_runtime(const Yaml& container, const Yaml& pod, const Yaml& workload);

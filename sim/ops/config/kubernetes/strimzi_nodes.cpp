@@ -155,18 +155,20 @@ class StrimziNodes {
     const Yaml* rack = pool.is_broker ? field(spec_, {"rack"}) : nullptr;
     const std::string rack_label = spec_.text_at({"rack", "topologyKey"});
     const auto zones = zones_of(pool);
+    const PodLabels labels = strimzi_kafka_labels(cluster_, pool, pod_template(pool));
     if (rack != nullptr && zones.size() > 1) {
       deployment_.assume("the brokers are spread evenly over the zones that their node affinity allows");
     }
     for (std::size_t i = 0; i < pool.ids.size(); ++i) {
       KafkaPod node = pod(pool, pool.ids[i]);
       node.ephemeral_storage = storage.ephemeral;
-      node.runtime = strimzi_kafka_runtime(spec_, pod_template(pool), *storage.metadata_volume, pool.is_broker,
+      node.runtime = strimzi_kafka_runtime(spec_, pod_template(pool), labels, *storage.metadata_volume, pool.is_broker,
                                            builder.uses_kraft(node));
       if (shares_spread_with_other_role(pool))
         node.runtime.spread = std::min(node.runtime.spread, NodeRuntime::Spread::kHosts);
       if (is_set(*pool.spec, {"jvmOptions"})) node.runtime.dns_ttl_s.reset();  // they replace the cluster's
       add_strimzi_jvm_options(node.runtime, *pool.spec);
+      check_strimzi_heap(node.runtime, spec_, *pool.spec);
       Properties settings = builder.wiring_settings(node);
       const bool is_node_pool = pool.resource->yaml != cluster_.kafka;  // without pools, ids always start at 0
       if (is_node_pool && pool.guessed_ids.contains(node.id)) {
@@ -234,7 +236,7 @@ class StrimziNodes {
                              .servers = servers,
                              .origin = section(spec, {"replicas"}).origin,
                              .ephemeral_storage = read_strimzi_storage(section(spec, {"storage"})).ephemeral,
-                             .runtime = strimzi_zookeeper_runtime(spec)};
+                             .runtime = strimzi_zookeeper_runtime(spec, strimzi_zookeeper_labels(cluster_))};
     for (const auto& [key, value] : {std::pair{keys::kTickTime.name, "2000"},
                                      {keys::kInitLimit.name, "5"},
                                      {keys::kSyncLimit.name, "2"},

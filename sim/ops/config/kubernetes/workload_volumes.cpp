@@ -7,6 +7,7 @@
 
 #include "sim/ops/config/compose/container_survey.hpp"
 #include "sim/ops/config/kubernetes/placement.hpp"
+#include "sim/ops/config/kubernetes/pod_runtime.hpp"
 
 namespace kraftsim::tools::workloads {
 namespace {
@@ -40,15 +41,18 @@ Volume volume_of(const Yaml& mount, const Yaml* source, const Pod& pod, const Ya
   const std::string name = mount.text_at({"name"});
   Volume volume{.origin = mount.origin,
                 .storage = fmt::format("/pod/{}/{}", pod.identity, name),
-                .is_read_only = mount.text_at({"readOnly"}) == "true"};
+                .is_read_only = operators::is_true(mount, {"readOnly"})};
   if (source == nullptr) {
     const auto is_named = [&](const Yaml& claim) { return claim.text_at({"metadata", "name"}) == name; };
     volume.storage = fmt::format("/claim/{}-{}", name, pod.identity);
     if (std::ranges::none_of(section(workload, {"spec", "volumeClaimTemplates"}).items, is_named))
       volume.kind = Volume::Kind::kUnread;
+    for (const Yaml& each : section(workload, {"spec", "volumeClaimTemplates"}).items) {
+      if (is_named(each) && operators::is_read_only_claim(section(each, {"spec"}))) volume.is_read_only = true;
+    }
   } else if (const Yaml* claim = source->find({"persistentVolumeClaim"})) {
     volume.storage = "/claim/" + claim->text_at({"claimName"});
-    volume.is_read_only = volume.is_read_only || claim->text_at({"readOnly"}) == "true";
+    volume.is_read_only = volume.is_read_only || operators::is_true(*claim, {"readOnly"});
   } else if (const Yaml* host_path = source->find({"hostPath"})) {
     const std::string host = operators::pinned_host(section(*pod.definition, {"spec"})).value;
     volume.storage = fmt::format("/host/{}/{}", host.empty() ? pod.identity : host, host_path->text_at({"path"}));
@@ -84,7 +88,7 @@ ContainerVolumes::ContainerVolumes(const Yaml& specification, const Pod& pod, co
     const std::string path = "/" + path_below("/", entry.text_at({"mountPath"})).value_or("");
     VolumeMount mount{.origin = entry.origin,
                       .sub_path = entry.text_at({"subPath"}),
-                      .is_read_only = entry.text_at({"readOnly"}) == "true"};
+                      .is_read_only = operators::is_true(entry, {"readOnly"})};
     budget.charge(path.size() + mount.sub_path.size(), entry.origin);
     const auto found = volumes.find(entry.text_at({"name"}));
     mount.volume = volume_of(entry, found == volumes.end() ? nullptr : found->second, pod, workload);

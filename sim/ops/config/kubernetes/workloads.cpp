@@ -231,6 +231,9 @@ class WorkloadReader {
     container.runtime.needs_ready_peers =
         spec.text_at({"podManagementPolicy"}) != "Parallel" ||
         (service != nullptr && service->text_at({"spec", "publishNotReadyAddresses"}) != "true");
+    container.memory_limit = operators::memory_limit(specification);
+    if (operators::is_true(specification, {"securityContext", "readOnlyRootFilesystem"}))
+      container.read_only_root = section(specification, {"securityContext", "readOnlyRootFilesystem"}).origin;
     container.shared_volumes = volumes->shared();
     container.mount_points = volumes->mount_points();
     container.mounted = [volumes](const std::string& path) { return volumes->file(path); };
