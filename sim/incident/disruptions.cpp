@@ -176,6 +176,23 @@ class DisruptionFinder {
     return has_broker;
   }
 
+  /// Whether the leader and a majority had no fault in the period. The fault of a follower then disrupts the quorum
+  /// only from the election that it starts.
+  [[nodiscard]] bool has_working_leader(const Terms& terms, Millis from, Millis to) {
+    const Term* const term = terms.at_time(from);
+    if (term == nullptr || !is_coordinator(logs_, term->leader)) return false;
+    const auto is_out = [&](Node node) {
+      const InferredFault* const fault = last_fault(node, to);
+      return fault != nullptr && fault->listening.value_or(fault->until.value_or(kNever)) > from;
+    };
+    int margin = 0;
+    for (const auto& [node, log] : logs_.nodes) {
+      if (is_coordinator(logs_, node) && node.is_zookeeper == term->leader.is_zookeeper)
+        margin += is_out(node) ? -1 : 1;
+    }
+    return margin > 0 && !is_out(term->leader);
+  }
+
   void add_failovers() {
     for (const auto* const failovers : {&observed_.measures.failovers, &observed_.measures.ensemble}) {
       for (const measure::Failover& failover : *failovers) {
@@ -193,6 +210,12 @@ class DisruptionFinder {
             is_ensemble ? "no ZooKeeper leader" : "no active controller", {from, terms.at_time(to)->source}, to);
         const InferredFault* const fault =
             failover.is_of_a_fault ? &findings_.faults[failover.faults.front()] : nullptr;
+        const auto& detected = failover.at(cluster::Phase::kDetected);
+        const Millis noticed = detected ? observed_.wall(failover.fault_at + *detected) : from;
+        if (detected && has_working_leader(terms, from, noticed)) {
+          found_.back().from.at = std::min(noticed, to);
+          continue;
+        }
         if (fault == nullptr || !fault->is_vague()) continue;
         found_.back().from.at = std::min(fault->latest, to);
         found_.back().may_begin_earlier = true;

@@ -231,3 +231,10 @@ def test_a_pause_does_not_begin_with_the_timeouts_of_a_broker_that_was_isolated_
     for fault in found:
         [real] = [each for each in injected if (each["type"], each["node_id"]) == (fault["type"], fault["node_id"])]
         assert moment(fault["earliest"]) <= moment(real["at"]) <= moment(fault["latest"])
+
+
+def test_a_paused_follower_disrupts_the_quorum_only_when_it_resumes(incidents):
+    incident = incidents / "3.9.1-five-voters-two-partitions-and-a-pause"
+    resumed = moment(truth_of(incident)["faults"][-1]["until"])
+    outage = [each for each in read(incident)["disruptions"] if each["kind"] == "no_controller"][-1]
+    assert abs(moment(outage["at"]) - resumed) < datetime.timedelta(seconds=0.5)
