@@ -103,7 +103,7 @@ struct Deployment {
   bool racks_are_hosts = false;  // the operator takes broker.rack from the name of the machine
   Reading reading{};
   std::vector<Deployment> other_readings{};  // of the same files; these have none of their own
-  std::set<std::string> conditions{};  // see scenario::DeploymentFacts
+  std::set<std::string> conditions{};        // see scenario::DeploymentFacts
   /// Each file that was read, with its format ("Docker Compose file").
   std::vector<std::pair<std::string, std::string>> files{};
   /// Where a user sets a broker or controller setting, with no name from the input; empty if it is unknown.

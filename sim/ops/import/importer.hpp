@@ -180,7 +180,7 @@ class Importer {
   std::optional<Origin> racks_origin_;                // none: the scenario has no racks
   std::optional<RoleSettings> coordinator_settings_;  // of controllers or ZooKeeper servers
   std::optional<RoleSettings> broker_settings_;
-  Document exceptions_ = Document::object();  // nodes that differ from their role
+  Document exceptions_ = Document::object();                      // nodes that differ from their role
   std::vector<std::pair<std::string, Document>> other_readings_;  // the title and scenario of each
   std::vector<scenario::Alternative> alternatives_;
   ImportReport report_;
