@@ -61,7 +61,7 @@ class DisruptionFinder {
   /// It can make partitions available again.
   static bool is_repair(const Event& event) {
     return is(event, kUnfencing, kBrokerAdded, kReady, kMinIsrChanged, kUncleanElection) ||
-           (is(event, kIsrExpanded) && event.detail == 0);
+           (is(event, kIsrExpanded) && event.detail != 1);
   }
   [[nodiscard]] std::string name(Node node) const { return node_name(logs_, node); }
 
@@ -417,7 +417,8 @@ class DisruptionFinder {
                        report::count_text(partitions, "partition", "partitions"), name(node));
   }
 
-  /// The periods that end. A leader does not log every expansion, so the first that it logs counts.
+  /// The periods that end. A leader does not log every expansion, so if it logs none of these partitions, the first of
+  /// another one counts, which is kept in `Series::last`.
   void add_under_min_isr() {
     std::map<Node, Series> open;
     const auto end = [&](const Series& series, Millis to) {
@@ -427,16 +428,21 @@ class DisruptionFinder {
       found_.back().may_begin_earlier = series.first->detail == 1;
     };
     for (const Event& event : logs_.events) {
-      if (is(event, kIsrBelowMinimum)) {
-        Series& series = open.try_emplace(event.node, Series{&event, &event, 0}).first->second;
-        if (event.detail == series.first->detail) series.count += static_cast<std::uint64_t>(event.count);
+      if (const auto own = open.find(event.node); own != open.end()) {
+        Series& series = own->second;
+        const bool has_expanded = series.last != series.first;
+        const bool is_next = has_expanded && is(event, kIsrBelowMinimum);
+        if (is_next || is(event, kMinIsrChanged, kShuttingDown, kStarting) ||
+            (is(event, kIsrExpanded) && event.detail == 2)) {
+          end(series, is_next ? series.last->at : event.at);
+          open.erase(own);
+        } else if (!has_expanded && is(event, kIsrExpanded) && event.detail == 0) {
+          series.last = &event;
+        }
       }
-      const bool is_end =
-          is(event, kMinIsrChanged, kShuttingDown, kStarting) || (is(event, kIsrExpanded) && event.detail == 0);
-      const auto own = is_end ? open.find(event.node) : open.end();
-      if (own == open.end()) continue;
-      end(own->second, event.at);
-      open.erase(own);
+      if (!is(event, kIsrBelowMinimum)) continue;
+      Series& series = open.try_emplace(event.node, Series{&event, &event, 0}).first->second;
+      if (event.detail == series.first->detail) series.count += static_cast<std::uint64_t>(event.count);
     }
     for (const auto& [node, series] : open) {
       const auto is_lasting = [leader = node](const auto& each) {
@@ -445,7 +451,7 @@ class DisruptionFinder {
       if (next_exit(node, series.first->at)) {
         end(series, kNever);
       } else if (std::ranges::none_of(logs_.isrs, is_lasting)) {
-        end(series, series.first->at);  // another broker has taken over, or only state-change.log has the expansion
+        end(series, series.last->at);  // another broker has taken over, or only state-change.log has the expansion
       }
     }
   }

@@ -94,7 +94,7 @@ enum class EventType : std::uint8_t {
   // Partitions.
   kIsrShrinkProposed,  // peer
   kIsrShrunk,          // peer
-  kIsrExpanded,        // detail: 1 if the ISR is below its minimum
+  kIsrExpanded,        // detail: 1 if the ISR is below its minimum, 2 if it no longer is
   kIsrBelowMinimum,    // detail: 1 if it may have been so before
   kMinIsrChanged,
   kUncleanElection,  // detail: 1 according to the new leader

@@ -25,6 +25,11 @@ bool may_be_warning(EventType type) {
          type == kSessionLost || type == kSessionInterrupted || type == kFatalError;
 }
 
+bool is_below_minimum(const Logs& logs, std::string_view partition) {
+  const auto isr = logs.isrs.find(partition);
+  return isr != logs.isrs.end() && isr->second.size <= isr->second.largest_below_minimum;
+}
+
 /// The controller's other loggers write to server.log, also with its context.
 bool is_of_controller_log(const Record& record, const Context& context) {
   const std::string_view logger = record.line.logger;
@@ -223,6 +228,7 @@ void Stream::add_match(const Match& match, const Context& context) {
   if (context.is_raft && pattern.speaker == Speaker::kKafkaClient)
     logs_->nodes[event.peer()].is_voter = logs_->has_kraft = true;
   if (is(event, kPartitionOffline, kPartitionElected, kHostsPartition)) track_offline(match, event);
+  if (is(event, kIsrExpanded) && event.detail == 0 && is_below_minimum(*logs_, match.name)) event.detail = 2;
   if (is(event, kIsrShrinkProposed, kIsrExpanded, kHostsPartition, kIsrStated) && !match.kept.empty())
     note_isr(match, event);
   if (!note_facts(match)) return;
@@ -361,11 +367,13 @@ void Stream::note_isr(const Match& match, const Event& event) {
   }
   isr.has_state_changes |= is(event, kHostsPartition, kIsrStated);
   const std::size_t size = ids_in(match.kept).size();
+  // Once it is complete again, a smaller ISR can be that of a lower replication factor.
+  if (!match.ids && now_ > isr.shrunk_at && size >= isr.size_before_shrinks) isr.size_before_shrinks = 0;
   if (is(event, kIsrExpanded) && event.detail == 1)
     isr.largest_below_minimum = std::max(isr.largest_below_minimum, size);
   if (now_ < isr.at) return;
   // The minimum can have been lowered.
-  if (is(event, kIsrExpanded) && event.detail == 0)
+  if (is(event, kIsrExpanded) && event.detail != 1)
     isr.largest_below_minimum = std::min(isr.largest_below_minimum, size - 1);
   isr.at = now_;
   isr.leader = event.node;

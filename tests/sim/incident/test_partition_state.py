@@ -2,6 +2,7 @@
 
 import datetime
 import json
+import random
 import shutil
 
 import pytest
@@ -60,3 +61,24 @@ def test_an_expansion_that_only_the_state_change_log_has(gray_failures, tmp_path
 def test_a_leader_that_is_still_cut_off_rejects_writes(gray_failures):
     recording = gray_failures / "replication-cut"
     assert read(recording, "--until", fault_time(recording, 0, 45))["final_state"] == "broken"
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_other_isr_changes_do_not_alter_a_period_below_the_minimum(seed, tmp_path):
+    draw = random.Random(seed)
+    end = draw.randint(700, 3000)
+    own = "[Partition orders-0 broker=1]"
+    entries = [
+        (0, "[KafkaServer id=1] started"),
+        (600, f"{own} Shrinking ISR from 1,2,3 to 1. Leader:"),
+        (600, f"{own} ISR updated to 1 (under-min-isr) and version"),
+        (draw.randint(605, end - 5), "[Partition other-0 broker=1] ISR updated to 1,3  and version"),
+        (end, f"{own} ISR updated to 1,2,3  and version"),
+        (end + 60, "[Broker id=1] Leader orders-0 with topic id X starts at leader epoch 2, ISR [1,3], adding"),
+    ]
+    start = datetime.datetime(2026, 3, 2)
+    lines = [stock(start + datetime.timedelta(seconds=at), "INFO", text, "kafka.X", [])[0] for at, text in entries]
+    (tmp_path / "server.log").write_text("\n".join(lines) + "\n")
+    found = {each["kind"]: each for each in read(tmp_path)["disruptions"]}
+    assert (moment(found["under_min_isr"]["until"]) - moment(found["under_min_isr"]["at"])).seconds == end - 600
+    assert "under_replicated" not in found
