@@ -10,7 +10,7 @@ if(CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)  # a project that include
   endif()
 endif()
 
-project(kraftsim VERSION 0.5.0 LANGUAGES NONE DESCRIPTION "Deterministic simulator of Kafka's control plane")
+project(kraftsim VERSION 0.6.0 LANGUAGES NONE DESCRIPTION "Deterministic simulator of Kafka's control plane")
 
 if(DEFINED SKBUILD)
   set(in_wheel ON)
