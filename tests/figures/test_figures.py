@@ -23,7 +23,7 @@ ENSEMBLE_PAUSE_SEEDS = 100
 
 
 def missed(judge: Judge) -> str:
-    return "\n".join(f"{row.what}: theirs {row.theirs}, ours {row.ours}, bound {row.bound}" for row in judge.missed)
+    return "\n".join(map(str, judge.missed))
 
 
 @pytest.mark.long

@@ -31,7 +31,7 @@ def test_recovery_catch_up_and_rolling_restarts(tool, data):
     figures = list(tool.compare(data, seeds=3))
     durations = [figure for figure in figures if figure.name in ("Log recovery", "Catch-up", "Duration")]
     assert len(durations) == 6
-    assert [figure.row() for figure in durations if figure.misses()] == []
+    assert [figure for figure in durations if not figure.check().passed] == []
     with_gate, without_gate = (figure for figure in figures if figure.name == "Under min ISR")
     assert max(with_gate.measured_ms) == max(with_gate.simulated_ms) == 0
     assert min(without_gate.measured_ms) <= median(without_gate.simulated_ms) <= max(without_gate.measured_ms)

@@ -209,7 +209,8 @@ def test_stalls_are_compared_by_rank_and_by_the_leaders_at_time_0(capsys):
 
     def passes(trial):
         seeds = [run(1, (0, 1, 3e9, 10e9), (0, 2, 20e9, 3e9), (1, 2, 3e9, 5e9), (2, 3, 3e9, 1e9))] * 2
-        return comparison.report({"s": {"scenario": stated, "trials": [trial]}}, {"s": {"seeds": seeds}})
+        checks = comparison.report("set", {"s": {"scenario": stated, "trials": [trial]}}, {"s": {"seeds": seeds}})
+        return all(check.passed for check in checks)
 
     assert passes(run(3, (5, 3, 3e9, 10.9e9), (2, 1, 3e9, 4.6e9)))
     assert "range: 2 of 2" in capsys.readouterr().out

@@ -1,7 +1,7 @@
-"""Compares the simulator with the trials in data/kafka_recovery.json, and prints the medians as a Markdown table.
+"""Compares the simulator with the trials in data/kafka_recovery.json, and prints the medians in milliseconds.
 
 The model's constants come from the baseline restarts and the smaller size only; the link and disk bandwidths are those
-of the trials. Exits with 1 if a figure that has a tolerance misses it.
+of the trials. Exits with 1 if a figure misses its tolerance, unless that is a known miss.
 """
 
 from __future__ import annotations
@@ -17,6 +17,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 from typing import Any
+
+from evidence.checks import Check, conclude
 
 ROOT = Path(__file__).resolve().parents[2]
 TOLERANCE = 0.25
@@ -39,20 +41,18 @@ class Figure:
         measured, simulated = median(self.measured_ms), median(self.simulated_ms)
         return simulated / measured - 1 if measured else float(simulated > 0)
 
-    def misses(self) -> bool:
-        return self.has_tolerance and abs(self.difference()) > TOLERANCE
-
-    def row(self) -> str:
-        cells = [
+    def check(self) -> Check:
+        measured = self.measured_ms
+        return Check(
             self.case,
             self.name,
-            f"{median(self.measured_ms):,.0f}",
-            f"{min(self.measured_ms):,.0f} to {max(self.measured_ms):,.0f}",
-            f"{median(self.simulated_ms):,.0f}",
-            f"{round(100 * self.difference()):+d}%",
-            f"{TOLERANCE:.0%}{', missed' * self.misses()}" if self.has_tolerance else "None",
-        ]
-        return f"| {' | '.join(cells)} |"
+            result=f"{median(self.simulated_ms):,.0f}",
+            reference=f"{median(measured):,.0f} ({min(measured):,.0f} to {max(measured):,.0f})",
+            deviation=f"{round(100 * self.difference()):+d}%",
+            criterion=f"{TOLERANCE:.0%}" if self.has_tolerance else "",
+            passed=not self.has_tolerance or abs(self.difference()) <= TOLERANCE,
+            error=round(100 * abs(self.difference()), 1),
+        )
 
 
 def calibrate(data: Json) -> Json:
@@ -191,10 +191,10 @@ def main() -> int:
         parser.error(f"--seeds: expected at least 1, got {arguments.seeds}")
     data = json.loads((ROOT / "data/kafka_recovery.json").read_text())
     print(f"Calibrated: {json.dumps(calibrate(data))}\n")
-    print("| Case | Metric | Measured | Range | Simulated | Difference | Tolerance |\n|---|---|--:|--:|--:|--:|---|")
-    figures = list(compare(data, arguments.seeds))
-    print("\n".join(figure.row() for figure in figures))
-    return int(any(figure.misses() for figure in figures))
+    checks = [figure.check() for figure in compare(data, arguments.seeds)]
+    for check in checks:
+        print(f"{check.key}: measured {check.reference}, simulated {check.result} ({check.deviation})")
+    return conclude(checks)
 
 
 if __name__ == "__main__":

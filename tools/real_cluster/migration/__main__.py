@@ -4,7 +4,6 @@
     /usr/bin/python3 tools/real_cluster/migration --partitions 1200 --trials 10 --out trials.json
     /usr/bin/python3 tools/real_cluster/migration --partitions 1200 --roll-back-from brokers_kraft
     /usr/bin/python3 tools/real_cluster/migration --partitions 40 --lose-answers
-    /usr/bin/python3 tools/real_cluster/migration --compare data/kafka_migration.json
 
 The cluster is Kafka 3.9.1 with three brokers and three ZooKeeper servers; three controllers join it. Each trial begins with
 a new copy of it and goes through the procedure of Kafka's own documentation (3.9, "ZooKeeper to KRaft Migration") with
@@ -311,12 +310,7 @@ def main() -> int:
                         "partition took none in each step")
     parser.add_argument("--folder", type=Path, default=Path("/tmp/kraftsim-migration"), help="for data and logs")
     parser.add_argument("--out", type=Path, help="add the trials to this file; else they are printed")
-    parser.add_argument("--compare", type=Path, metavar="FILE", help="migrate nothing: print how long the driver was in "
-                        "each state in the trials of this file, and in 20 simulated runs of the same")
     args = parser.parse_args()
-    if args.compare:
-        print(simulated.compare(json.loads(args.compare.read_text())["trials"], 20))
-        return 0
     for program in ("java", "mvn"):
         if not shutil.which(program):
             parser.error(f"there is no {program} on this machine")

@@ -6,7 +6,6 @@ import csv
 import io
 import json
 import os
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -14,7 +13,6 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 STATES = ("BECOME_CONTROLLER", "ZK_MIGRATION", "SYNC_KRAFT_TO_ZK", "KRAFT_CONTROLLER_TO_BROKER_COMM")
-MUCH = 0.3  # of the CPUs: a trial counts for nothing while others took so much of them
 
 # The cluster of this tool: everything on one machine with two cores. A node starts as fast as there. It runs until
 # everything is copied.
@@ -50,19 +48,3 @@ def states(partitions: int, seeds: int) -> dict[str, list[float]]:
         if row["state"] in found and row["to_ns"]:
             found[row["state"]].append((int(row["to_ns"]) - int(row["from_ns"])) / 1e6)
     return found
-
-
-def compare(trials: list[dict], seeds: int) -> str:
-    """A line for each size and state: medians in ms."""
-    lines = [f"{'partitions':>10}  {'state':<31}  {'real':>8}  {'simulated':>9}   trials, runs"]
-    for size in sorted({trial["partitions"] for trial in trials}):
-        copied = [trial["steps"].get("brokers_migrating", {"others_used": 1}) for trial in trials if trial["partitions"] == size]
-        real = [step["states"] for step in copied if step["others_used"] < MUCH]
-        if not real:
-            continue
-        simulated = states(size, seeds)
-        for state in STATES:
-            ours = simulated[state]
-            lines.append(f"{size:>10}  {state:<31}  {statistics.median(each[state] for each in real):>8.0f}  "
-                         f"{statistics.median(ours) if ours else float('nan'):>9.0f}   {len(real)}, {len(ours)}")
-    return "\n".join(lines)

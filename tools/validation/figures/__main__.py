@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from evidence.checks import conclude  # noqa: E402
 from figures import admin_latency, ensemble_pause, kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
 from figures.judge import Judge  # noqa: E402
 from figures.simulate import ROOT, kraftsim  # noqa: E402
@@ -38,7 +39,7 @@ def main() -> int:
         parser.error(f"no figure is called {' or '.join(sorted(unknown))}")
     if not kraftsim().exists():
         raise SystemExit(f"figures: there is no {kraftsim()}; build it with: tools/build release kraftsim")
-    missed = []
+    checks = []
     for name in args.figure or FIGURES:
         figure = FIGURES[name]
         seeds = args.seeds or figure.SEEDS
@@ -50,11 +51,8 @@ def main() -> int:
             print(note, flush=True)
         figure.plot(found, args.out / f"{name}.png")
         print(f"   {args.out / name}.png\n", flush=True)
-        missed += judge.missed
-    for row in missed:
-        print(f"missed: {row.figure}: {row.what}: theirs {row.theirs}, ours {row.ours}, bound {row.bound}")
-    print(f"figures: {'all bounds hold' if not missed else f'{len(missed)} bounds missed'}")
-    return 1 if missed else 0
+        checks += judge.rows
+    return conclude(checks)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Ours beside theirs: one Row per number, with the bound it is held to.
+"""Ours beside theirs: one Check per number, with the bound it is held to.
 
 A full run uses as many seeds as the bounds were set for and holds the bounds as they stand. A run with fewer seeds
 (`Judge(reduced=True)`, what `make test` does) adds to every bound the sampling error of our smaller sample, at 99.9 %:
@@ -11,26 +11,16 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 import numpy as np
+from evidence.checks import Check
 
 SIGMAS = 3.3        # 99.9 % of a normal distribution, both sides
 KOLMOGOROV = 1.95   # 99.9 % of sqrt(n) times the one-sample distance
 
 
-@dataclass(frozen=True)
-class Row:
-    figure: str
-    what: str
-    theirs: str
-    ours: str
-    off: str        # how far ours is from theirs, in the bound's terms
-    bound: str      # empty: for information
-    ok: bool
-
-
 @dataclass
 class Judge:
     reduced: bool = False
-    rows: list[Row] = field(default_factory=list)
+    rows: list[Check] = field(default_factory=list)
 
     def mean(self, figure: str, what: str, theirs: float, samples: np.ndarray, percent: float) -> None:
         ours = float(samples.mean())
@@ -68,7 +58,7 @@ class Judge:
         off = 100 * (share - theirs)
         bound = points + (100 * slack if self.reduced else 0)
         self.fact(figure, what, f"{100 * theirs:.1f} %", f"{100 * share:.1f} %", f"{bound:.3g} points",
-                  f"{off:+.1f} points", bool(abs(off) <= bound))
+                  f"{off:+.1f} points", bool(abs(off) <= bound), round(abs(off), 1))
 
     def distance(self, figure: str, what: str, theirs: np.ndarray, ours: np.ndarray, bound: float) -> None:
         found = ks_distance(theirs, ours)
@@ -77,30 +67,31 @@ class Judge:
                   bool(found <= bound))
 
     def fact(self, figure: str, what: str, theirs: str, ours: str, bound: str = "", off: str = "",
-             ok: bool = True) -> None:
-        self.rows.append(Row(figure, what, theirs, ours, off, bound, ok))
+             ok: bool = True, error: float | None = None) -> None:
+        self.rows.append(Check(figure, what, ours, theirs, off, bound, bool(ok), error))
 
     def _relative(self, figure: str, what: str, theirs: float, ours: float, percent: float, slack: float) -> None:
         bound = percent + (100 * slack / theirs if self.reduced else 0)
         off = 100 * (ours / theirs - 1)
-        self.fact(figure, what, f"{theirs:.1f}", f"{ours:.1f}", f"{bound:.3g} %", f"{off:+.1f} %", abs(off) <= bound)
+        self.fact(figure, what, f"{theirs:.1f}", f"{ours:.1f}", f"{bound:.3g} %", f"{off:+.1f} %", abs(off) <= bound,
+                  round(float(abs(off)), 1))
 
     @property
-    def missed(self) -> list[Row]:
-        return [row for row in self.rows if not row.ok]
+    def missed(self) -> list[Check]:
+        return [row for row in self.rows if not row.passed]
 
     def table(self, figure: str | None = None, sides: tuple[str, str] = ("theirs", "ours")) -> str:
-        rows = [row for row in self.rows if figure in (None, row.figure)]
+        rows = [row for row in self.rows if figure in (None, row.case)]
         cells = [("", *sides, "off by", "bound", "")]
-        cells += [(row.what, row.theirs, row.ours, row.off, row.bound, verdict(row)) for row in rows]
+        cells += [(row.metric, row.reference, row.result, row.deviation, row.criterion, verdict(row)) for row in rows]
         widths = [max(len(cell[column]) for cell in cells) for column in range(5)]
         return "\n".join(
             "  ".join([f"{cell[0]:{widths[0]}}", *(f"{cell[i]:>{widths[i]}}" for i in range(1, 5)), cell[5]]).rstrip()
             for cell in cells)
 
 
-def verdict(row: Row) -> str:
-    return ("ok" if row.ok else "MISSED") if row.bound else ""
+def verdict(row: Check) -> str:
+    return ("ok" if row.passed else "MISSED") if row.criterion else ""
 
 
 def quantile(ordered: np.ndarray, share: float) -> float:

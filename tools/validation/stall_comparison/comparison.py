@@ -4,6 +4,8 @@ import math
 import statistics
 from typing import NamedTuple
 
+from evidence.checks import Check, at_least
+
 from .outcome import PERCENTILES, Json, entries, is_gray
 
 SHORTEST_S = 2
@@ -86,8 +88,8 @@ def _label(scenario: Json, trial: Json, key: str) -> str:
     return ", ".join(words)
 
 
-def report(measured: dict[str, Json], predictions: dict[str, Json]) -> bool:
-    """Prints the comparison. Returns whether there are trials and they meet the criteria."""
+def report(case: str, measured: dict[str, Json], predictions: dict[str, Json]) -> list[Check]:
+    """Prints the comparison."""
     hits: list[bool] = []
     sets: list[bool] = []
     latency_hits: list[bool] = []
@@ -120,4 +122,13 @@ def report(measured: dict[str, Json], predictions: dict[str, Json]) -> bool:
         print(
             f"Load averages of {len(loads)} trials: {min(loads)} to {max(loads)}, median {statistics.median(loads):.2f}"
         )
-    return bool(loads) and all(sets) and all(sum(each) >= LEAST_HITS * len(each) for each in (hits, latency_hits))
+    criteria = {
+        "Stalls that match": (hits, LEAST_HITS),
+        "Right sets of stalled partitions": (sets, 1),
+        "Latency percentiles that match": (latency_hits, LEAST_HITS),
+    }
+    tried = sum(bool(study["trials"]) for study in measured.values())
+    return [
+        Check(case, "Trials", f"{len(loads)} of {tried} scenarios", criterion="At least one", passed=bool(loads)),
+        *(at_least(case, name, sum(each), len(each), least) for name, (each, least) in criteria.items() if each),
+    ]
