@@ -1,6 +1,8 @@
 """The documents: what they name exists, and the commands and the Python that they show run and print what they say."""
 from __future__ import annotations
 
+import functools
+import itertools
 import json
 import os
 import re
@@ -89,7 +91,7 @@ def test_blocks_run_and_print_what_the_page_says(page):
 
 @pytest.mark.long
 def test_the_pages_build_without_a_warning(tmp_path):
-    """Sphinx warns of links and sections that do not exist, and of docstrings that it cannot read."""
+    """Sphinx warns of links and sections that do not exist, and of pages that the navigation lacks."""
     pytest.importorskip("sphinx")
     done = subprocess.run([sys.executable, "-m", "sphinx", "-W", "--keep-going", "-q", "-d", tmp_path / "doctrees",
                            ROOT / "docs", tmp_path / "html"], capture_output=True, text=True)
@@ -106,3 +108,51 @@ def test_every_invariant_is_in_the_manual():
 def test_the_rooms_are_those_of_the_linter():
     listed = re.findall(r"^\| `((?:core|sim)/[\w/]+)` \|", (ROOT / "ARCHITECTURE.md").read_text(), re.M)
     assert listed == list(json.loads((ROOT / "cmake/modules.json").read_text()))
+
+
+def prose(path: Path) -> str:
+    """A page without its code blocks, in which a `#` does not begin a heading."""
+    return re.sub(r"^( *)(`{3,}).*?^\1\2$", "", path.read_text(), flags=re.S | re.M)
+
+
+@functools.cache
+def anchors(path: Path) -> set[str]:
+    """The anchors that GitHub and GitLab give to the headings. A repeated heading gets a number."""
+    found: set[str] = set()
+    for heading in re.findall(r"^#{1,6} +(.+)", prose(path), re.M):
+        text = re.sub(r"\[([^]]*)\]\([^)]*\)", r"\1", heading)
+        slug = re.sub(r"[^\w\- ]", "", text.strip().lower()).replace(" ", "-")
+        numbered = (f"{slug}-{number}" if number else slug for number in itertools.count())
+        found.add(next(anchor for anchor in numbered if anchor not in found))
+    return found
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_links_to_sections_resolve_on_a_git_host(name: str) -> None:
+    path = ROOT / name
+    links = re.findall(r"\]\((?!\w+:)([^)#]*\.md|)#([^)]*)\)", prose(path))
+    targets = [(f"{page}#{anchor}", path.parent / page if page else path, anchor) for page, anchor in links]
+    assert [link for link, target, anchor in targets if not target.exists() or anchor not in anchors(target)] == []
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_no_page_has_a_sphinx_directive(name: str) -> None:
+    """A git host would show the directive, role or label instead of its content."""
+    path = ROOT / name
+    assert re.findall(r"^ *(?:`{3,}|~{3,}|:{3,}) *\{.*", path.read_text(), re.M) == []
+    assert re.findall(r"(?:^|[ (])\{[a-z:]+\}`.*|^\([\w-]+\)=$", prose(path), re.M) == []
+
+
+def test_the_index_lists_every_page_once() -> None:
+    """docs/conf.py builds the navigation from the links that begin a list item or a table row."""
+    listed = re.findall(r"^[-|] \[[^]]+\]\((\w+\.md)\)", (ROOT / "docs/index.md").read_text(), re.M)
+    assert sorted([*listed, "index.md"]) == sorted(path.name for path in (ROOT / "docs").glob("*.md"))
+
+
+def test_the_python_reference_has_every_public_name() -> None:
+    """The reference is generated from the sources, which could miss a name that is defined in an unusual way."""
+    module = pytest.importorskip("kraftsim")
+    page = ROOT / "docs/python.md"
+    described = {anchor.removeprefix("class-").removeprefix("kraftsim") for anchor in anchors(page)}
+    described |= {name.lower() for name in re.findall(r"`(?:kraftsim\.)?(\w+)` is ", page.read_text())}
+    assert [name for name in module.__all__ if name.lower() not in described] == []
