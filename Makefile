@@ -1,16 +1,19 @@
 # The commands people run. Each does its own set-up, and each fits on one line: what is longer is a script in tools/.
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all lint nightly trained bench figures coverage fuzz campaign try mutants determinism web docs documents sanitize format clean
+.PHONY: help demo venv test test-all lint nightly release-check site trained bench figures coverage fuzz campaign try mutants determinism web docs documents sanitize format clean
 
 help: ## list these targets
 	@echo "kraftsim: a deterministic simulator of Kafka's control plane. Start with 'make demo', then 'make test'."
-	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 	@echo "Builds are in build/<preset> (see 'cmake --list-presets'). The CLI is build/release/sim/cli/kraftsim."
 
 demo: ## build the CLI and compare KRaft with ZooKeeper over 200 seeds
 	@tools/setup build
 	@tools/build release kraftsim
 	@tools/demo
+
+venv: ## install the command, the Python package, pytest and JupyterLab into .venv
+	@tools/venv
 
 test: ## run the quick C++ and Python tests; MODULE=sim/report builds and runs only those of one module
 	@tools/test $(if $(filter command line,$(origin MODULE)),"$(MODULE)")
@@ -23,8 +26,13 @@ lint: ## run clang-format, clang-tidy, ruff, shellcheck, mypy and actionlint on 
 	@tools/setup lint
 	@tools/python tools/lint
 
-nightly: ## run sanitizers, fuzzers, all mutants, WebAssembly, installations and long swarms; select with PARTS="fuzzers swarms"
-	@tools/nightly $(PARTS)
+release-check: ## run or resume all checks that are too slow for CI, which takes hours; select with PARTS="fuzzers swarms"
+	@tools/setup
+	@tools/python tools/release_check $(PARTS) $(addprefix --since=,$(SINCE))
+
+nightly: ## as release-check, but also repeat the steps that have passed
+	@tools/setup
+	@tools/python tools/release_check --again $(PARTS)
 
 trained: ## build the profile-guided (PGO) CLI, build/trained/sim/cli/kraftsim, for long sweeps and swarms
 	@tools/setup build
@@ -69,13 +77,16 @@ web: ## build the browser playground in build/web; SERVE=1 serves it on http://1
 
 docs: ## build the HTML manual, build/docs/index.html
 	@tools/setup docs
-	@tools/build ci _core
-	@PYTHONPATH=build/release/python tools/python -m sphinx -W --keep-going -q -d build/doctrees docs build/docs
+	@tools/python -m sphinx -W --keep-going -q -d build/doctrees docs build/docs
 	@echo "docs: build/docs/index.html"
 
-documents: ## run the examples in README.md and docs/, and update their output and the demo plot
+site: ## build the manual with the playground, as a release publishes them, in build/site
+	@tools/site
+
+documents: ## run the examples in README.md and docs/, and update their output, their pictures and the validation tables
 	@tools/setup test
 	@tools/build ci kraftsim _core
+	@tools/python tools/validation/evidence tables
 	@KRAFTSIM_BIN=build/release/sim/cli/kraftsim PYTHONPATH=build/release/python tools/python tools/documents
 
 sanitize: ## run the C++ tests under AddressSanitizer and UndefinedBehaviorSanitizer

@@ -15,11 +15,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [sanitizers, fuzzers, assertions, mutants, installation, swarms, determinism, includes, macos, web, tests]
+        part: [sanitizers, fuzzers, assertions, mutants, installation, compatibility, swarms, determinism, includes, macos, web, tests]
     steps:
       - name: Install what the checkout needs
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v7.0.1
+        with:
+          fetch-depth: 0  # the examples of earlier releases come from their commits
       - run: git config --global --add safe.directory '*'  # the installation checks clone the checkout
       - run: make nightly PARTS=${{ matrix.part }}
       - uses: actions/upload-artifact@v7.0.1
@@ -27,6 +29,7 @@ jobs:
         with:
           name: ${{ matrix.part }}
           path: |
+            build/release-check
             build/swarm
             build/release/reports
             build/checked/reports
