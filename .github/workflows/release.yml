@@ -1,6 +1,8 @@
-# Builds the wheels and the sdist of a release, by hand or for a tag v*. They are kept as artifacts; nothing is published.
+# Builds the wheels, the source distribution and the manual with its playground. For a tag v*, it attaches the first two
+# to a GitHub release, and publishes the manual on GitHub Pages. Started by hand, it only keeps them as artifacts.
 #
-# This workflow has not run yet. tools/wheel is tested on x86-64 with Python 3.11; the other combinations are not.
+# In the repository's settings, "Pages" needs "GitHub Actions" as its source, and the environment github-pages must
+# allow the tags v*. This workflow has not run. Its scripts are tested on x86-64 with Python 3.11 (`make release-check`).
 name: release
 on:
   workflow_dispatch:
@@ -26,17 +28,17 @@ jobs:
       - run: pip install dist/*.whl && kraftsim run demo && python -c "import kraftsim; print(kraftsim.run('demo').summary)"
       - uses: actions/upload-artifact@v7.0.1
         with:
-          name: wheel-${{ matrix.os }}-${{ matrix.python }}
+          name: dist-${{ matrix.os }}-${{ matrix.python }}
           path: dist/*.whl
 
   sdist:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7.0.1
-      - run: pipx run build --sdist
+      - run: tools/sdist
       - uses: actions/upload-artifact@v7.0.1
         with:
-          name: sdist
+          name: dist-source
           path: dist/*.tar.gz
 
   libraries:  # headers and sources for macOS
@@ -70,5 +72,49 @@ jobs:
             python -c "import kraftsim; print(kraftsim.run('demo').summary)"
       - uses: actions/upload-artifact@v7.0.1
         with:
-          name: wheels-macos
+          name: dist-macos
           path: wheelhouse/*.whl
+
+  site:
+    runs-on: ubuntu-24.04
+    container: debian:12
+    timeout-minutes: 90
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v7.0.1
+      - run: git config --global --add safe.directory "$PWD"
+      - run: tools/site
+      - uses: actions/upload-pages-artifact@v5
+        with:
+          path: build/site
+
+  attach:
+    if: github.ref_type == 'tag'
+    needs: [linux, sdist, macos, site]
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v7.0.1
+      - uses: actions/download-artifact@v8.0.1
+        with:
+          pattern: dist-*
+          merge-multiple: true
+          path: dist
+      - run: tools/release_notes "$GITHUB_REF_NAME" >notes.md
+      - run: gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --notes-file notes.md
+        env:
+          GH_TOKEN: ${{ github.token }}
+
+  publish:
+    needs: attach
+    runs-on: ubuntu-24.04
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v5
