@@ -1,4 +1,4 @@
-// Limits on the input of the commands that read a real cluster's files. docs/limitations.md lists them.
+// Limits on the input of the commands that read a real cluster's files. docs/inputs.md lists them.
 // Readers check them while they read, so that oversized input is refused before it exhausts memory.
 #pragma once
 

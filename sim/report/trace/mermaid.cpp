@@ -40,6 +40,11 @@ std::vector<Turn> turns_of(const scenario::RunResult& run) {
   return turns;
 }
 
+/// A message that a node receives at the instant of its own change is the cause of that change.
+bool precedes(const Turn& turn, Time at, NodeId receiver) {
+  return turn.at < at || (turn.at == at && turn.nodes != std::vector{receiver});
+}
+
 std::string participant(NodeId node) { return fmt::format("n{}", node.value()); }
 
 /// "#" and ";" mean something to Mermaid.
@@ -91,7 +96,7 @@ Diagram mermaid(const scenario::RunResult& run) {
     const Time at{entry.at - zero};
     const auto message = entry.kind == engine::TraceEntry::Kind::kMessage ? sent(entry.text) : std::nullopt;
     if (at < Time{} || !message) continue;
-    for (; part < turns.size() && turns[part].at <= at; ++part) met.clear();
+    for (; part < turns.size() && precedes(turns[part], at, message->to); ++part) met.clear();
     std::string kind = alike(message->text);
     const bool is_lost = message->remark == "lost" || message->remark == "no answer";
     const auto [known, is_new] = met.try_emplace({message->from, message->to, kind, is_lost}, parts[part].size());

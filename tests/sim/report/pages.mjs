@@ -1,11 +1,11 @@
 // Reports in a real browser: one run with all its events, and many runs. Ends with 1 and says what is wrong.
-//   node tests/sim/report/pages.mjs RUN.html SWEEP.html GRID.html BROWSER FOLDER   screenshots go to FOLDER
+//   node tests/sim/report/pages.mjs RUN.html SWEEP.html GRID.html SINGLE.html BROWSER FOLDER   screenshots go to FOLDER
 import {mkdirSync} from "node:fs";
 import {join, resolve} from "node:path";
 import {pathToFileURL} from "node:url";
 import {start} from "../../support/browser.mjs";
 
-const [run, sweep, grid, browserPath, folder] = process.argv.slice(2);
+const [run, sweep, grid, single, browserPath, folder] = process.argv.slice(2);
 mkdirSync(folder, {recursive: true});
 const {open, expect, inspect, end} = await start(browserPath);
 const address = (file) => pathToFileURL(resolve(file)).href;
@@ -53,6 +53,13 @@ try {
   expect((await chosen.textContent()).includes(" to "), "a click on an arrow chooses a message");
   await page.locator("main canvas").first().press("n");
   expect(await page.locator(".story .now").count() === 1, "N goes to the next thing that happened");
+
+  // ---- one metadata mode, with more tiles than fit beside the impact ----
+  for (const width of [1100, 1440]) {
+    const alone = await open(address(single), {viewport: {width, height: 900}});
+    const [card, tile] = [await alone.locator(".overview").boundingBox(), await alone.locator(".stat").last().boundingBox()];
+    expect(await count(".stat", alone) > 9 && tile.y + tile.height <= card.y + card.height, "the tiles lie within their card");
+  }
 
   // ---- many runs ----
   const many = await open(address(sweep), {viewport: {width: 1280, height: 900}});

@@ -126,6 +126,15 @@ def test_a_short_run_is_a_sequence_diagram():
     assert "--coordination" in kraftsim("run", "scenarios/demo.json", "--format", "mermaid").stderr
 
 
+@pytest.mark.parametrize("seed", range(1, 9))
+def test_a_sequence_diagram_shows_a_role_after_the_message_that_caused_it(seed):
+    drawn = kraftsim("run", "scenarios/election_leader_killed.json", "--coordination", "kraft", "--seed", str(seed),
+                     "--format", "mermaid").stdout
+    changes = re.findall(r"(.*)\n  Note over (n\d+): .*: (?:leader|follower), epoch (?!1\n)", drawn)
+    assert len(changes) >= 2
+    assert [(before, node) for before, node in changes if f"->>{node}: " not in before] == []
+
+
 def test_what_a_file_was_saved_for_is_a_page(tmp_path):
     """As `swarm` writes it for each failure that it shrank."""
     page, scenario = tmp_path / "run.html", "tests/corpus/" + min(path.name for path in (ROOT / "tests/corpus").glob("*.json"))
@@ -145,11 +154,12 @@ def test_pages_in_a_browser(tmp_path, browser):
     markup = "</script><img src=x>"
     kraftsim("run", "scenarios/demo.json", "--html", run, "--events", "--set", f"/description={json.dumps(markup)}")
     kraftsim("compare", "scenarios/demo.json", "--seeds", "1-12", "--html", sweep)
-    grid = tmp_path / "grid.html"
+    grid, single = tmp_path / "grid.html", tmp_path / "single.html"
+    kraftsim("run", "scenarios/clients_broker_paused.json", "--coordination", "kraft", "--html", single)
     kraftsim("sweep", "scenarios/demo.json", "--seeds", "1-3", "--html", grid, "--set", "/expect=[]", "--set", "/duration=15s",
              "--set", '/faults=[{"at": "2s", "pause": {"node": "active_controller"}}]',
              "--grid", "controller.quorum.fetch.timeout.ms=2000,1000", "--grid", "/faults/0/pause/for=3s,500ms,1500ms,20s")
-    test = subprocess.run(["node", "tests/sim/report/pages.mjs", run, sweep, grid, path,
+    test = subprocess.run(["node", "tests/sim/report/pages.mjs", run, sweep, grid, single, path,
                            ROOT / f"build/web-pictures/{browser}"],
                           cwd=ROOT, capture_output=True, text=True, timeout=600)
     assert test.returncode == 0, test.stdout + test.stderr
