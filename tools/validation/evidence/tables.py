@@ -70,9 +70,22 @@ def body(table: Table, checks: Sequence[Check]) -> str:
         values = [figure(check.reference)] * (table.layout == "comparison") + [result_of(check)]
         is_repeated = number > 0 and case == rows[number - 1][0]
         lines.append(["" if is_repeated else case, metric, *values, figure(check.criterion)])
+    header = ["Subject", "Check", "Result", "Required"]
     if table.layout == "comparison":
-        return markdown(["Case", "Metric", *table.columns, "Tolerance"], lines, 2)
-    return markdown(["Subject", "Check", "Result", "Required"], lines, 2)
+        header = ["Case", "Metric", *table.columns, "Tolerance"]
+    skipped = 1 if len({case for case, _, _ in rows}) == 1 else 0  # the page names a single case
+    return markdown(header[skipped:], (line[skipped:] for line in lines), 2 - skipped)
+
+
+def reasons(table: Table, checks: Sequence[Check]) -> str:
+    """A list of the known misses, with those of one reason together."""
+    known = known_misses()
+    labels: dict[str, list[str]] = {}
+    for case, metric, check in labelled(table, checks):
+        if not check.passed and check.key in known:
+            labels.setdefault(known[check.key].reason, []).append(f"{case}: {metric}")
+    items = "".join(f"- *{'; '.join(names)}.* {reason}\n" for reason, names in labels.items())
+    return f"\nKnown misses:\n\n{items}" if items else ""
 
 
 def study_table(table: Table) -> str:
@@ -87,7 +100,7 @@ def study_table(table: Table) -> str:
         caption += (
             f" The table is a selection; in all, {sum(judged)} of {len(judged)} values are within their tolerance."
         )
-    return f"{body(table, checks)}\n{caption}\n"
+    return f"{body(table, checks)}\n{caption}\n{reasons(table, checks)}"
 
 
 def first_tries(only_headlines: bool) -> str:
@@ -99,18 +112,10 @@ def first_tries(only_headlines: bool) -> str:
     return markdown(["Prediction", "Agreement with real Kafka on the first try", "Not validated"], rows, 3)
 
 
-def known_miss_list() -> str:
-    keys_by_reason: dict[str, list[str]] = {}
-    for key, miss in known_misses().items():
-        keys_by_reason.setdefault(miss.reason, []).append(key)
-    rows = [["<br>".join(keys), reason] for reason, keys in keys_by_reason.items()]
-    return markdown(["Check", "Reason"], rows, 2)
-
-
 def generate(name: str) -> str:
     if name in ("first_tries", "headlines"):
         return first_tries(only_headlines=name == "headlines")
-    return known_miss_list() if name == "known_misses" else study_table(tables()[name])
+    return study_table(tables()[name])
 
 
 def renewed(page: str) -> str:

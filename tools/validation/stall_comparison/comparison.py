@@ -129,6 +129,6 @@ def report(case: str, measured: dict[str, Json], predictions: dict[str, Json]) -
     }
     tried = sum(bool(study["trials"]) for study in measured.values())
     return [
-        Check(case, "Trials", f"{len(loads)} of {tried} scenarios", criterion="At least one", passed=bool(loads)),
+        Check(case, "Trials", f"{len(loads)} in {tried} scenarios", criterion="At least one", passed=bool(loads)),
         *(at_least(case, name, sum(each), len(each), least) for name, (each, least) in criteria.items() if each),
     ]
