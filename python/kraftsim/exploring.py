@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from . import _core, engine_choice
 from .arguments import Duration, FilePath, in_seconds
 from .explorations import Exploration
-from .failures import requested_replay
+from .failures import is_failed_check, requested_replay
 from .kafka_home import Directory, KafkaHome, argument
 from .plan import seed_ranges
 from .properties import Predicate, Property
@@ -95,6 +95,7 @@ def explore(  # noqa: PLR0913
     arguments, began_ns = dict(locals()), time.monotonic_ns()
     course = Course.of(arguments, in_seconds("seconds", seconds))
     checked = Property.of(holds, fails)
+    __tracebackhide__ = is_failed_check
     requested_replay.check(checked)
     chosen = engine_choice.given_scenario(scenario, coordination, engine, kafka, kafka_home)
     loaded = chosen.scenario

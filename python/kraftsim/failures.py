@@ -6,6 +6,7 @@ import atexit
 import os
 import shlex
 import sys
+from typing import Any
 
 from .commands import replay
 from .interface import Result
@@ -145,6 +146,11 @@ def replay_command(path: str, name: str) -> str:
     if program := _this_program():
         return f"{REPLAY_VARIABLE}={shlex.quote(path)} {program}"
     return f"kraftsim.check(kraftsim.replay({path!r}).run, ...)  # with the holds= or fails= argument for {name}"
+
+
+def is_failed_check(info: Any) -> bool:
+    """A value for `__tracebackhide__`: pytest hides the frame from a failed check, but not from an error."""
+    return isinstance(getattr(info, "value", None), NotHeld)
 
 
 class _RequestedReplay:

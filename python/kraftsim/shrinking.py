@@ -13,7 +13,7 @@ from .arguments import Duration, in_seconds
 from .commands import replay
 from .engine import EngineError
 from .engine_choice import engine_for, load_to_run, one_mode, with_result
-from .failures import replay_command, requested_replay
+from .failures import is_failed_check, replay_command, requested_replay
 from .kafka_home import Directory, argument
 from .properties import Predicate, Property
 from .results import Interrupted, Run
@@ -87,6 +87,7 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     planned = one_mode(scenario, coordination)
     home = scenario._home if planned.releases else None
     checked = Property.of(holds, fails)
+    __tracebackhide__ = is_failed_check
     requested_replay.check(checked)
     tell = progress or Status().shrinking
     with engine_for(planned):

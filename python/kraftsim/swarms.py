@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, ParamSpec
 from . import _core, engine_choice
 from .arguments import Duration, FilePath, in_seconds
 from .deprecated import PickledRecord
-from .failures import requested_replay
+from .failures import is_failed_check, requested_replay
 from .kafka_home import Directory, KafkaHome, argument, locate, selected
 from .plan import Stretch, stretches
 from .properties import Predicate, Property
@@ -235,6 +235,7 @@ def _scenario_may_come_first(function: Callable[Arguments, Swarm]) -> Callable[A
     """Accepts `swarm(scenario, seeds)`, as `sweep` and `explore` do, beside `swarm(seeds, scenario=...)`."""
     @functools.wraps(function)
     def reordered(*arguments: Any, **keywords: Any) -> Swarm:
+        __tracebackhide__ = is_failed_check
         first = arguments[0] if arguments else None
         are_seeds = isinstance(first, str) and re.match(r"[\s,-]*(\d|$)[^./]*$", first)
         if "scenario" not in keywords and not are_seeds and (is_path(first) or isinstance(first, Scenario | Mapping)):
@@ -295,6 +296,7 @@ def swarm(seeds: Iterable[int] | str | None = None, *, seconds: Duration | None 
     if some == []:
         raise ValueError(f'seeds: expected a range such as "1-10000", got {seeds!r}')
     checked = Property.of(holds, fails)
+    __tracebackhide__ = is_failed_check
     requested_replay.check(checked)
     older = (upgrade_from,) if isinstance(upgrade_from, str) else tuple(upgrade_from)
     fault_options = option_texts("faults", arguments)

@@ -189,3 +189,16 @@ def test_shrinking_shows_progress_although_pytest_captures_the_output(tmp_path):
     progress = shell(f"{sys.executable} -m pytest -q", tmp_path).stderr
     assert "test_it failed; Hypothesis is shrinking it, example 1" in progress
     assert "kraftsim: shrinking the scenario, so far to " in progress
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("search", ["swarm(scenario, '1', holds=stays)", "shrink(scenario, seed=1, holds=stays)"])
+def test_a_replayed_failure_shows_no_source_of_kraftsim(tmp_path, search):
+    test = "def stays(run):\n    return not run.failovers\ndef test_it():\n    kraftsim.{}"
+    (tmp_path / "test_mine.py").write_text(f"{HEAD}\n{test.format('check(kraftsim.run(scenario), stays)')}")
+    [replay, *_] = re.findall(
+        r"KRAFTSIM_REPLAY=.*test_it$", shell(f"{sys.executable} -m pytest", tmp_path).stdout, re.M
+    )
+    (tmp_path / "test_mine.py").write_text(f"{HEAD}\n{test.format(search)}")
+    output = shell(replay, tmp_path).stdout
+    assert "This is the run saved in" in output and "requested_replay" not in output
