@@ -117,7 +117,7 @@ def test_the_headline_is_like_for_like(command: Path, repository: Path) -> None:
     demo = json.loads(output(command, *arguments[:2], "--seeds", "1-20", "--format", "json"))
     assert demo["comparison"]["different_roles"] == []
     assert [side["coordination"] for side in demo["sides"]] == ["kraft", "zookeeper"]
-    results = (repository / "README.md").read_text().split("\n## Results\n")[1].split("\n## ")[0]
+    results = (repository / "README.md").read_text().split("\n## ")[0]
     assert re.search("median +KRaft +ZooKeeper", results)
     rows = re.findall(r"^(.+?) +([\d.]+) s +([\d.]+) s$", results, re.MULTILINE)
     metrics = {
