@@ -31,8 +31,7 @@ release-check: ## run or resume all checks that are too slow for CI, which takes
 	@tools/python tools/release_check $(PARTS) $(addprefix --since=,$(SINCE))
 
 nightly: ## as release-check, but also repeat the steps that have passed
-	@tools/setup
-	@tools/python tools/release_check --again $(PARTS)
+	@tools/nightly $(PARTS)
 
 trained: ## build the profile-guided (PGO) CLI, build/trained/sim/cli/kraftsim, for long sweeps and swarms
 	@tools/setup build

@@ -2,7 +2,7 @@
 # to a GitHub release, and publishes the manual on GitHub Pages. Started by hand, it only keeps them as artifacts.
 #
 # In the repository's settings, "Pages" needs "GitHub Actions" as its source, and the environment github-pages must
-# allow the tags v*. This workflow has not run. Its scripts are tested on x86-64 with Python 3.11 (`make release-check`).
+# allow the tags v*. This workflow has not run. `make release-check` runs its scripts for x86-64 and Python 3.11.
 name: release
 on:
   workflow_dispatch:

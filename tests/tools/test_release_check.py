@@ -31,6 +31,8 @@ def tool(tmp_path, monkeypatch):
     SourceFileLoader(module.__name__, module.__file__).exec_module(module)
     module.ROOT, module.STATE = tmp_path, tmp_path / "state"
     git(tmp_path, "init", "--quiet")
+    (tmp_path / ".git/info").mkdir(exist_ok=True)
+    (tmp_path / ".git/info/exclude").write_text("/ran\n/state\n*.fails\n")
     (tmp_path / "sim").mkdir()
     (tmp_path / "sim/source.cpp").write_text("1")
     commit(tmp_path)
@@ -78,9 +80,24 @@ def test_a_pass_counts_for_another_commit_only_on_request(check, tmp_path):
         check("--since", second)
 
 
-def test_uncommitted_sources_neither_use_nor_record_a_pass(check, tmp_path):
+def write(path):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text("2")
+
+
+@pytest.mark.parametrize("name", ["data/results/figures.json", "tests/mutants/results.json", "docs/validation.md"])
+def test_saved_results_and_pages_keep_a_pass(check, tmp_path, name):
     assert check("first") == (0, "a")
-    (tmp_path / "sim/source.cpp").write_text("2")
+    write(tmp_path / name)
+    assert check("first") == (0, "")
+
+
+@pytest.mark.parametrize(
+    "name", ["sim/source.cpp", "CMakeLists.txt", "tools/wheel", "data/trials.json", "tests/mutants/1.patch", "new/file"]
+)
+def test_uncommitted_sources_neither_use_nor_record_a_pass(check, tmp_path, name):
+    assert check("first") == (0, "a")
+    write(tmp_path / name)
     assert check() == (0, "abc")
     assert check() == (0, "abc")
 

@@ -310,7 +310,10 @@ def main() -> int:
                         "partition took none in each step")
     parser.add_argument("--folder", type=Path, default=Path("/tmp/kraftsim-migration"), help="for data and logs")
     parser.add_argument("--out", type=Path, help="add the trials to this file; else they are printed")
+    parser.add_argument("--compare", type=Path, metavar="FILE", help="run tools/validation/migration_times on these trials")
     args = parser.parse_args()
+    if args.compare:
+        return subprocess.call([sys.executable, simulated.ROOT / "tools/validation/migration_times", args.compare])
     for program in ("java", "mvn"):
         if not shutil.which(program):
             parser.error(f"there is no {program} on this machine")

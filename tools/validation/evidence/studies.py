@@ -52,8 +52,9 @@ STUDIES: dict[str, list[str]] = {
     ],
     "engine_detection": ["engine_coverage", "engine_mutants", "replication_mutants --no-control", "historical_fixes"],
 }
-# The paths that determine a result. `mutants --save` rewrites the excluded file, which only holds its own results.
-SOURCES = ("core", "sim", "engines", "python", "scenarios", "tools/validation", ":!sim/cli/planted_bugs.cpp")
+# Any file can determine a result, except the pages and the files that the studies themselves write.
+OUTPUTS = ("*.md", "docs/figures", "data/results/*.json", "tests/mutants/results.json", "sim/cli/planted_bugs.cpp")
+CHANGED_SOURCES = ("status", "--porcelain", "--untracked-files=all", "--", ".", *(f":!{path}" for path in OUTPUTS))
 PROGRAM = "build/release/sim/cli/kraftsim"
 
 
@@ -100,7 +101,7 @@ def output_of(*command: str) -> str:
 
 def run(study: str) -> Result:
     """Builds the committed sources, and runs the study's commands on that build."""
-    if changes := output_of("git", "status", "--porcelain", "--", *SOURCES):
+    if changes := output_of("git", *CHANGED_SOURCES):
         raise StudyError(f"a result names its commit, so expected no uncommitted change, found\n{changes}")
     commit = output_of("git", "rev-parse", "--short=8", "HEAD")
     subprocess.run([ROOT / "tools/build", "ci", "kraftsim", "_core"], check=True)

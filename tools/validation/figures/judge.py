@@ -1,4 +1,4 @@
-"""Ours beside theirs: one Check per number, with the bound it is held to.
+"""Compares simulated values with reference values: one Check for each, with its tolerance.
 
 A full run uses as many seeds as the bounds were set for and holds the bounds as they stand. A run with fewer seeds
 (`Judge(reduced=True)`, what `make test` does) adds to every bound the sampling error of our smaller sample, at 99.9 %:
