@@ -96,7 +96,8 @@ Measurement of_metric(const Effect& effect, const Scenario& scenario, const Meas
   } else if (effect.limit && metric.client != nullptr) {
     samples = scenario::samples_for(effect.limit->expected, measures);
     for (measure::Sample& sample : samples) {  // a record that failed counts as one that waited for the whole run
-      if (metric.failed != nullptr) sample.value = std::min(sample.value, measures.end.time_since_epoch().count());
+      if (metric.failed == nullptr) continue;
+      sample.value = std::min<std::int64_t>(sample.value, measures.end.time_since_epoch().count());
     }
   } else {
     samples = metric.observed(measures);

@@ -35,7 +35,7 @@ std::set<std::int64_t> probe_values(const ValueRange& range, const Limit& limit)
   if (!is_time || !bounds_a_wait) values.insert(range.present * kProbeFactor);
   if (!is_time || !limit.is_too_low) values.insert(range.present / kProbeFactor);
   if (is_time && limit.expected.below) {
-    values.insert(std::min(range.present, *limit.expected.below / std::chrono::milliseconds(1) * 9 / 10));
+    values.insert(std::min<std::int64_t>(range.present, *limit.expected.below / std::chrono::milliseconds(1) * 9 / 10));
   }
   std::erase_if(values, [&](std::int64_t value) { return !range.admits(value); });
   return values;
