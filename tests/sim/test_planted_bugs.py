@@ -63,6 +63,11 @@ def run_compiler(libraries: Path, arguments: list[str]) -> None:
     subprocess.run(["g++", "-std=c++20", "-w", *arguments, f"-I{ROOT}", f"-I{libraries / 'generated'}"], check=True)
 
 
+@pytest.mark.parametrize("patch", [bug.values[1] for bug in BUGS], ids=lambda path: path.stem)
+def test_the_patch_applies(patch):
+    subprocess.run(["patch", "-p1", "--fuzz=0", "--batch", "--dry-run", "-i", str(patch)], cwd=ROOT, check=True)
+
+
 @pytest.mark.parametrize(("hunt", "patch"), BUGS)
 def test_the_property_finds(hunt, patch, tmp_path, libraries, compiled):
     head = re.match(r"# what: .+\n# source: .+\n(?:# expect: (\w+)\n)?--- a/(.+)\n", patch.read_text())
