@@ -16,7 +16,7 @@ jobs:
   linux:  # profile-guided, with link-time optimisation and mimalloc
     runs-on: ${{ matrix.os }}
     container: python:${{ matrix.python }}-bookworm
-    timeout-minutes: 90
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
