@@ -7,8 +7,8 @@ namespace {
 template <class Part> void add_or_remove(std::multiset<Part>& parts, Part part, bool add) {
   if (add) {
     parts.insert(part);
-  } else {
-    parts.extract(part);
+  } else if (const auto found = parts.find(part); found != parts.end()) {
+    parts.erase(found);
   }
 }
 
