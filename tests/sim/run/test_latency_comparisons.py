@@ -44,6 +44,19 @@ def test_a_healthy_cluster_has_no_overdue_propagation(mode, release, seed):
     assert run(scenario, "--seed", str(seed))["verdict"] == "held"
 
 
+@both_modes
+@seeds
+def test_a_limit_does_not_pass_while_an_operation_waits_for_a_recent_fault(mode, seed):
+    rng = random.Random(seed)
+    scenario = generate(rng, mode) | {"expect": [{"metric": "operation_latency", "max": {"below": "1s"}}]}
+    scenario["workload"][0]["create_topics"] |= {"every": "100ms", "keep": 10}
+    assert run(scenario)["verdict"] == "held"
+    nodes = ("coordinators", "brokers")[seed % 2]
+    scenario["faults"] = [{"at": f"{15000 - rng.randint(110, 150)}ms", "pause": {"node": nodes, "for": "1m"}}]
+    assert run(scenario | {"duration": "16s"})["verdict"] == "violated"
+    assert [limit["held"] for limit in run(scenario)["expect"]] == [None]
+
+
 @seeds
 def test_a_commit_that_skips_the_leaders_fsync_counts_as_replication(seed):
     rng = random.Random(seed)
