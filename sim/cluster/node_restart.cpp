@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/cluster/process_control.hpp"
+#include "sim/cluster/supervision_spec.hpp"
 
 namespace kraftsim::cluster {
 
