@@ -52,6 +52,14 @@ STUDIES: dict[str, list[str]] = {
     ],
     "engine_detection": ["engine_coverage", "engine_mutants", "replication_mutants --no-control", "historical_fixes"],
 }
+# The releases of the Kafka engine that are installed before a study runs.
+KAFKA_RELEASES: dict[str, list[str]] = {
+    "engine_failover": ["4.4.0"],
+    "replication": ["4.4.0"],
+    "engine_swarms": ["3.9.0", "3.9.2", "4.0.0", "4.0.1", "4.1.1", "4.4.0"],
+    "engine_detection": ["3.9.2", "4.0.0", "4.1.1", "4.4.0"],
+}
+assert KAFKA_RELEASES.keys() <= STUDIES.keys()
 # Any file can determine a result, except the pages and the files that the studies themselves write.
 OUTPUTS = ("*.md", "docs/figures", "data/results/*.json", "tests/mutants/results.json", "sim/cli/planted_bugs.cpp")
 CHANGED_SOURCES = ("status", "--porcelain", "--untracked-files=all", "--", ".", *(f":!{path}" for path in OUTPUTS))
@@ -106,6 +114,8 @@ def run(study: str) -> Result:
     commit = output_of("git", "rev-parse", "--short=8", "HEAD")
     subprocess.run([ROOT / "tools/build", "ci", "kraftsim", "_core"], check=True)
     version = output_of(PROGRAM, "version").split()[1]
+    for release in KAFKA_RELEASES.get(study, []):
+        subprocess.run([ROOT / PROGRAM, "engine", "install", release], check=True)
     checks: list[Check] = []
     for command in STUDIES[study]:
         with tempfile.NamedTemporaryFile("r") as output:
