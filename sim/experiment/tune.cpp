@@ -16,6 +16,7 @@
 
 #include "sim/cluster/keys/catalog.hpp"
 #include "sim/kraft/config_keys.hpp"
+#include "sim/measure/catalogue/unknown.hpp"
 #include "sim/scenario/engine_support.hpp"
 #include "sim/support/document.hpp"
 #include "sim/zookeeper/config.hpp"

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "sim/ops/config/addresses.hpp"
+#include "sim/ops/config/config_values.hpp"
 #include "sim/ops/quorum/checks.hpp"
 #include "sim/support/text.hpp"
 
