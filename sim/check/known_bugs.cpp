@@ -420,6 +420,7 @@ std::span<const KnownBug> known_bugs() {
        .summary = "A delayed heartbeat unfences a broker that has shut down, and makes it a leader.",
        .invariant = "NobodyFencedJoins",
        .releases = {{.first = "3.9.0"}},
+       .is_native = true,
        .ends_run = true},
       {.id = KnownBugId::kControllerMetricsDrift,
        .name = "controller_metrics_drift",

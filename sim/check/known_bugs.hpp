@@ -98,7 +98,7 @@ struct KnownBug {
   bool affects_safety = false;
   BugEvidence evidence = BugEvidence::kSimulationOnly;
   std::string_view scenario{};  // the built-in scenario that reproduces it; empty if only swarms do
-  /// It is in code that the Kafka engine does not run, and that the native engine models with the bug.
+  /// The native engine models the affected code with the bug.
   bool is_native = false;
   /// A run cannot be checked further after it, although no metadata are wrong.
   bool ends_run = false;

@@ -187,7 +187,7 @@ std::optional<KnownBugId> KnownBugDetector::match_busy_loop(const Step& step, co
 
 bool KnownBugDetector::is_written_with(KnownBugId bug, const Step& step) const {
   const auto writer = build_of_writer_.find(step.after->image->epoch);
-  return writer != build_of_writer_.end() && builds_[writer->second].has(bug);
+  return writer == build_of_writer_.end() ? known_bug(bug).is_native : builds_[writer->second].has(bug);
 }
 
 /// PartitionChangeBuilder.electAnyLeader elects the last known leader uncleanly, without checking that it is active.

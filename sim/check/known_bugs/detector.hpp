@@ -43,7 +43,7 @@ class KnownBugDetector {
   /// affected, adds the name of the bug to the violation.
   [[nodiscard]] bool tolerates(Violation& violation, const Step& step, const CommittedHistory& committed);
 
-  /// Whether a Kafka controller with this bug wrote the last record of the node's image. It may be another node's.
+  /// Whether a controller with this bug wrote the last record of the node's image. It may be another node's.
   [[nodiscard]] bool is_written_with(KnownBugId bug, const Step& step) const;
 
   /// To be called when the node's controller has handled this request.

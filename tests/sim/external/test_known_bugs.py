@@ -243,6 +243,30 @@ def test_the_native_engine_has_only_the_bug_of_the_protocol(bug: str) -> None:
     assert result.to_dict()["runs"][0]["commit_latency_ns"]["count"] > 0
 
 
+@pytest.mark.parametrize("engine", ["native", pytest.param("kafka", marks=pytest.mark.engine)])
+@pytest.mark.parametrize("nodes", [1, 3])
+def test_both_engines_name_a_late_heartbeat_that_unfences(request: Any, engine: str, nodes: int) -> None:
+    if engine == "kafka":
+        request.getfixturevalue("kafka_engine")("4.4.0")
+    scenario = {
+        "version": 1,
+        "description": "A broker stops while TCP waits to retransmit one of its heartbeats.",
+        "kafka": "4.4.0",
+        "duration": "20s",
+        "cluster": {
+            "controllers": {"count": nodes},
+            "brokers": {"count": nodes},
+            "topics": [{"partitions": nodes, "replication": 1}],
+        },
+        "faults": [
+            {"at": "3s", "cut": {"from": "broker:1", "to": "coordinators", "for": "7s"}},
+            {"at": "10s", "stop": {"node": "broker:1"}},
+        ],
+    }
+    result = first_run(lambda seed: simulate(scenario, seed, engine=engine), lambda each: not each.passed, 100)
+    assert result.detail.endswith("(known Kafka bug late_heartbeat_unfences)")
+
+
 @pytest.mark.engine
 def test_the_stale_voter_set_occurs_for_every_seed(kafka_engine: Any) -> None:
     kafka_engine("4.4.0")
