@@ -212,6 +212,15 @@ void DataPlane::learn(world::World& world, NodeId broker, world::ThreadNumber fr
   at(broker).inbox.push_back(std::move(news));
 }
 
+void DataPlane::expansion_rejected(world::World& world, NodeId leader, PartitionIndex partition, LeaderEpoch epoch,
+                                   NodeId replica) {
+  resume(world);
+  if (at(leader).has_stopped) return;
+  ReplicaManager::Effects fx;
+  at(leader).replicas.expansion_rejected(clock_of(world, leader), partition, epoch, replica, fx);
+  carry_out(world, leader, std::move(fx));
+}
+
 void DataPlane::set_min_insync(world::World& world, NodeId broker, const std::vector<std::int32_t>& values) {
   if (!exists()) return;
   const auto update = [&](News& news) {

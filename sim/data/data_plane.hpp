@@ -88,6 +88,9 @@ class DataPlane {
   using News = std::vector<std::pair<PartitionIndex, PartitionState>>;
   /// Thread `from` of the broker has applied metadata that say this.
   void learn(world::World& world, NodeId broker, world::ThreadNumber from, News news);
+  /// See ReplicaManager::expansion_rejected.
+  void expansion_rejected(world::World& world, NodeId leader, PartitionIndex partition, LeaderEpoch epoch,
+                          NodeId replica);
   /// The broker has read these dynamic values of min.insync.replicas, by partition.
   void set_min_insync(world::World& world, NodeId broker, const std::vector<std::int32_t>& values);
 

@@ -169,7 +169,8 @@ void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState&
   const bool new_epoch = before.version < 0 || state.now.epoch > before.now.epoch;
   // Whoever was asked for may be added at any time, whatever else changes meanwhile.
   std::erase_if(partition.joining, [&](NodeId replica) {
-    return new_epoch || contains(state.isr, replica) || !contains(state.active, replica);
+    const bool awaits_response = before.reports_ineligible && state.reports_ineligible;
+    return new_epoch || contains(state.isr, replica) || (!awaits_response && !contains(state.active, replica));
   });
   if (state.version > before.version && partition.joining.empty()) partition.asked_at = kLongAgo;
   if (contains(before.replicas, self_) && !contains(state.replicas, self_)) {  // a reassignment has removed it
@@ -232,6 +233,16 @@ void ReplicaManager::replace_idle_fetcher(const Partition& added, Effects& fx) {
 }
 
 // ---- a leader ----
+
+/// Partition.handleAlterPartitionError.
+void ReplicaManager::expansion_rejected(Time now, PartitionIndex index, LeaderEpoch epoch, NodeId replica,
+                                        Effects& fx) {
+  Partition& partition = at(index);
+  if (partition.state.now.epoch != epoch || std::erase(partition.joining, replica) == 0) return;
+  advance(now, partition);
+  serve_produces(now, fx);
+  serve_fetches(now, fx);
+}
 
 std::int64_t ReplicaManager::partitions_led() const {
   return std::ranges::count(partitions_, self_, [](const Partition& partition) { return partition.state.now.leader; });

@@ -42,6 +42,7 @@ struct PartitionState {
   std::int64_t version = -1;  // rises with every change (the partition epoch)
   std::int32_t min_insync = 0;  // min.insync.replicas of its topic or of all brokers; 0: nobody has set it there
   std::vector<std::pair<NodeId, kraft::BrokerEpoch>> registrations{};  // of the active replicas, in KRaft mode
+  bool reports_ineligible = false;  // the controller's rejections reach ReplicaManager::expansion_rejected
 };
 
 /// Why a leader removes this follower from the ISR.
@@ -98,6 +99,8 @@ class ReplicaManager {
 
   /// The broker has applied metadata that say this.
   void learn(Time now, PartitionIndex partition, const PartitionState& state, Effects& fx);
+  /// INELIGIBLE_REPLICA: the controller has not added the replica that the broker proposed in this leader epoch.
+  void expansion_rejected(Time now, PartitionIndex partition, LeaderEpoch epoch, NodeId replica, Effects& fx);
   void receive(Time now, const Caller& from, const Message& message, Effects& fx);
   void answer_metadata(const Caller& from, const Message& request, std::vector<NodeId> live_brokers, Effects& fx) const;
   /// The response to its fetch has arrived, so the request cannot time out while the records wait to be appended.

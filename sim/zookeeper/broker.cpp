@@ -319,6 +319,7 @@ void Broker::receive(Time now, NodeId from, const Message& message, Effects& fx)
           [&](const AlterPartitionReply& p) {
             if (!is_asking() || p.number != asked_.number) return;
             if (!p.accepted) fx.observe(self_, reasons::rejected("AlterPartition", kraft::Error::kNotController, from));
+            fx.ineligible = p.ineligible;
             isrs_answered(now, p.accepted, fx);
           },
           [&](const ControlledShutdownReply& p) {

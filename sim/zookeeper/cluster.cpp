@@ -475,6 +475,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
     report_propagation();
   }
   if (!fx.learned.empty()) learn_partitions(node, fx.learned);
+  if (!fx.ineligible.empty()) reject_expansions(node, fx.ineligible);
   if (!elections_released_ && !fx.committed.empty() && std::ranges::all_of(brokers_, [&](const auto& broker) {
         return truth_.is_registered(broker.first) || !is_member(broker.first);
       })) {
@@ -533,10 +534,20 @@ void ZookeeperCluster::learn_partitions(NodeId broker, const std::vector<Partiti
                                .active = partition.active,
                                .now = {partition.state.leader, kraft::LeaderEpoch(partition.state.leader_epoch)},
                                .version = partition.version,
-                               .min_insync = own_min_insync(truth_.tree(), partition.key.topic)};
+                               .min_insync = own_min_insync(truth_.tree(), partition.key.topic),
+                               .reports_ineligible = !brokers_.at(broker).obeys_kraft()};
     news.emplace_back(*index, std::move(state));
   }
   data_->learn(*world_, broker, on(kHandlerThread), std::move(news));
+  settle_data();
+}
+
+void ZookeeperCluster::reject_expansions(NodeId leader, const std::vector<IneligibleReplica>& replicas) {
+  for (const auto& [key, epoch, replica] : replicas) {
+    const auto index = data_->find({key.topic.value() - 1, key.partition});
+    ENSURE(index.has_value(), "only a partition with records has a leader epoch in the request");
+    data_->expansion_rejected(*world_, leader, *index, kraft::LeaderEpoch(epoch), replica);
+  }
   settle_data();
 }
 

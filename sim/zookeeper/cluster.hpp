@@ -174,6 +174,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void act(NodeId node, std::vector<Act>& acts);
   void record_decisions(NodeId server, const Effects& fx);
   void learn_partitions(NodeId broker, const std::vector<PartitionInUse>& partitions);
+  void reject_expansions(NodeId leader, const std::vector<IneligibleReplica>& replicas);
   void report_expiries(NodeId leader, const std::vector<SessionId>& sessions);
   void settle_data();
   void advance_recovery();

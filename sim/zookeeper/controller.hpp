@@ -224,6 +224,7 @@ class Controller {
     NodeId leader;
     AlterPartition request{};
     Partitions partitions{};
+    std::vector<IneligibleReplica> ineligible{};
     Stage stage = Stage::kBegin;
   };
   struct StopFollowers {

@@ -293,7 +293,13 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
       const auto topic = topics_.find(key.topic);
       if (topic == topics_.end() || is_fenced(key)) continue;
       const Partition& partition = at(key);
-      if (partition.state.leader != job.leader || !may_lead(member) || contains(partition.state.isr, member)) continue;
+      if (partition.state.leader != job.leader || contains(partition.state.isr, member)) continue;
+      if (!may_lead(member)) {
+        if (job.request.leader_epochs.contains(key)) {
+          job.ineligible.push_back({.key = key, .leader_epoch = partition.state.leader_epoch, .replica = member});
+        }
+        continue;
+      }
       if (!contains(partition.replicas, member)) continue;  // a reassignment has removed it
       if (!wanted_.contains(key)) wanted_[key] = partition.state;
       wanted_[key].isr.push_back(member);
@@ -320,7 +326,8 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
     }
     resume_reassignments();
   }
-  step.out.reply(job.leader, AlterPartitionReply{.number = job.request.number, .accepted = true});
+  step.out.reply(job.leader,
+                 AlterPartitionReply{.number = job.request.number, .accepted = true, .ineligible = job.ineligible});
   return Wait::kNothing;
 }
 

@@ -71,6 +71,7 @@ struct Effects {
   std::vector<std::pair<NodeId, cluster::Fact>> facts;
   std::vector<PartitionInUse> learned;  // by a broker, from the controller
   Zxid applied{};                       // by a broker: UpdateMetadata::covers
+  std::vector<IneligibleReplica> ineligible;  // of a broker's AlterPartition request
 
   /// Resets all members, but keeps their capacity.
   void clear() {
@@ -83,6 +84,7 @@ struct Effects {
     facts.clear();
     learned.clear();
     applied = {};
+    ineligible.clear();
   }
 
   void request(NodeId to, MessageRef message) { acts.push_back(SendRequest{to, std::move(message)}); }

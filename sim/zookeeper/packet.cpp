@@ -13,6 +13,11 @@ template <>
 struct kraftsim::engine::Essence<kraftsim::zookeeper::AlterPartition> {
   static auto of(const zookeeper::AlterPartition& request) { return std::tie(request.joined, request.left); }
 };
+// The ineligible replicas follow from the request and the live brokers.
+template <>
+struct kraftsim::engine::Essence<kraftsim::zookeeper::AlterPartitionReply> {
+  static auto of(const zookeeper::AlterPartitionReply& reply) { return std::tie(reply.number, reply.accepted); }
+};
 // `is_complete` is only measured.
 template <>
 struct kraftsim::engine::Essence<kraftsim::zookeeper::UpdateMetadata> {
@@ -214,6 +219,7 @@ std::int64_t bytes(const Packet& packet) {
           },
           [&](const CaughtUp& p) { return kSmall + 24 * count(p.partitions); },
           [&](const AlterPartition& p) { return kSmall + kPartition * (count(p.joined) + count(p.left)); },
+          [](const AlterPartitionReply&) { return kSmall; },
           [&](const AdminRequest& p) { return kSmall + 24 * count(p.assignments); },
           [kSmall]<FixedSize P>(const P&) { return kSmall; },
       },

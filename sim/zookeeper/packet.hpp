@@ -209,9 +209,16 @@ struct AlterPartition {
   std::map<PartitionKey, std::int32_t> leader_epochs{};  // in which the leader decided; only of partitions with records
   std::int64_t number = 0;
 };
+/// A replica of a partition with records that the controller has not added to the ISR (INELIGIBLE_REPLICA).
+struct IneligibleReplica {
+  PartitionKey key{};
+  std::int32_t leader_epoch = 0;  // of the request
+  NodeId replica{};
+};
 struct AlterPartitionReply {
   std::int64_t number = 0;
   bool accepted = false;  // else: not the controller
+  std::vector<IneligibleReplica> ineligible{};
 };
 struct ControlledShutdown {
   Zxid broker_epoch{};
