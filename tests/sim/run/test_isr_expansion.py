@@ -15,7 +15,7 @@ def test_writes_resume_when_the_controller_rejects_the_proposed_replica(seed):
     others = ["broker:4", "broker:5", "broker:6"]
     scenario["faults"] = [
         {"at": "0s", "stop": {"node": ["broker:2", "broker:3"]}},
-        {"at": "7s", "stop": {"node": "broker:1", "restart_after": "2s"}},  # so that it is not the controller
+        {"at": "1s", "pause": {"node": "broker:1", "for": "10s"}},  # so that it is not the controller
         {"at": "14s", "block_port": {"node": others, "from": "broker:1", "for": f"{reachable_at - 14}s"}},
         {"at": "15s", "start": {"node": "broker:2"}},
         {"at": "20s", "crash": {"node": "broker:2"}},
