@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include "sim/measure/catalogue/lower_bounds.hpp"
-
 namespace kraftsim::measure {
 namespace {
 
@@ -12,7 +10,10 @@ namespace {
 /// One may still be waiting if the run ended without a controller that is known to commit, or with a failed broker that
 /// still has its session. An unanswered operation has a row only once it has waited for kNoticed.
 bool may_lack_a_row(const Metric& metric, const Measures& measures) {
-  if (metric.per == "operation") return measures.operations.unanswered == 0 && so_far::changes(measures, 0);
+  if (metric.per == "operation") {
+    return measures.operations.unanswered == 0 &&
+           (measures.unfinished.recent_fault || measures.is_open(Missed::What::kController));
+  }
   if (metric.per != "propagation" && metric.per != "batch") return false;
   if (measures.is_open(Missed::What::kController) || hidden_by(measures, Subject::kController)) return true;
   return metric.per == "propagation" && measures.unfinished.silent_broker;
