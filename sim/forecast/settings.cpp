@@ -51,7 +51,7 @@ void validate(const Settings& settings) {
 
 Limit parse_limit(const std::string& text) {
   const std::size_t equals = text.find('=');
-  const auto* const row = std::ranges::find(kQuantities, text.substr(0, equals), &QuantityRow::name);
+  const auto row = std::ranges::find(kQuantities, text.substr(0, equals), &QuantityRow::name);
   if (equals == std::string::npos || row == kQuantities.end()) {
     throw OptionError("limit",
                       fmt::format("expected METRIC=VALUE with one of {}, got '{}'",
