@@ -429,7 +429,7 @@ std::span<const KnownBug> known_bugs() {
        .releases = {{.first = "4.1.0"}}},
       {.id = KnownBugId::kFollowerMissesHighWatermark,
        .name = "follower_misses_high_watermark",
-       .summary = "After a truncation, a follower of an idle partition does not learn the high watermark.",
+       .summary = "After a truncation or a new leader epoch, an idle follower does not learn the high watermark.",
        .invariant = "IsrRecovers",
        .releases = {{.first = "4.1.0"}},
        .evidence = BugEvidence::kOrdinaryProcesses,

@@ -8,9 +8,11 @@ import kafka.server.BlockingSend;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.server.network.BrokerEndPoint;
@@ -19,8 +21,10 @@ import org.kraftsim.engine.Effects;
 
 /** The fetchers of one leader share a connection, and each has at most one request in flight. */
 final class LeaderConnections {
-  /** Receives each Fetch response, or null if a request has failed. */
   interface Observer {
+    void onFetching(FetchRequestData request);
+
+    /** {@code response} is null if the request has failed. */
     void onFetched(int leader, FetchResponseData response);
   }
 
@@ -84,6 +88,7 @@ final class LeaderConnections {
     public ClientResponse sendRequest(AbstractRequest.Builder<? extends AbstractRequest> builder) {
       AbstractRequest request = builder.build();
       RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "fetcher", nextCorrelationId++);
+      if (request instanceof FetchRequest fetch) observer.onFetching(fetch.data());
       if (!isClosed) exchange(header.correlationId(), request.serializeWithHeader(header));
       isConnected = arrived != null && !isClosed;
       if (!isConnected) {

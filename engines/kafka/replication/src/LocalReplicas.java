@@ -15,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.ConfigurationsImage;
@@ -25,7 +26,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.kraftsim.engine.HostException;
 import org.kraftsim.engine.Invariant;
 
-final class LocalReplicas {
+final class LocalReplicas implements LeaderConnections.Observer {
   private final BrokerParts parts;
   private final TopicDisk disk;
   private final List<TopicPartition> inUse;
@@ -75,8 +76,18 @@ final class LocalReplicas {
     checkGauge("UnderMinIsrPartitionCount", ObservedReplica::isUnderMinIsr);
   }
 
-  /** {@code response} is null if the request has failed. */
-  void onFetched(int leader, FetchResponseData response) {
+  @Override
+  public void onFetching(FetchRequestData request) {
+    for (var topic : request.topics()) {
+      for (var asked : topic.partitions()) {
+        ObservedReplica replica = get(parts.partition(topic.topic(), topic.topicId(), asked.partition()));
+        if (replica != null) replica.onFetching(asked.currentLeaderEpoch());
+      }
+    }
+  }
+
+  @Override
+  public void onFetched(int leader, FetchResponseData response) {
     if (response == null) {
       replicas.values()
           .stream()

@@ -38,6 +38,7 @@ final class ObservedReplica {
   private int committedTruncations;
   private long leaderStart;
   private long leaderHighWatermark;
+  private int fetchEpoch = -1; // the leader epoch in the fetch session
   private long ignoredHighWatermark = -1;
   private long reportedIgnored = -1;
   private int formerMinIsr; // before this step, which applies the partitions of a delta before its settings
@@ -164,10 +165,16 @@ final class ObservedReplica {
     return leaderHighWatermark < leaderStart;
   }
 
+  void onFetching(int leaderEpoch) {
+    fetchEpoch = leaderEpoch;
+  }
+
+  /** AbstractFetcherThread.processFetchRequest ignores the offsets after a divergence or a change of the epoch. */
   void onFetched(FetchResponseData.PartitionData result) {
     leaderStart = result.logStartOffset();
     leaderHighWatermark = result.highWatermark();
-    ignoredHighWatermark = FetchResponse.isDivergingEpoch(result) ? leaderHighWatermark : -1;
+    boolean isIgnored = FetchResponse.isDivergingEpoch(result) || fetchEpoch != partition.getLeaderEpoch();
+    ignoredHighWatermark = isIgnored ? leaderHighWatermark : -1;
     onFetched(Errors.forCode(result.errorCode()));
   }
 

@@ -76,7 +76,7 @@ public final class ReplicatingBroker implements Replication {
     parts = new BrokerParts(context, in.settings(), disk.logDirectory(), in.i16());
     List<TopicPartition> inUse = in.list(() -> new TopicPartition(in.string(), in.i32()));
     replicas = new LocalReplicas(parts, disk, inUse);
-    leaders = new LeaderConnections(parts.effects, parts.config, replicas::onFetched);
+    leaders = new LeaderConnections(parts.effects, parts.config, replicas);
     Reflection.set(parts.replicas, "replicaFetcherManager", new FetcherManager(parts) {
       @Override
       public ReplicaFetcherThread createFetcherThread(int number, BrokerEndPoint leader) {
