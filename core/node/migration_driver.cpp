@@ -308,8 +308,10 @@ void MigrationDriver::wait_for_quorum(const Step& step) {
       return;
     }
     case metadata::MigrationPhase::kUnderWay:
-      // It has begun, but ZooKeeper does not know: it is another cluster's, or somebody has removed /migration.
-      return enter(step, there_.offset > Offset(0) ? MigrationState::kBecomeController : MigrationState::kInactive);
+      if (there_.offset > Offset(0)) return enter(step, MigrationState::kBecomeController);
+      // The controller that copied the metadata failed before it wrote /migration, or the znode was deleted or reset.
+      enter(step, MigrationState::kInactive);
+      return be_stuck(step, {.why = MigrationStuck::Why::kCopyNotRecorded});
     case metadata::MigrationPhase::kNone:  // ActivationRecordsGenerator.recordsForNonEmptyLog
       step.effects.fault = "Should not have ZK migrations enabled on a cluster that was created in KRaft mode";
       return;

@@ -112,6 +112,7 @@ struct MigrationStuck {
     kWritten,          // it wrote to ZooKeeper without knowing it
     kTopicExisted,     // the same, since `topic` was there, which a broker had begun to create for a client
     kIncompleteTopic,  // of `topic` ZooKeeper has only a part; every other controller gets stuck there, too
+    kCopyNotRecorded,  // the log has a complete copy, but /migration has no offset; every controller stays INACTIVE
   };
   Why why{};
   std::string topic{};

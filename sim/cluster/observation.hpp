@@ -200,6 +200,7 @@ struct MigrationStuck {
   std::string why;      // "it takes its own last write for another controller's"
   std::vector<std::string> topics{};       // that others get stuck at, too, while ZooKeeper has a part of them
   std::optional<std::int64_t> left_out{};  // partitions that the change is about; none: it can do nothing more
+  bool needs_rollback = false;             // no other controller can continue the migration either
 };
 /// KRaft's controllers have ended the move, and write nothing to ZooKeeper any more.
 struct MigrationEnded {

@@ -86,6 +86,9 @@ cluster::MigrationStuck stuck(const node::MigrationStuck& how, bool has_lost_ans
                   "it mistakes its last write for another controller's, because a ZooKeeper-mode broker had already "
                   "started to create topic " +
                   how.topic};
+    case Why::kCopyNotRecorded:
+      return {.why = "the metadata log contains a complete copy that /migration does not record",
+              .needs_rollback = true};
     case Why::kIncompleteTopic: break;
   }
   return {.why = has_a_part_of(how.topic), .topics = {how.topic}};
@@ -410,7 +413,9 @@ void MigrationCluster::note(NodeId controller, const node::MigrationNotice& noti
               if (commands()) observe(controller, stuck(n));
             },
             [&](const node::MigrationStuck& n) {
-              if (commands() || n.why == node::MigrationStuck::Why::kNotRead) {
+              using Why = node::MigrationStuck::Why;
+              const bool precedes_claim = n.why == Why::kNotRead || n.why == Why::kCopyNotRecorded;
+              if (commands() || precedes_claim) {
                 const bool overwritten = is_overwritten(zookeeper_.truth().tree(), controller);
                 observe(controller, stuck(n, drivers_.at(controller).has_lost_answers(), overwritten));
               }

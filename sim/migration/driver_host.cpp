@@ -58,7 +58,7 @@ void DriverHost::step(Time now, node::MigrationInput&& input, Output& out, Names
   for (const node::TellBrokers& what : effects.tell) tell(what, out, names);
   channels_.flush(now, self_, out.fx);
   if (!effects.fault.empty()) {
-    out.fx.observe(self_, cluster::Reason{.kind = cluster::Reason::Kind::kExit});
+    out.fx.observe(self_, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .error = effects.fault});
     out.fault = effects.fault;
   }
   if (effects.ask.empty()) return;

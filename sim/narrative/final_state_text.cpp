@@ -144,6 +144,9 @@ class Writer {
       return fmt::format("a majority of the {}; {} unavailable", plural(voters, "voter", "voters"),
                          they(missing, "is", "are"));
     }
+    for (const Entry& entry : measures_.events) {
+      if (entry.kind == Kind::kMoveStuck && entry.open) return "a controller that can continue the migration";
+    }
     return measures_.coordination == cluster::Coordination::kZookeeper
                ? "a broker with a ZooKeeper session to take the role"
                : "an election, which needs a majority of voters that can reach each other";

@@ -119,8 +119,12 @@ void add_driver_states(Narrative& narrative) {
       text = fmt::format("{} cannot write to ZooKeeper {}: {}", narrative.name(stuck.node), how_long, what.why);
     }
     const std::vector<std::string>& topics = what.topics;
-    if (!stuck.to && topics.empty()) text += "; " + line(cluster::Advice(cluster::Remedy::kRestartActiveController));
-    if (!stuck.to && !topics.empty()) {
+    if (!stuck.to && what.needs_rollback) {
+      text += "; every controller stays INACTIVE, so the migration must be rolled back; " +
+              line(cluster::Advice(cluster::KafkaDocs::kMigration));
+    } else if (!stuck.to && topics.empty()) {
+      text += "; " + line(cluster::Advice(cluster::Remedy::kRestartActiveController));
+    } else if (!stuck.to) {
       const cluster::Advice rewrite(cluster::Remedy::kRewriteIncompleteTopic, {"zookeeper-shell.sh SERVER", "TOPIC"});
       text += fmt::format("; incomplete in ZooKeeper: {}; {}", fmt::join(topics, ", "), line(rewrite));
     }

@@ -267,6 +267,9 @@ class StepPlanner : PlanContext {
              "The active controller remains in BECOME_CONTROLLER after logging \"Unable to claim leadership\". The "
              "response was lost while it claimed /controller, and no controller can commit changes. Apply the previous "
              "fix.",
+             "The active controller logs \"KRaft controller indicates an active migration, but the ZK state does "
+             "not\". Its predecessor failed after it completed the copy and before it recorded that in /migration. "
+             "Every controller stays INACTIVE, and a restart does not help. Roll back this phase.",
              "A controller remains in SYNC_KRAFT_TO_ZK and logs SyncKRaftMetadataEvent errors. A topic in ZooKeeper is "
              "incomplete, because a controller change interrupted its creation or came before its new partitions were "
              "written. " +

@@ -387,6 +387,22 @@ TEST_CASE("who does not hear that it has taken /controller waits for a newer lea
   CHECK(bench.driver.state() == MigrationState::kDualWrite);
 }
 
+TEST_CASE("every new leader reports a copy that /migration does not record") {
+  Bench bench;
+  bench.lead();
+  bench.poll();
+  REQUIRE(bench.driver.state() == MigrationState::kDualWrite);
+  get<metadata::MigrationZnode>(bench.zookeeper.tree.at({.kind = Kind::kMigration}).data).offset = Offset(-1);
+  for (const int epoch : {2, 3}) {
+    bench.stuck.clear();
+    bench.epoch = Epoch(epoch);
+    bench.write({records::NoOpRecord{}});
+    bench.poll();
+    CHECK(bench.driver.state() == MigrationState::kInactive);
+    CHECK(bench.stuck == std::vector{MigrationStuck::Why::kCopyNotRecorded});
+  }
+}
+
 TEST_CASE("a topic of which ZooKeeper has only a part stops every controller, until that is deleted there") {
   Bench bench;
   bench.lead();

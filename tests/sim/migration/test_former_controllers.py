@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 from pathlib import Path
 
 import pytest
@@ -74,3 +75,17 @@ def test_the_operator_repeats_a_deletion_that_an_expired_session_lost(server):
     isolate = {"at": "5s", "partition": {"isolate": f"zookeeper:{server}", "for": "27s"}}
     result = run(scenario | {"duration": "100s", "faults": [isolate]})
     assert any("rollback is complete" in entry["text"] for entry in result["story"])
+
+
+@pytest.mark.parametrize("seed", ["1", "2", "3"])
+def test_a_failover_before_the_copy_is_recorded_needs_a_rollback(seed):
+    scenario = json.loads((ROOT / "scenarios/operation_migration_dual_write.json").read_text()) | {"duration": "60s"}
+    trace = on_scenario("run", scenario, "--seed", seed, "--trace", "-")
+    record = re.search(r"^([\d.]+)s .* message (\d)->\d+ request \S+ set /migration v\d+ .* offset=[1-9]", trace, re.M)
+    before_arrival = int(float(record[1]) * 1e6) - 1
+    isolation = {"at": f"{before_arrival}us", "partition": {"isolate": f"controller:{record[2]}", "for": "30s"}}
+    report = " ".join(on_scenario("run", scenario | {"faults": [isolation]}, "--seed", seed).split())
+    assert "a complete copy that /migration does not record; every controller stays INACTIVE" in report
+    assert "restart-active-controller" not in report
+    assert f"controller {record[2]} exits: Aborting the ZK migration" in report
+    assert "no controller is active waits for a controller that can continue the migration" in report
