@@ -72,6 +72,7 @@ struct BrokerServed {
 };
 struct BrokerFenceChanged {
   bool fenced = false;
+  bool awaits_metadata = false;  // a ZooKeeper-mode broker that the KRaft controller has not sent a request yet
 };
 /// One committed record batch and when it passed each stage.
 struct BatchCommitted {
@@ -147,6 +148,7 @@ struct MetadataLost {
   std::int64_t records = 0;  // metadata records, or ZooKeeper transactions
   std::int64_t topics = 0;
   std::int64_t partitions = 0;
+  std::int64_t partition_states = 0;  // in a rollback: remaining partitions whose latest leader or ISR is lost
 };
 /// These controllers vote now (KIP-853).
 struct VotersChanged {

@@ -311,6 +311,10 @@ class KraftCluster final : public cluster::ControlPlane {
   void step_controller(Host& host, HostedController& controller, kraft::node::Input&& input);
   void step_loader(Host& host, const kraft::node::RaftNews& news);
   [[nodiscard]] std::vector<kraft::metadata::TopicPartition> lacking(const Host& host) const;
+  /// A ZooKeeper-mode broker neither leads nor fetches until a request of the controller tells it to.
+  [[nodiscard]] bool awaits_metadata(NodeId broker) const;
+  /// Lets the leader add the unfenced replicas to the ISRs of these partitions, except those that await metadata.
+  void expand_isrs(Host& leader, world::ThreadNumber from, std::vector<kraft::metadata::TopicPartition> partitions);
   [[nodiscard]] static std::int64_t begins_to_lead(kraft::NodeId broker, const kraft::node::RaftNews& news);
   void settle_raft(Host& host);
   [[gnu::noinline]] void close_timed_out(Host& host, NodeId peer, world::Channel channel);

@@ -306,7 +306,7 @@ void KraftCluster::note_leaderships(bool directory_failed) {
   const bool is_known = partition_events_.committed_image() == &image && leaderships_.has_seen(image);
   if (is_known && fence_changes_.empty() && !directory_failed) return;
   for (const FenceChanges::Change& change : fence_changes_.take_committed(image, active_epoch_)) {
-    emit(change.broker, cluster::BrokerFenceChanged{change.fenced});
+    emit(change.broker, cluster::BrokerFenceChanged{change.fenced, awaits_metadata(change.broker)});
     propagation_.set_fenced(change.broker, change.fenced, world_->now());
     report_propagation();
   }

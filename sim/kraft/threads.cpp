@@ -429,7 +429,37 @@ void KraftCluster::told_by(NodeId broker, bool kraft) {
   Host& host = *find(broker);
   if (host.broker() == nullptr || std::exchange(host.process.obeys_kraft, kraft) == kraft || !kraft) return;
   touch(broker);
-  if (auto found = lacking(host); !found.empty()) tell_main(host, kLoaderThread, node::Returned{std::move(found)});
+  // The broker now leads and fetches, so its own ISRs and those of its leaders can grow.
+  for (Host& leader : hosts_) {
+    if (leader.broker() == nullptr || is_gone(leader) || awaits_metadata(leader.id)) continue;
+    if (auto found = lacking(leader); !found.empty()) expand_isrs(touch(leader.id), kLoaderThread, std::move(found));
+  }
+}
+
+bool KraftCluster::awaits_metadata(NodeId broker) const {
+  const std::size_t index = index_of(broker);
+  return index != SIZE_MAX && hosts_[index].beside_zookeeper && !hosts_[index].process.obeys_kraft;
+}
+
+void KraftCluster::expand_isrs(Host& leader, world::ThreadNumber from,
+                               std::vector<kraft::metadata::TopicPartition> partitions) {
+  if (is_gone(leader)) return;
+  const kraft::metadata::Image& image = *leader.image();
+  node::IsrsWanted restricted;
+  std::erase_if(partitions, [&](const kraft::metadata::TopicPartition& id) {
+    const kraft::metadata::Partition* const partition = image.partition(id);
+    const auto must_wait = [&](NodeId replica) {
+      return awaits_metadata(replica) && !kraft::metadata::contains(partition->isr, replica) &&
+             image.can_serve(*partition, replica);
+    };
+    if (partition == nullptr || std::ranges::none_of(partition->replicas, must_wait)) return false;
+    std::vector<NodeId> members;
+    std::ranges::remove_copy_if(partition->replicas, std::back_inserter(members), must_wait);
+    restricted.partitions.emplace_back(id, std::move(members));
+    return true;
+  });
+  if (!partitions.empty()) tell_main(leader, from, node::Returned{std::move(partitions)});
+  if (!restricted.partitions.empty()) tell_main(leader, from, std::move(restricted));
 }
 
 void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
@@ -439,7 +469,7 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
     return batch->has<kraft::records::ZkMigrationStateRecord>();
   };
   // Beside ZooKeeper it asks the controller for ISRs that it was told by last.
-  if (host.beside_zookeeper && !host.process.obeys_kraft) {
+  if (awaits_metadata(host.id)) {
     effects_.returned.clear();
   } else if (host.beside_zookeeper && std::ranges::any_of(news.committed, migrates)) {
     std::ranges::move(lacking(host), std::back_inserter(effects_.returned));
@@ -501,7 +531,7 @@ void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
   // Last, since Raft may have news for this very thread.
   std::vector<raft::Input> to_raft = std::exchange(effects_.to_raft, {});
   if (auto returned = std::exchange(effects_.returned, {}); !returned.empty()) {
-    tell_main(host, thread, node::Returned{std::move(returned)});
+    expand_isrs(host, thread, std::move(returned));
   }
   if (auto placed = std::exchange(effects_.placed, {}); !placed.empty()) {
     tell_main(host, thread, node::Placed{std::move(placed)});

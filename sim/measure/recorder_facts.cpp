@@ -59,7 +59,7 @@ template <> void Recorder::on(const Observation& observation, const cluster::Bro
   failovers_.excused(broker, changed.fenced && !could);
   availability_->fence_changed(broker, changed.fenced, at);
   if (!changed.fenced) {
-    not_ready_.erase(broker);
+    if (!changed.awaits_metadata) not_ready_.erase(broker);
     not_added_.erase(broker);
     return look_at_broker(broker, at);
   }

@@ -71,7 +71,7 @@ void MigrationCluster::look_who_commands() {
 void MigrationCluster::report_rollback() {
   const cluster::MetadataLost lost = only_in_kraft();
   const NodeId leader = zookeeper_.leader().value_or(ensemble_of(*spec_).front());
-  if (lost.topics > 0 || lost.partitions > 0) observe(leader, lost);
+  if (lost.topics > 0 || lost.partitions > 0 || lost.partition_states > 0) observe(leader, lost);
   observe(leader, zookeeper_.truth().counts());
   observe(leader, zookeeper_.leaderships());
   if (spec_->recovery) observe(leader, cluster::PartitionsChanged{zookeeper_.partitions()});

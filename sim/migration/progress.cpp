@@ -12,6 +12,14 @@ namespace kraftsim::migration {
 namespace metadata = kraft::metadata;
 namespace node = kraft::node;
 
+namespace {
+
+bool is_current(const zookeeper::PartitionState& state, const metadata::Partition& partition) {
+  return state.leader_epoch == partition.leader_epoch.value() && std::ranges::is_permutation(state.isr, partition.isr);
+}
+
+}  // namespace
+
 bool MigrationCluster::serves(NodeId broker) const {
   if (world_.process(broker) != world::ProcessState::kUp) return false;
   const bool registered = zookeeper_.broker(broker).is_registered();
@@ -62,6 +70,13 @@ cluster::MetadataLost MigrationCluster::only_in_kraft() const {
     const std::int64_t kept =
         znode == nullptr ? 0 : std::ssize(zookeeper::as<zookeeper::AssignmentData>(znode->data).partitions);
     lost.partitions += std::max<std::int64_t>(0, std::ssize(topic.partitions) - kept);
+    for (const auto& [index, partition] : topic.partitions) {
+      if (index.value() >= kept) continue;
+      const zookeeper::Znode* const state = tree.find(zookeeper::state_path({*number, index.value()}));
+      if (state == nullptr || !is_current(zookeeper::as<zookeeper::PartitionState>(state->data), partition)) {
+        ++lost.partition_states;
+      }
+    }
   }
   return lost;
 }

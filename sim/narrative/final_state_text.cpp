@@ -93,6 +93,9 @@ class Writer {
   [[nodiscard]] Obstacle obstacle(NodeId node) const {
     return waits_.obstacles.contains(node) ? waits_.obstacles.at(node) : Obstacle::kDown;
   }
+  [[nodiscard]] cluster::Registration registration(NodeId broker) const {
+    return std::ranges::find(state_.nodes, broker, &FinalNode::node)->registration;
+  }
   [[nodiscard]] bool is_down(NodeId node) const {
     return obstacle(node) == Obstacle::kDown || obstacle(node) == Obstacle::kNoPower;
   }
@@ -180,6 +183,10 @@ class Writer {
         case Obstacle::kStarting: return {"starting or stopping", "{} to register or exit"};
         case Obstacle::kFenced:
           if (has_zookeeper) return {"unknown to the controller", "{} to register and to receive the metadata"};
+          if (measures_.coordination == cluster::Coordination::kMigration &&
+              registration(node) == cluster::Registration::kUnfenced) {
+            return {"registered, but without metadata", "the controller to send it to {}"};
+          }
           return {"fenced", "the controller to accept the heartbeats of {}"};
         default: return {"without a quorum leader", "{} to reach one"};
       }
@@ -189,7 +196,7 @@ class Writer {
   [[nodiscard]] Words session(const Nodes& nodes) const {
     if (nodes.empty()) return {"a broker has failed, but still has its session", "the session timeout"};
     return by_node(nodes, [&](NodeId node) -> Words {
-      if (std::ranges::find(state_.nodes, node, &FinalNode::node)->registration == cluster::Registration::kFenced) {
+      if (registration(node) == cluster::Registration::kFenced) {
         return {"running, but fenced", "the heartbeats of {} to reach the controller"};
       }
       const bool has_kraft = measures_.coordination == cluster::Coordination::kKraft;

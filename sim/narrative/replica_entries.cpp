@@ -116,7 +116,10 @@ std::vector<Reason> registration_reasons(const Facts& facts, const std::vector<N
 std::string lost_metadata_text(const Episode& loss) {
   const auto& what = loss.as<cluster::MetadataLost>();
   std::string records = plural(what.records, "committed metadata record", "committed metadata records");
-  if (what.topics == 0 && what.partitions == 0) return records;
+  if (what.topics == 0 && what.partitions == 0) {
+    if (what.partition_states == 0) return records;
+    return records + ", including the leader or ISR of " + plural(what.partition_states, "partition", "partitions");
+  }
   if (what.topics == 0) return records + ", including " + plural(what.partitions, "partition", "partitions");
   const std::string topics = topics_text(what.topics, what.partitions);
   return what.topics >= loss.total ? "the metadata of all topics (" + topics + ")" : "the metadata of " + topics;

@@ -47,8 +47,9 @@ void NaiveOutages::take(const cluster::Observation& observation) {
   if (const auto* const led = get_if<cluster::PartitionsLed>(&fact)) led_[observation.node] = led->partitions;
   if (const auto* const offline = get_if<cluster::LeaderlessPartitions>(&fact)) leaderless_ = offline->leaderless;
   if (const auto* const fence = get_if<cluster::BrokerFenceChanged>(&fact); fence != nullptr && !fence->fenced) {
-    restarting_.erase(observation.node);
+    if (!fence->awaits_metadata) restarting_.erase(observation.node);
   }
+  if (holds_alternative<cluster::MetadataApplied>(fact)) restarting_.erase(observation.node);
   if (const auto* const stalls = get_if<cluster::PartitionStands>(&fact)) {
     stalled_since_.try_emplace({stalls->client, stalls->partition}, stalls->since);
   }
