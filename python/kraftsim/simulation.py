@@ -193,7 +193,7 @@ class Simulation:
         first. Ctrl-C stops the simulation, which can then be continued. Raises ValueError for an invalid duration, and
         ScenarioError for an invalid condition.
         """
-        for prefix, number in (("", end), ("..., most=", most)):
+        for prefix, number in (("", plain(end)), ("..., most=", plain(most))):
             if isinstance(number, numbers.Real) and 1 < number < 1000 and number % 1 == 0:
                 warnings.warn(f'run_until({prefix}{number}) means {number} ns; write "{number}s" for seconds',
                               stacklevel=2)

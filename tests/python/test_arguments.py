@@ -123,6 +123,13 @@ def test_a_timedelta_is_a_duration_in_scenarios_and_faults(duration) -> None:
         simulation.run_until(-duration)
 
 
+@pytest.mark.filterwarnings("error")
+def test_a_short_numpy_timedelta_is_not_mistaken_for_a_bare_number() -> None:
+    simulation = kraftsim.Simulation(SMALL)
+    assert simulation.run_until(numpy.timedelta64(5, "ms")) and simulation.time_ns == 5_000_000
+    assert not simulation.run_until(lambda _: False, most=numpy.timedelta64(5, "ms"))
+
+
 def test_a_grid_accepts_whole_floats_from_numpy() -> None:
     assert list(kraftsim.sweep(SMALL, "1", grid={COUNT: numpy.linspace(3, 5, 2)}).runs["count"]) == [3, 5]
 
