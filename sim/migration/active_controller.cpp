@@ -60,8 +60,14 @@ void MigrationCluster::look_who_commands() {
     if (now && kraft_commands_) observe(*now, kraft_.leaderships());
   }
   if (!writes_to_both()) return;
-  last_image_ = latest_image();
-  const std::int64_t lag = last_image_->last_offset() - drivers_.at(*active_).driver()->written();
+  const kraft::Ref<metadata::Image> before = std::exchange(last_image_, latest_image());
+  const kraft::Offset written = drivers_.at(*active_).driver()->written();
+  if (before != nullptr &&
+      (before->settings != last_image_->settings || before->topics_by_name != last_image_->topics_by_name)) {
+    unwritten_change_ = last_image_->last_offset();
+  }
+  if (unwritten_change_ && *unwritten_change_ <= written) unwritten_change_.reset();
+  const std::int64_t lag = last_image_->last_offset() - written;
   if (lag == behind_) return;
   behind_ = lag;
   observe(*active_, cluster::ZookeeperBehind{lag});
@@ -71,11 +77,13 @@ void MigrationCluster::look_who_commands() {
 void MigrationCluster::report_rollback() {
   const cluster::MetadataLost lost = only_in_kraft();
   const NodeId leader = zookeeper_.leader().value_or(ensemble_of(*spec_).front());
-  if (lost.topics > 0 || lost.partitions > 0 || lost.partition_states > 0) observe(leader, lost);
+  // The lag alone is no loss, because it may consist of NoOpRecords.
+  if (lost.topics > 0 || lost.partitions > 0 || lost.partition_states > 0 || unwritten_change_) observe(leader, lost);
   observe(leader, zookeeper_.truth().counts());
   observe(leader, zookeeper_.leaderships());
   if (spec_->recovery) observe(leader, cluster::PartitionsChanged{zookeeper_.partitions()});
   last_image_ = {};
+  unwritten_change_.reset();
   rolled_back_behind_ = rolled_back_behind_ || lost.records > 0;
 }
 

@@ -65,6 +65,7 @@ struct Parts {
   std::int64_t epochs_before_ = 0;    // are added to those of who is in command
   std::int64_t behind_ = 0;            // ZooKeeper, in records
   kraft::Ref<kraft::metadata::Image> last_image_;  // of KRaft's controllers, while both were written to
+  std::optional<kraft::Offset> unwritten_change_;  // the last change of settings or topic names, until ZooKeeper has it
   bool rolled_back_behind_ = false;  // ZooKeeper took over although it had missed records
   int quorums_ = 1;
   std::map<std::uint64_t, std::pair<cluster::Operation, Time>> asked_;  // by clients, not answered yet; and when

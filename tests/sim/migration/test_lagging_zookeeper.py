@@ -76,6 +76,20 @@ def test_a_rollback_reports_the_partition_changes_that_zookeeper_missed():
     assert "no metadata lost" not in report
 
 
+@pytest.mark.parametrize("case", range(6))
+def test_a_rollback_during_a_stall_loses_metadata_only_if_clients_changed_some(case):
+    rng = random.Random(case)
+    stall = {"node": ENSEMBLE, "for": "8s"}
+    scenario = with_rollback(duration="90s")
+    scenario["migration"] |= {"last_step": "migrating_brokers", "roll_back": "10s"}
+    scenario["faults"] = [{"when": {"migration": "DUAL_WRITE"}, "at": f"{rng.randint(4, 7)}s", "stall_disk": stall}]
+    changes = [{"administration": {"every": f"{rng.randint(100, 400)}ms"}}]
+    for workload in ([], changes):
+        result = run(scenario | {"workload": workload}, "--seed", str(case + 1))
+        assert any("/controller and /migration are deleted" in entry["text"] for entry in result["story"])
+        assert bool(events(result, "metadata_lost")) == bool(workload)
+
+
 @pytest.mark.parametrize("seed", range(1, 9))
 def test_a_rollback_without_faults_loses_nothing(seed):
     result = run(with_rollback(duration="60s"), "--seed", str(seed))
