@@ -232,12 +232,17 @@ class Writer {
 
   [[nodiscard]] Words replicas(const Pending& item) const {
     if (item.nodes.empty()) return {"replicas are being recovered", "their logs to be loaded or copied"};
+    const bool has_lost_metadata = std::ranges::count(measures_.events, Kind::kMetadataLost, &Entry::kind) > 0;
     const Words result = by_node(item.nodes, [&](NodeId node) -> Words {
       if (is_down(node)) return {"outside", "a reassignment of the replicas of {}, which the cluster no longer has"};
       if (waits_.failed_directories.contains(node)) {
         return {"outside", "an operator to replace the failed log directory of {}; the other directories are intact"};
       }
-
+      if (has_lost_metadata && measures_.coordination == cluster::Coordination::kMigration) {
+        return {"outside",
+                "{} to catch up or, if the lost metadata included its return to the ISR, for a restart of "
+                "the partition leaders"};
+      }
       return {"outside", "{} to fetch from the leaders and catch up"};
     });
     return {result.text + " the ISR of " + partitions_text(item), result.waits_for};

@@ -207,10 +207,20 @@ class Finder {
     return serves(node) && (times_out || (reason.kind == cluster::Reason::Kind::kUnreachable && reason.peer));
   }
 
+  /// A migrating broker keeps trying to reach the KRaft controllers. Its replicas do not depend on them while a
+  /// ZooKeeper-mode broker is the active controller.
+  [[nodiscard]] bool affects_replicas(const cluster::Reason& reason) const {
+    const auto active = std::ranges::find(state_.nodes, true, &measure::FinalNode::is_active_controller);
+    if (active == state_.nodes.end() || !cluster::is_broker(active->node) || !reason.peer) return true;
+    const bool is_migration = measures_.coordination == cluster::Coordination::kMigration;
+    return !is_migration || !cluster::is_coordinator(*reason.peer) || cluster::is_of_ensemble(*reason.peer);
+  }
+
   void add_requests() {
     Pending own{.kind = Kind::kRequest};
     for (const measure::ReasonLog::Occurrence& each : evidence_.recurring) {
       const auto concerns_node = [&](const Pending& item) {
+        if (item.kind == Kind::kReplicas && !affects_replicas(*each.reason)) return false;
         const bool is_of_nodes = item.kind == Kind::kNotServing || item.kind == Kind::kSession ||
                                  item.kind == Kind::kReplicas || item.kind == Kind::kCommit;
         return is_of_nodes && has(item.nodes, each.node);

@@ -90,6 +90,20 @@ def test_a_rollback_during_a_stall_loses_metadata_only_if_clients_changed_some(c
         assert bool(events(result, "metadata_lost")) == bool(workload)
 
 
+def test_an_isr_expansion_that_a_rollback_lost_needs_a_restart_of_the_leader():
+    power_loss = {"at": "30s", "crash": {"node": "zookeeper:1", "restart_after": "27s", "machine": True}}
+
+    def final_state(seed, *faults):
+        scenario = with_rollback(duration="100s", faults=[power_loss, *faults])
+        return seed, " ".join(on_scenario("run", scenario, "--seed", str(seed)).split()).partition("Final state:")[2]
+
+    seed, text = first_run(final_state, lambda found: "broker 2 is outside the ISR" in found[1], 30)
+    assert "a restart of the partition leaders" in text
+    assert "cannot connect to controller" not in text
+    restart = {"at": "70s", "crash": {"node": "broker:1", "restart_after": "2s"}}
+    assert final_state(seed, restart)[1].startswith(" healthy")
+
+
 @pytest.mark.parametrize("seed", range(1, 9))
 def test_a_rollback_without_faults_loses_nothing(seed):
     result = run(with_rollback(duration="60s"), "--seed", str(seed))
