@@ -1,25 +1,23 @@
 // Any bytes are either unpacked, with the path of each member below that of the archive, or refused with FileError.
-#include <unistd.h>
-
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <string>
 
 #include "sim/incident/logs/log_files.hpp"
 #include "sim/ops/log_file.hpp"
+#include "tests/fuzz/temporary_file.hpp"
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's entry point
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace incident = kraftsim::incident;
   constexpr int kMostChunks = 200;  // a few bytes can unpack to gigabytes
-  const auto path = std::filesystem::temp_directory_path() / ("kraftsim-fuzz-" + std::to_string(getpid()));
-  std::ofstream(path, std::ios::binary) << std::string(data, data + size);
+  const kraftsim::fuzz::TemporaryFile archive(data, size, "");
+  const std::string path = archive.path();
   int pulled = 0;
   const incident::Unpacking unpacking{.read =
                                           [&](const incident::InputFile& file, const incident::Chunks& chunks) {
-                                            if (!file.path.string().starts_with(path.string())) std::abort();
+                                            if (!file.path.string().starts_with(path)) std::abort();
                                             std::string copy;  // lets AddressSanitizer check each chunk
                                             do {
                                               copy = chunks();
@@ -34,6 +32,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     static_cast<void>(incident::unpack({.path = path, .is_named = size % 2 == 0, .bytes = size}, unpacking));
   } catch (const kraftsim::tools::FileError&) {  // NOLINT(bugprone-empty-catch): a refusal is a valid outcome
   }
-  std::filesystem::remove(path);
   return 0;
 }
