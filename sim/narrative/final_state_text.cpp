@@ -241,7 +241,7 @@ class Writer {
       if (has_lost_metadata && measures_.coordination == cluster::Coordination::kMigration) {
         return {"outside",
                 "{} to catch up or, if the lost metadata included its return to the ISR, for a restart of "
-                "the partition leaders"};
+                "the partition leaders, during which a partition without another in-sync replica is offline"};
       }
       return {"outside", "{} to fetch from the leaders and catch up"};
     });

@@ -99,6 +99,7 @@ def test_an_isr_expansion_that_a_rollback_lost_needs_a_restart_of_the_leader():
 
     seed, text = first_run(final_state, lambda found: "broker 2 is outside the ISR" in found[1], 30)
     assert "a restart of the partition leaders" in text
+    assert "without another in-sync replica is offline" in text
     assert "cannot connect to controller" not in text
     restart = {"at": "70s", "crash": {"node": "broker:1", "restart_after": "2s"}}
     assert final_state(seed, restart)[1].startswith(" healthy")
