@@ -122,12 +122,37 @@ bool epochs_rise(const Changed& p) {
   return certain <= changed && changed <= possible && led <= certain;
 }
 
+/// Whether a record changed the partition and a later one, of type `Record`, concerns the broker.
+template <class Record>
+bool is_followed_by(const Changed& p, NodeId broker) {
+  bool is_assigned = false;
+  const auto assigns = [&](const auto* record) {
+    return record != nullptr && record->topic_id == p.id.topic_id && record->partition_id == p.id.partition_id;
+  };
+  for (const auto& records : p.written) {
+    for (const MetadataRecord& record : records) {
+      is_assigned =
+          is_assigned || assigns(get_if<PartitionRecord>(&record)) || assigns(get_if<PartitionChangeRecord>(&record));
+      const auto* const later = get_if<Record>(&record);
+      if (is_assigned && later != nullptr && later->broker_id == broker) return true;
+    }
+  }
+  return false;
+}
+
+/// Without ELR, the last member of the ISR of an offline partition can become inactive without a partition change.
+bool became_inactive_later(const Changed& p, NodeId broker) {
+  return p.after.isr.size() == 1 && p.after.leader == kNoLeader &&
+         (is_followed_by<BrokerRegistrationChangeRecord>(p, broker) ||
+          is_followed_by<RegisterBrokerRecord>(p, broker) || is_followed_by<UnregisterBrokerRecord>(p, broker));
+}
+
 /// A migration copies the ISR that it finds. Its brokers have registered by then, and may not be unfenced yet
 /// (KRaftMigrationDriver.areZkBrokersReadyForMigration).
 bool nobody_fenced_joins(const Changed& p) {
   if (!p.in_one_step()) return true;
   return all_gained(p.after.isr, p.before.isr, [&](NodeId id) {
-    return p.is_active(id) || (p.is_new() && p.image.brokers.find(id)->is_migrating);
+    return p.is_active(id) || became_inactive_later(p, id) || (p.is_new() && p.image.brokers.find(id)->is_migrating);
   });
 }
 
@@ -167,24 +192,6 @@ bool replicas_go_last(const Changed& p) {
   const bool lowers_replication_factor = p.after.replicas.size() + added.size() < p.before.replicas.size();
   // An unclean election in the same change replaces the ISR.
   return (ignores_remaining || !lowers_replication_factor) && (subset(added, p.after.isr) || p.after.is_recovering);
-}
-
-/// Whether a record changed the partition and a later one, of type `Record`, concerns the broker.
-template <class Record>
-bool is_followed_by(const Changed& p, NodeId broker) {
-  bool is_assigned = false;
-  const auto assigns = [&](const auto* record) {
-    return record != nullptr && record->topic_id == p.id.topic_id && record->partition_id == p.id.partition_id;
-  };
-  for (const auto& records : p.written) {
-    for (const MetadataRecord& record : records) {
-      is_assigned =
-          is_assigned || assigns(get_if<PartitionRecord>(&record)) || assigns(get_if<PartitionChangeRecord>(&record));
-      const auto* const later = get_if<Record>(&record);
-      if (is_assigned && later != nullptr && later->broker_id == broker) return true;
-    }
-  }
-  return false;
 }
 
 bool replicas_are_brokers(const Changed& p) {
@@ -333,7 +340,7 @@ constexpr PartitionPromise kOfPartitions[] = {
 
 /// True if it is not about such a record.
 template <class Record, bool (*kHolds)(const Record&, const Image& before, const Image& after)>
-bool of(const MetadataRecord& record, const Image& before, const Image& after) {
+bool of(const MetadataRecord& record, const Image& before, const Written& /*written*/, const Image& after) {
   const auto* one = get_if<Record>(&record);
   return one == nullptr || kHolds(*one, before, after);
 }
@@ -409,14 +416,44 @@ bool permits_something(const ClientQuotaRecord& record, const Image& /*before*/,
   return record.remove || record.value > 0;
 }
 
-bool has_no_work_left(const UnregisterBrokerRecord& record, const Image& /*before*/, const Image& after) {
-  if (after.brokers.contains(record.broker_id)) return true;  // it is back
-  return std::ranges::none_of(after.replicas_on(record.broker_id), [&](const TopicPartition& id) {
+/// Whether ELR was enabled when the controller wrote `record`, which is an element of `written`.
+bool is_elr_enabled_at(const MetadataRecord& record, const Image& before, const Written& written) {
+  const auto feature = keys::kEligibleLeaderReplicasVersion.name;
+  bool is_enabled = before.features.contains(feature);
+  for (const auto& records : written) {
+    for (const MetadataRecord& earlier : records) {
+      if (&earlier == &record) return is_enabled;
+      const auto* const level = get_if<FeatureLevelRecord>(&earlier);
+      if (level != nullptr && level->name == feature) is_enabled = level->feature_level > 0;
+    }
+  }
+  return is_enabled;
+}
+
+/// Whether the broker registers after `record`, which is an element of `written`.
+bool registers_again(const MetadataRecord& record, NodeId broker, const Written& written) {
+  bool is_later = false;
+  for (const auto& records : written) {
+    for (const MetadataRecord& other : records) {
+      const auto* const registration = get_if<RegisterBrokerRecord>(&other);
+      if (is_later && registration != nullptr && registration->broker_id == broker) return true;
+      is_later = is_later || &other == &record;
+    }
+  }
+  return false;
+}
+
+bool has_no_work_left(const MetadataRecord& record, const Image& before, const Written& written, const Image& after) {
+  const auto* const unregistration = get_if<UnregisterBrokerRecord>(&record);
+  if (unregistration == nullptr) return true;
+  const NodeId broker = unregistration->broker_id;
+  if (registers_again(record, broker, written)) return true;
+  const bool has_elr = is_elr_enabled_at(record, before, written);
+  return std::ranges::none_of(after.replicas_on(broker), [&](const TopicPartition& id) {
     const Partition& partition = *after.partition(id);
     // Without ELR an ISR never becomes empty (PartitionChangeBuilder.build).
-    const bool is_kept = partition.isr.size() == 1 && partition.leader == kraft::records::kNoLeader &&
-                         !after.features.contains(keys::kEligibleLeaderReplicasVersion.name);
-    return contains(partition.isr, record.broker_id) && !is_kept;
+    const bool is_kept = partition.isr.size() == 1 && partition.leader == kraft::records::kNoLeader && !has_elr;
+    return contains(partition.isr, broker) && !is_kept;
   });
 }
 
@@ -432,7 +469,7 @@ bool leads_nothing(const BrokerRegistrationChangeRecord& record, const Image& be
 
 struct RecordPromise {
   Card card;
-  bool (*holds)(const MetadataRecord& record, const Image& before, const Image& after);
+  bool (*holds)(const MetadataRecord& record, const Image& before, const Written& written, const Image& after);
 };
 constexpr RecordPromise kOfRecords[] = {
     {{"NobodyWaitsInVain", "A leaderless partition gets a leader when a broker that may lead it returns.",
@@ -459,7 +496,7 @@ constexpr RecordPromise kOfRecords[] = {
     {{"UnregisteredBrokerIsFree",
       "An unregistered broker is not in any ISR, except as the last member of an offline partition without ELR.",
       "ReplicationControlManager.handleBrokerUnregistered", kDelta, assumes::kConsensus},
-     of<UnregisterBrokerRecord, has_no_work_left>},
+     has_no_work_left},
     {{"FailedDirectoryLeadsNothing",
       "When a log directory fails, its broker stops leading the partitions in that directory.",
       "KIP-858; ReplicationControlManager.handleDirectoriesOffline", kDelta, assumes::kConsensus},
@@ -505,7 +542,7 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
     for (const MetadataRecord& record : records) {
       const auto id = partition_of(record);
       if (!id) {
-        const Card* const violated = first_violated<kOfRecords>(record, before, after);
+        const Card* const violated = first_violated<kOfRecords>(record, before, written, after);
         if (violated == nullptr) continue;
         const auto* const setting = get_if<ConfigRecord>(&record);
         if (!knows_configs && setting != nullptr && !can_be_read(*setting, before, after)) continue;

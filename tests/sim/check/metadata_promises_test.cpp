@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,6 +26,7 @@ using namespace kraft::metadata;
 using namespace kraft::records;
 
 constexpr int kBrokers = 5;
+constexpr std::size_t kMostCommittedTogether = 8;
 
 /// A controller without Raft: what it decides is committed at once.
 class Life {
@@ -34,6 +36,7 @@ class Life {
     if (log_dirs) log_dirs_ = {{NodeId(101), {{8, 1}, {8, 2}, {8, 3}}}, {NodeId(102), {{8, 4}, {8, 5}, {8, 6}}},
                                {NodeId(103), {{8, 7}}}};
     for (int n = 1; n <= kBrokers; ++n) register_broker(NodeId(100 + n));
+    write_elr_level();
   }
 
   void live(int steps) {
@@ -50,12 +53,28 @@ class Life {
     if (records.empty() || broken_) return;
     const Ref<Image> before = image_;
     image_ = metadata::apply(before, records, Epoch(1));
-    broken_ = judge_metadata(*before, {records}, *image_);
+    recent_.push_front({before, records});
+    if (recent_.size() > kMostCommittedTogether) recent_.pop_back();
+    // The high watermark can pass several decisions at once, so each suffix of them must be valid as a whole.
+    Written written;
+    for (const Decided& decided : recent_) {
+      written.emplace(written.begin(), decided.records);
+      if (!broken_) broken_ = judge_metadata(*decided.before, written, *image_);
+    }
+  }
+  void toggle_elr() {
+    rules_.eligible_leader_replicas = !rules_.eligible_leader_replicas;
+    write_elr_level();
+  }
+  void write_elr_level() {
+    write({FeatureLevelRecord{.name = "eligible.leader.replicas.version",
+                              .feature_level = static_cast<std::int16_t>(rules_.eligible_leader_replicas)}});
   }
 
   void step() {
     const NodeId broker(101 + static_cast<std::int32_t>(rng_.below(kBrokers)));
     if (!log_dirs_[broker].empty() && rng_.chance(1, 3)) return rng_.chance(1, 8) ? fail(broker) : assign(broker);
+    if (rng_.chance(1, 20)) return toggle_elr();
     switch (rng_.below(13)) {
       case 0: return beat(broker, /*stops=*/true);
       case 1: return register_broker(broker);
@@ -161,6 +180,11 @@ class Life {
     write(decide(*image_, testing::alteration(*image_, id, wanted), rules_).records);
   }
 
+  struct Decided {
+    Ref<Image> before;
+    MetadataRecords records;
+  };
+  std::deque<Decided> recent_;  // the latest first
   Rng rng_;
   Time now_{};
   ElectionRules rules_{.min_isr = 2};
@@ -174,7 +198,7 @@ class Life {
 
 TEST_CASE("property: whatever a controller decides keeps every promise") {
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
-    Life life(seed, /*log_dirs=*/seed > 200);
+    Life life(seed, /*log_dirs=*/seed % 2 == 0);
     life.live(300);
     CAPTURE(seed);
     REQUIRE_MESSAGE(!life.broken(), life.broken()->invariant, ": ", life.broken()->detail);
@@ -218,6 +242,56 @@ TEST_CASE("NobodyWaitsInVain counts where a replica lay when its broker came bac
   const MetadataRecords fails{BrokerRegistrationChangeRecord{
       .broker_id = NodeId(101), .broker_epoch = BrokerEpoch(1), .log_dirs = {works}}};
   CHECK_FALSE(judge_metadata(*returned, {fails}, *metadata::apply(returned, fails, Epoch(1))));
+}
+
+TEST_CASE("UnregisteredBrokerIsFree uses the ELR setting at the unregistration, not the one committed with it") {
+  const TopicId topic{0, 7};
+  const NodeId broker(101);
+  const MetadataRecords offline{
+      RegisterBrokerRecord{.broker_id = broker, .broker_epoch = BrokerEpoch(1), .fenced = true},
+      TopicRecord{"t", topic},
+      PartitionRecord{.partition_id = PartitionId(0),
+                      .topic_id = topic,
+                      .replicas = {broker},
+                      .isr = {broker},
+                      .leader = kNoLeader}};
+  const Ref<Image> before = metadata::apply(share<Image>(), offline, Epoch(1));
+  const auto judged = [&](const MetadataRecords& records) {
+    return judge_metadata(*before, {records}, *metadata::apply(before, records, Epoch(1)));
+  };
+  const UnregisterBrokerRecord unregisters{.broker_id = broker, .broker_epoch = BrokerEpoch(1)};
+  const FeatureLevelRecord enables{.name = "eligible.leader.replicas.version", .feature_level = 1};
+  const FeatureLevelRecord disables{.name = enables.name, .feature_level = 0};
+  CHECK_FALSE(judged({unregisters, enables}));
+  CHECK_FALSE(judged({enables, disables, unregisters, enables}));
+  const auto violation = judged({enables, unregisters, disables});
+  REQUIRE(violation);
+  CHECK(violation->invariant == "UnregisteredBrokerIsFree");
+}
+
+TEST_CASE("NobodyFencedJoins accepts the last member of an ISR that is fenced after it joined") {
+  const TopicId topic{0, 7};
+  const NodeId removed(101), added(102);
+  const MetadataRecords created{
+      RegisterBrokerRecord{.broker_id = removed, .broker_epoch = BrokerEpoch(1), .fenced = false},
+      RegisterBrokerRecord{.broker_id = added, .broker_epoch = BrokerEpoch(2), .fenced = false},
+      TopicRecord{"t", topic},
+      PartitionRecord{.partition_id = PartitionId(0),
+                      .topic_id = topic,
+                      .replicas = {removed, added},
+                      .isr = {removed},
+                      .leader = removed}};
+  const Ref<Image> before = metadata::apply(share<Image>(), created, Epoch(1));
+  const auto judged = [&](const MetadataRecords& records) {
+    return judge_metadata(*before, {records}, *metadata::apply(before, records, Epoch(1)));
+  };
+  const PartitionChangeRecord joins{
+      .partition_id = PartitionId(0), .topic_id = topic, .isr = Array<NodeId>{added}, .leader = kNoLeader};
+  const BrokerRegistrationChangeRecord fences{.broker_id = added, .broker_epoch = BrokerEpoch(2), .fenced = kFence};
+  CHECK_FALSE(judged({joins, fences}));
+  const auto violation = judged({fences, joins});
+  REQUIRE(violation);
+  CHECK(violation->invariant == "NobodyFencedJoins");
 }
 
 TEST_CASE("a registration may drop the log directory of a leader, which stays until its partition changes") {
