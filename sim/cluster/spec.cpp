@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/cluster/generated_brokers.hpp"
+
 namespace kraftsim::cluster {
 
 std::string line(Coordination coordination) {
@@ -84,8 +86,10 @@ std::vector<VoterAddress> parse_voters(std::string_view text) {
 
 namespace {
 
+bool is_named_as_client(NodeId node) { return is_client(node) && !is_generated_broker(node); }
+
 std::string_view kind_name(NodeId node, Coordination coordination) {
-  if (is_broker(node)) return "broker";
+  if (is_broker(node) || is_generated_broker(node)) return "broker";
   return is_zookeeper_server(node, coordination) ? "ZooKeeper server" : "controller";
 }
 
@@ -100,6 +104,7 @@ std::string listed(const std::vector<std::string>& parts) {
 }  // namespace
 
 std::int32_t shown_id(NodeId node, Naming naming) {
+  if (is_generated_broker(node)) return node.value();
   const bool ensemble = naming.coordination == Coordination::kMigration && is_of_ensemble(node);
   const bool is_server = ensemble || naming.coordination == Coordination::kZookeeper;
   const auto& ids = is_broker(node) ? naming.ids.brokers : is_server ? naming.ids.servers : naming.ids.controllers;
@@ -108,14 +113,14 @@ std::int32_t shown_id(NodeId node, Naming naming) {
 }
 
 std::string name(NodeId node, Naming naming) {
-  if (is_client(node)) return "the clients";
+  if (is_named_as_client(node)) return "the clients";
   return std::string(kind_name(node, naming.coordination)) + " " + std::to_string(shown_id(node, naming));
 }
 
 std::string names(std::vector<NodeId> nodes, Naming naming) {
   const Coordination coordination = naming.coordination;
   const auto id = [&](NodeId node) { return std::int64_t{shown_id(node, naming)}; };
-  if (std::erase_if(nodes, is_client) > 0) nodes.push_back(kClientNode);
+  if (std::erase_if(nodes, is_named_as_client) > 0) nodes.push_back(kClientNode);
   std::ranges::sort(nodes);
   std::vector<std::string> kinds;
   for (auto from = nodes.begin(); from != nodes.end();) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/metadata/config_control.hpp"
+#include "sim/cluster/generated_brokers.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/differential/requests.hpp"
 
@@ -13,7 +14,8 @@ namespace kraft::differential {
 namespace cluster_requests {
 namespace {
 
-constexpr GeneratedBrokers kWithoutProcess{.first = NodeId(20'001), .count = 3};
+constexpr GeneratedBrokers kWithoutProcess{.first = kraftsim::cluster::kFirstGeneratedBroker,
+                                           .count = kraftsim::cluster::kGeneratedBrokers};
 
 // Each overload adjusts its request, and returns false if another one must be generated.
 
