@@ -9,7 +9,7 @@ import pytest
 from evidence import checks, studies, tables
 from evidence.checks import Check, KnownMiss, at_least, at_most, conclude
 
-SAVED = {name: result for name in studies.STUDIES if (result := studies.load(name))}
+SAVED = {name: studies.load(name) for name in studies.STUDIES}
 MISS = Check("case", "metric", "12", reference="10", criterion="10%", passed=False, error=20)
 
 
@@ -43,6 +43,12 @@ def test_checks_are_saved_and_loaded_unchanged(tmp_path, monkeypatch):
     result = studies.Result("1.0.0", "0123abcd", "2027-01-01", ["tool --option"], found)
     studies.save("study", result)
     assert studies.load("study") == result and found == [MISS]
+
+
+def test_a_study_without_a_saved_result_is_an_error(tmp_path, monkeypatch):
+    monkeypatch.setattr(studies, "RESULTS", tmp_path)
+    with pytest.raises(studies.StudyError, match="evidence run swarms"):
+        studies.load("swarms")
 
 
 def test_a_selection_cannot_hide_a_miss():

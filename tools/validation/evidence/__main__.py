@@ -34,7 +34,12 @@ def run(names: list[str]) -> int:
 
 
 def write_tables(only_check: bool) -> int:
-    outdated = {page: text for page in tables.PAGES if (text := tables.renewed(page.read_text())) != page.read_text()}
+    try:
+        renewed = {page: tables.renewed(page.read_text()) for page in tables.PAGES}
+    except studies.StudyError as error:
+        print(f"evidence: {error}", file=sys.stderr)
+        return 2
+    outdated = {page: text for page, text in renewed.items() if text != page.read_text()}
     for page, text in outdated.items():
         if only_check:
             print(f"{page}: its tables differ from the saved results; run `make documents`")

@@ -88,9 +88,9 @@ def path_of(study: str) -> Path:
     return RESULTS / f"{study}.json"
 
 
-def load(study: str) -> Result | None:
+def load(study: str) -> Result:
     if not path_of(study).exists():
-        return None
+        raise StudyError(f"{path_of(study)}: no result is saved; run `tools/validation/evidence run {study}`")
     saved = json.loads(path_of(study).read_text())
     return Result(**saved | {"checks": [Check(**check) for check in saved["checks"]]})
 

@@ -90,9 +90,7 @@ def reasons(table: Table, checks: Sequence[Check]) -> str:
 
 def study_table(table: Table) -> str:
     result = studies.load(table.study)
-    commands = ", ".join(f"`{command}`" for command in (result.commands if result else studies.STUDIES[table.study]))
-    if result is None:
-        return f"No result is saved for {commands}.\n"
+    commands = ", ".join(f"`{command}`" for command in result.commands)
     checks = [check for check in result.checks if fnmatch.fnmatch(check.case, table.cases)]
     caption = f"From {commands}, on version {result.version} ({result.commit})."
     if table.rows:
