@@ -85,6 +85,15 @@ class PartitionFinder {
 
 // ---- of a partition ----
 
+std::optional<TopicPartition> partition_of(const MetadataRecord& record) {
+  if (const auto* made = get_if<PartitionRecord>(&record))
+    return TopicPartition{made->topic_id, made->partition_id};
+  if (const auto* change = get_if<PartitionChangeRecord>(&record)) {
+    return TopicPartition{change->topic_id, change->partition_id};
+  }
+  return std::nullopt;
+}
+
 struct Changed {
   const TopicPartition& id;
   const Partition& before;  // without replicas if it was made just now
@@ -95,6 +104,7 @@ struct Changed {
   PartitionChangeCounts& changes;
   BrokerMemo& active_brokers;
   Awaited awaited;
+  const Image& image_before;
 
   [[nodiscard]] bool is_active(NodeId broker) const {
     return active_brokers.passes(broker, [&] { return image.is_active(broker); });
@@ -122,19 +132,25 @@ bool epochs_rise(const Changed& p) {
   return certain <= changed && changed <= possible && led <= certain;
 }
 
-/// Whether a record changed the partition and a later one, of type `Record`, concerns the broker.
-template <class Record>
-bool is_followed_by(const Changed& p, NodeId broker) {
-  bool is_assigned = false;
-  const auto assigns = [&](const auto* record) {
-    return record != nullptr && record->topic_id == p.id.topic_id && record->partition_id == p.id.partition_id;
-  };
+/// Whether the broker was active at the first record that concerns the partition.
+bool was_active_at_change(const Changed& p, NodeId broker) {
+  const auto* const known = p.image_before.brokers.find(broker);
+  bool is_fenced = known == nullptr || known->fenced;
+  bool is_stopping = known != nullptr && known->in_controlled_shutdown;
   for (const auto& records : p.written) {
     for (const MetadataRecord& record : records) {
-      is_assigned =
-          is_assigned || assigns(get_if<PartitionRecord>(&record)) || assigns(get_if<PartitionChangeRecord>(&record));
-      const auto* const later = get_if<Record>(&record);
-      if (is_assigned && later != nullptr && later->broker_id == broker) return true;
+      if (partition_of(record) == p.id) return !is_fenced && !is_stopping;
+      if (const auto* added = get_if<RegisterBrokerRecord>(&record); added != nullptr && added->broker_id == broker) {
+        is_fenced = added->fenced;
+        is_stopping = added->in_controlled_shutdown;
+      }
+      if (const auto* gone = get_if<UnregisterBrokerRecord>(&record); gone != nullptr && gone->broker_id == broker) {
+        is_fenced = true;
+      }
+      const auto* const change = get_if<BrokerRegistrationChangeRecord>(&record);
+      if (change == nullptr || change->broker_id != broker) continue;
+      is_fenced = change->fenced == kFence || (is_fenced && change->fenced != kUnfence);
+      is_stopping = is_stopping || change->in_controlled_shutdown == kEnterControlledShutdown;
     }
   }
   return false;
@@ -142,9 +158,7 @@ bool is_followed_by(const Changed& p, NodeId broker) {
 
 /// Without ELR, the last member of the ISR of an offline partition can become inactive without a partition change.
 bool became_inactive_later(const Changed& p, NodeId broker) {
-  return p.after.isr.size() == 1 && p.after.leader == kNoLeader &&
-         (is_followed_by<BrokerRegistrationChangeRecord>(p, broker) ||
-          is_followed_by<RegisterBrokerRecord>(p, broker) || is_followed_by<UnregisterBrokerRecord>(p, broker));
+  return p.after.isr.size() == 1 && p.after.leader == kNoLeader && was_active_at_change(p, broker);
 }
 
 /// A migration copies the ISR that it finds. Its brokers have registered by then, and may not be unfenced yet
@@ -192,6 +206,24 @@ bool replicas_go_last(const Changed& p) {
   const bool lowers_replication_factor = p.after.replicas.size() + added.size() < p.before.replicas.size();
   // An unclean election in the same change replaces the ISR.
   return (ignores_remaining || !lowers_replication_factor) && (subset(added, p.after.isr) || p.after.is_recovering);
+}
+
+/// Whether a record changed the partition and a later one, of type `Record`, concerns the broker.
+template <class Record>
+bool is_followed_by(const Changed& p, NodeId broker) {
+  bool is_assigned = false;
+  const auto assigns = [&](const auto* record) {
+    return record != nullptr && record->topic_id == p.id.topic_id && record->partition_id == p.id.partition_id;
+  };
+  for (const auto& records : p.written) {
+    for (const MetadataRecord& record : records) {
+      is_assigned =
+          is_assigned || assigns(get_if<PartitionRecord>(&record)) || assigns(get_if<PartitionChangeRecord>(&record));
+      const auto* const later = get_if<Record>(&record);
+      if (is_assigned && later != nullptr && later->broker_id == broker) return true;
+    }
+  }
+  return false;
 }
 
 bool replicas_are_brokers(const Changed& p) {
@@ -513,15 +545,6 @@ const Card* first_violated(const Facts&... facts) {
   }(std::make_index_sequence<std::size(kTable)>());
 }
 
-std::optional<TopicPartition> partition_of(const MetadataRecord& record) {
-  if (const auto* made = get_if<PartitionRecord>(&record))
-    return TopicPartition{made->topic_id, made->partition_id};
-  if (const auto* change = get_if<PartitionChangeRecord>(&record)) {
-    return TopicPartition{change->topic_id, change->partition_id};
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 std::vector<Card> metadata_promises() {
@@ -553,7 +576,7 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
       const Partition* const then = in_before.find(*id);
       const Changed changed{
           *id,    then == nullptr ? none : *then, *now, *in_after.topic(), after, written, changes, active_brokers,
-          awaited};
+          awaited, before};
       if (const Card* const violated = first_violated<kOfPartitions>(changed)) {
         Violation violation =
             violation_of(*violated, line(*id) + " changed from " + line(changed.before) + " to " + line(*now));

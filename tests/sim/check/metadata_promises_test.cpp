@@ -289,6 +289,9 @@ TEST_CASE("NobodyFencedJoins accepts the last member of an ISR that is fenced af
       .partition_id = PartitionId(0), .topic_id = topic, .isr = Array<NodeId>{added}, .leader = kNoLeader};
   const BrokerRegistrationChangeRecord fences{.broker_id = added, .broker_epoch = BrokerEpoch(2), .fenced = kFence};
   CHECK_FALSE(judged({joins, fences}));
+  CHECK(judged({fences, joins, UnregisterBrokerRecord{.broker_id = added, .broker_epoch = BrokerEpoch(2)}}));
+  const RegisterBrokerRecord restarts{.broker_id = added, .broker_epoch = BrokerEpoch(3), .fenced = true};
+  CHECK(judged({fences, joins, restarts}));
   const auto violation = judged({fences, joins});
   REQUIRE(violation);
   CHECK(violation->invariant == "NobodyFencedJoins");
