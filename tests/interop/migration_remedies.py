@@ -138,7 +138,8 @@ def generated_broker_id(migration: Migration) -> None:
 
 
 def controller_started_without_migration(migration: Migration) -> None:
-    migration.start_controller("Replayed EndTransactionRecord", formatted=True, enable="false")
+    # The active controller replays a record before it writes it. The registration is reported after its commit.
+    migration.start_controller("Our registration has been persisted", formatted=True, enable="false")
     migration.start_controller("Should not have ZK migrations enabled")
     migration.printed_remedy("reformat-migration-controllers")
     migration.start_controller("to WAIT_FOR_BROKERS state", formatted=True)
