@@ -11,7 +11,7 @@ namespace kraftsim::scenario {
 
 void check_kafka_replication(const ObjectView& root, const cluster::ClusterSpec& spec, Problems& problems) {
   constexpr std::string_view kNoVolume = "Kafka's logs hold only the records that the simulated clients write";
-  constexpr std::int64_t kMostReplicas = 3'000;  // each has open files and mapped indexes
+  constexpr std::int64_t kMostEngineReplicas = 3'000;  // each has open files and mapped indexes
   const auto refuse = [&](const ObjectView& view, const char* key, std::string_view what, std::string_view reason) {
     view.wrong(problems, key,
                fmt::format(R"(engine "kafka-full" does not support {}, because {}; use engine "kafka")", what, reason));
@@ -31,9 +31,9 @@ void check_kafka_replication(const ObjectView& root, const cluster::ClusterSpec&
   for (const cluster::TopicSpec& topics : spec.topics) {
     replicas += std::int64_t{topics.count} * topics.partitions * topics.replication;
   }
-  if (replicas > kMostReplicas) {
+  if (replicas > kMostEngineReplicas) {
     refuse(cluster, "topics", fmt::format("{} replicas", replicas),
-           fmt::format("one JVM holds the logs of at most {}", kMostReplicas));
+           fmt::format("one JVM holds the logs of at most {}", kMostEngineReplicas));
   }
   if (std::ranges::any_of(spec.brokers, [](const auto& broker) { return broker.log_dirs > 1; })) {
     refuse(cluster.object("brokers"), "log_dirs", "several log directories",

@@ -20,8 +20,8 @@ void Controller::plan_reassignment(const PartitionsRequested& requested) {
   Partitions partitions;
   for (const auto& [key, target] : requested.request.assignments) {
     // KafkaController.validateReplicas: a replica can be added only on a live broker.
-    const auto is_valid = [&, key = key](NodeId broker) {
-      return is_live(broker) || is_among(at(key).replicas, broker);
+    const auto is_valid = [&, partition = key](NodeId broker) {
+      return is_live(broker) || is_among(at(partition).replicas, broker);
     };
     if (lacks_topic(key.topic)) {
       answer.reply.error = kraft::Error::kUnknownTopicOrPartition;

@@ -74,17 +74,17 @@ void PartitionHistory::clear_elr() {
 }
 
 std::optional<Finding> PartitionHistory::apply(const ReplicaUpdate& update, const BrokerConditions& brokers) {
-  using Kind = ReplicaUpdate::Kind;
+  using UpdateKind = ReplicaUpdate::Kind;
   Replica& replica = replicas_[update.broker];
   switch (update.kind) {
-    case Kind::kLoaded:
-    case Kind::kCreated:
-    case Kind::kChanged: return change(update, brokers);
-    case Kind::kOpened: return lead(update.broker, brokers);
-    case Kind::kRemoved: replica = {}; break;
-    case Kind::kStopped: replica.position.leader = kraft::records::kNoLeader; break;
-    case Kind::kLostWrites: replica.has_lost_writes = true; break;
-    case Kind::kWiped: replica = {.has_lost_writes = true}; break;
+    case UpdateKind::kLoaded:
+    case UpdateKind::kCreated:
+    case UpdateKind::kChanged: return change(update, brokers);
+    case UpdateKind::kOpened: return lead(update.broker, brokers);
+    case UpdateKind::kRemoved: replica = {}; break;
+    case UpdateKind::kStopped: replica.position.leader = kraft::records::kNoLeader; break;
+    case UpdateKind::kLostWrites: replica.has_lost_writes = true; break;
+    case UpdateKind::kWiped: replica = {.has_lost_writes = true}; break;
   }
   return std::nullopt;
 }

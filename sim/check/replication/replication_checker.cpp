@@ -66,15 +66,15 @@ void ReplicationChecker::replay(const kraft::records::MetadataRecord& record, st
 }
 
 std::optional<Finding> ReplicationChecker::apply(const kraft_host::ReplicaUpdate& update, std::set<Id>& changed) {
-  using Kind = kraft_host::ReplicaUpdate::Kind;
+  using UpdateKind = kraft_host::ReplicaUpdate::Kind;
   switch (update.kind) {
-    case Kind::kOpened:
+    case UpdateKind::kOpened:
       brokers_.open.insert(update.broker);
       brokers_.unreported_loss.erase(update.broker);
       break;
-    case Kind::kStopped: brokers_.open.erase(update.broker); break;
-    case Kind::kLostWrites:
-    case Kind::kWiped: brokers_.unreported_loss.insert(update.broker); break;
+    case UpdateKind::kStopped: brokers_.open.erase(update.broker); break;
+    case UpdateKind::kLostWrites:
+    case UpdateKind::kWiped: brokers_.unreported_loss.insert(update.broker); break;
     default: changed.insert(update.id); return apply_to_replica(update);
   }
   for (auto& [id, partition] : partitions_) {
