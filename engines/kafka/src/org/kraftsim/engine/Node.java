@@ -176,10 +176,9 @@ class Node<T> {
       default -> throw new HostException(operation + " is not a Raft operation");
     }
     if (poll) {
-      loop.run(client);
+      loop.run(client, this::afterPoll);
       upgrades.completePending();
       description.afterPoll();
-      afterPoll();
     }
     loop.reportState(client, effects);
   }

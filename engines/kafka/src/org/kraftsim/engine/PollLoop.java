@@ -71,8 +71,21 @@ final class PollLoop {
     return false;
   }
 
+  /**
+   * Runs the client and its listeners' threads in turn. A listener wakes the client whenever it closes a reader. That
+   * poll belongs to this step: as a step of its own, it would cost the Raft thread as much as an expired timer.
+   */
+  void run(KafkaRaftClient<?> client, Runnable listeners) {
+    int rounds = 0;
+    do {
+      if (++rounds == MAX_POLLS_PER_STEP) throw new HostException("a listener keeps waking the Raft client up");
+      pollUntilIdle(client);
+      listeners.run();
+    } while (wokenUp && client.isRunning() && !disk.hasSynced());
+  }
+
   /** Polls until the client would wait, spins or has stopped, or to the end of the call that synced the disk. */
-  void run(KafkaRaftClient<?> client) {
+  private void pollUntilIdle(KafkaRaftClient<?> client) {
     waiting = false;
     idlePolls = 0;
     disk.clearSynced();
