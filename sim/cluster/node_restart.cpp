@@ -8,10 +8,6 @@
 
 namespace kraftsim::cluster {
 
-bool process_exists(const world::World& world, NodeId node) {
-  return std::ranges::any_of(world.sharing(node), [&](NodeId each) { return world.exists(each); });
-}
-
 bool NodeRestart::needs_signal(const world::World& world) const {
   const std::vector<NodeId>& nodes = world.sharing(node_);
   if (signalled_.empty()) return process_exists(world, node_) || world.awaits_restart(node_);
@@ -25,7 +21,7 @@ NodeRestart::Action NodeRestart::advance(ControlPlane& plane, const std::functio
   world::World& world = plane.world();
   if (done_) return Action::kNone;
   if (starts_at_) {
-    if (world.now() < *starts_at_ || (!options_.restores_power && !world.has_power(node_))) return Action::kNone;
+    if (world.now() < *starts_at_ || !world.may_start(node_)) return Action::kNone;
     done_ = true;
     world.start(node_);
     return Action::kStarted;
@@ -33,11 +29,13 @@ NodeRestart::Action NodeRestart::advance(ControlPlane& plane, const std::functio
   if (needs_signal(world)) {
     signalled_.clear();
     for (const NodeId each : world.sharing(node_)) signalled_.push_back(world.boot(each));
-    if (options_.grace) kills_at_ = world.now() + *options_.grace;
+    if (grace_) kills_at_ = world.now() + *grace_;
     shut_down(plane, node_);
+    world.plan_start(node_, world.now());
     return Action::kSignalled;
   }
   if (!process_exists(world, node_)) {
+    if (signalled_.empty()) world.plan_start(node_, world.now());
     starts_at_ = world.now() + downtime();
     return Action::kExited;
   }

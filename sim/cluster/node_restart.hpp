@@ -14,12 +14,9 @@ namespace kraftsim::cluster {
 class NodeRestart {
  public:
   enum class Action : std::uint8_t { kNone, kSignalled, kKilled, kExited, kStarted };
-  struct Options {
-    std::optional<Duration> grace{};  // none: the process is never killed
-    bool restores_power = false;      // otherwise the start waits until the machine has power
-  };
 
-  NodeRestart(NodeId node, Options options) : node_(node), options_(options) {}
+  /// Without a `grace` period the process is never killed. The start waits while a fault keeps the node down.
+  NodeRestart(NodeId node, std::optional<Duration> grace) : node_(node), grace_(grace) {}
 
   /// Takes at most one step. `downtime` is called once, when the process has exited. A process that crashes and is
   /// restarted between two calls is signalled again.
@@ -34,15 +31,12 @@ class NodeRestart {
   [[nodiscard]] bool needs_signal(const world::World& world) const;
 
   NodeId node_;
-  Options options_;
+  std::optional<Duration> grace_;
   std::vector<std::size_t> signalled_;  // World::boot of each node in the process
   Time kills_at_ = kraft::kNever;
   std::optional<Time> starts_at_;
   bool done_ = false;
 };
-
-/// Whether any node of this node's process is starting, running or paused.
-[[nodiscard]] bool process_exists(const world::World& world, NodeId node);
 
 /// The time from SIGTERM to SIGKILL under the node's supervision; none without one.
 [[nodiscard]] std::optional<Duration> grace_of(const ClusterSpec& spec, NodeId node);

@@ -2,22 +2,27 @@
 // Faults, rolling restarts and the migration's operator use it, so that a supervisor does not undo their work.
 #pragma once
 
+#include <algorithm>
+
 #include "sim/cluster/control_plane.hpp"
 
 namespace kraftsim::cluster {
 
+/// Whether any node of this node's process is starting, running or paused.
+[[nodiscard]] inline bool process_exists(const world::World& world, NodeId node) {
+  return std::ranges::any_of(world.sharing(node), [&](NodeId each) { return world.exists(each); });
+}
+
 /// Sends SIGTERM. A JVM that is still starting has no shutdown hook yet and exits at once.
 inline void send_sigterm(ControlPlane& plane, NodeId node) {
-  if (plane.world().is_starting(node)) {
-    plane.world().abort_start(node);
-  } else {
-    plane.stop_cleanly(node);
-  }
+  plane.world().abort_start(node);
+  if (process_exists(plane.world(), node)) plane.stop_cleanly(node);
 }
 
 /// Sends SIGTERM and keeps the supervisor from restarting the process until the next World::start.
 inline void shut_down(ControlPlane& plane, NodeId node) {
   plane.world().hold(node);
+  plane.world().plan_start(node, std::nullopt);
   send_sigterm(plane, node);
 }
 

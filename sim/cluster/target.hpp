@@ -51,8 +51,8 @@ struct Target {
     kAnyBroker,
     kAnyController,   // nothing under ZooKeeper
     kAnyCoordinator,
-    kMajority,        // of the coordinators: as many as a quorum
-    kMinority,        // of the coordinators: as many as can be missing
+    kMajority,        // of the voters: as many as a quorum
+    kMinority,        // of the voters: as many as can be missing
     kRack,            // every node in the rack of that name
     kAllBrokers,
     kAllCoordinators,

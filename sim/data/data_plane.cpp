@@ -10,7 +10,6 @@
 #include "sim/cluster/timer_phases.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/data/config.hpp"
-#include "sim/data/page_cache.hpp"
 #include "sim/data/recovery_model.hpp"
 
 namespace kraftsim::data {
@@ -49,7 +48,8 @@ DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
                      Broker{.replicas = ReplicaManager(broker.id, replica_config(broker.config), places_.size()),
                             .coordinator = group_coordinator(broker, release),
                             .requests = RequestQueues(broker.id, seed),
-                            .monitor = FetchMonitor(broker.id)});
+                            .monitor = FetchMonitor(broker.id),
+                            .page_cache = {places_.size(), kraft::Rng::stream(seed, broker.id.value(), "writeback")}});
     ENSURE_EQ(position_of(broker.id) + 1, brokers_.size());
   }
   if (places_.empty()) return;
@@ -176,16 +176,22 @@ void DataPlane::stop_serving(world::World& world, NodeId broker) {
 }
 
 void DataPlane::ended(world::World& world, NodeId node) {
+  resume(world);
   if (recovery_ && cluster::is_broker(node)) recovery_->ended(world, node);
   const auto found = brokers_.find(node);
   if (found == brokers_.end()) return;
   Broker& broker = found->second;
   const cluster::CrashFault how = std::exchange(broker.next_crash, {});
-  // A kernel that lives writes everything; with the machine goes what it had not come to (vm.dirty_expire_centisecs).
-  const bool loses = how.machine && how.unsynced != cluster::Unsynced::kKept;
-  broker.replicas.end(loses ? std::optional(clock_of(world, node) - kWritebackDelay) : std::nullopt);
+  const Time working_until = writeback_time(world, node);
+  broker.page_cache.write_back(working_until, broker.replicas);
+  const bool loses = how.loses_page_cache() && (broker.page_cache.drop(broker.replicas) || broker.engine);
+  if (how.machine) broker.page_cache.sync(broker.replicas);
+  broker.replicas.end();
   if (how.wipe) broker.replicas.wipe();
-  if (broker.engine) broker.engine->end(clock_of(world, node), how);
+  if (broker.engine) {
+    const Duration unflushed = client_time(world.now()) - broker.page_cache.last_writeback(working_until);
+    broker.engine->end(clock_of(world, node), how, clock_of(world, node) - unflushed);
+  }
   disks_forgot_ = disks_forgot_ || loses || how.wipe;
   broker.coordinator.end();
   broker.requests.clear();
@@ -286,6 +292,7 @@ void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQu
   world::World& world = plane.world();
   Broker& broker = at(node);
   const Message& message = request.message();
+  broker.page_cache.write_back(writeback_time(world, node), broker.replicas);
   if (!broker.requests.charge(world, request, broker.replicas)) {
     if (holds_alternative<FetchResponse>(message.body)) broker.replicas.stop_fetch_timer(request.from.node, message.id);
     return world.set_timer({node, kThread}, broker.wake_at());

@@ -30,6 +30,7 @@
 #include "sim/data/fetch_monitor.hpp"
 #include "sim/data/group_coordinator.hpp"
 #include "sim/data/ledger.hpp"
+#include "sim/data/page_cache.hpp"
 #include "sim/data/partitions_in_use.hpp"
 #include "sim/data/producers.hpp"
 #include "sim/data/replica_manager.hpp"
@@ -174,6 +175,7 @@ class DataPlane {
     GroupCoordinator coordinator;
     RequestQueues requests;
     FetchMonitor monitor;
+    PageCache page_cache;
     AppendProbe append_probe{};
     bool has_stopped = false;  // see stop_serving
     std::deque<News> inbox{};  // what the thread has not come to yet
@@ -210,6 +212,10 @@ class DataPlane {
   }
   /// The clock of the clients and of the write tracker.
   [[nodiscard]] Time client_time(Time now) const { return now - skipped(now); }
+  /// How far the broker's page cache can have been written back, by that clock.
+  [[nodiscard]] Time writeback_time(const world::World& world, NodeId broker) const {
+    return world.disk(broker).last_working(world.now()) - skipped(world.now());
+  }
   /// Converts the time in a client's fact to the world's.
   void to_world_time(cluster::Fact& fact) const;
   [[nodiscard]] std::vector<world::ThreadOf> threads() const;

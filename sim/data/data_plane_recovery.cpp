@@ -30,7 +30,7 @@ void DataPlane::load_logs(world::World& world, NodeId broker, bool fetches_unreg
 bool DataPlane::is_loading_logs(NodeId broker) const { return recovery_ && recovery_->is_loading(broker); }
 
 bool DataPlane::close_logs(NodeId node) {
-  if (const auto broker = brokers_.find(node); broker != brokers_.end()) broker->second.replicas.flush();
+  if (brokers_.contains(node)) at(node).page_cache.sync(at(node).replicas);
   return !recovery_ || !cluster::is_broker(node) || recovery_->close_logs(node);
 }
 

@@ -58,6 +58,7 @@ bool DataPlane::is_recovering() const { return recovery_ && recovery_->is_recove
 void DataPlane::begin_sample(Time now) {
   sampled_since_ = now;
   tracker_.begin_sample();
+  for (auto& [id, broker] : brokers_) broker.page_cache.begin_sample(broker.replicas);
 }
 
 std::vector<world::ThreadOf> DataPlane::threads() const {
@@ -107,6 +108,7 @@ std::vector<cluster::RecordsFailed> DataPlane::failed_while_suspended(Time now) 
 void DataPlane::end_suspension(world::World& world) {
   const Time now = client_time(world.now());
   const Duration length = world.now() - suspended_at_;
+  const Duration sampled = suspended_at_ - sampled_since_;
   const std::vector<WriteTracker::SkippedWrites> writes = skipped_writes(world.now());
   tracker_.add_skipped(now, length, writes);
   for (const WriteTracker::SkippedWrites& each : writes) {
@@ -117,11 +119,12 @@ void DataPlane::end_suspension(world::World& world) {
   suspended_at_ = kraft::kNever;
   skipped_ += length;
   // What began just before the suspension stands for what begins just before its end. Stalls are much older.
-  skipped_by_[now - std::min<Duration>(kLongestFetchCycle, world.now() - length - sampled_since_)] = skipped_;
+  skipped_by_[now - std::min(kLongestFetchCycle, sampled)] = skipped_;
   world.resume(threads(), sampled_since_);
 
   for (auto& [id, broker] : brokers_) {
-    broker.replicas.skip(clock_of(world, id), length);
+    broker.replicas.skip(clock_of(world, id), length, clock_of(world, id) - sampled);
+    broker.page_cache.skip(now, length, broker.replicas);
     if (is_active() && is_serving(world, id)) world.set_timer({id, kThread}, broker.wake_at());
   }
   for (const std::int32_t index : running_when_suspended_) {

@@ -20,6 +20,7 @@ void PartitionLog::truncate(Offset to) {
   if (to >= end_) return;
   end_ = to;
   high_watermark_ = std::min(high_watermark_, to);
+  flushed_ = std::min(flushed_, to);
   while (!epochs_.empty() && epochs_.back().offset >= to) epochs_.pop_back();
 }
 

@@ -37,12 +37,15 @@ class PartitionLog {
   [[nodiscard]] Offset end() const { return end_; }
   /// What lies before is committed, as far as this replica knows.
   [[nodiscard]] Offset high_watermark() const { return high_watermark_; }
+  /// The records before it are on the disk, and the others only in the page cache.
+  [[nodiscard]] Offset flushed() const { return flushed_; }
   /// Of the last record; -1 if there is none.
   [[nodiscard]] LeaderEpoch last_epoch() const { return epochs_.empty() ? LeaderEpoch(-1) : epochs_.back().epoch; }
 
   void append(LeaderEpoch epoch, std::int64_t records);
   /// Never past the end, and never back.
   void commit(Offset up_to);
+  void flush() { flushed_ = end_; }
   /// Takes away what lies from there on.
   void truncate(Offset to);
   /// Sets `start`. A log that ends before it becomes empty.
@@ -63,6 +66,7 @@ class PartitionLog {
   Offset start_{0};
   Offset end_{0};
   Offset high_watermark_{0};
+  Offset flushed_{0};
 };
 
 }  // namespace kraftsim::data

@@ -7,7 +7,6 @@
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/timer_phases.hpp"
-#include "sim/data/page_cache.hpp"
 
 namespace kraftsim::data {
 namespace {
@@ -66,9 +65,20 @@ bool ReplicaManager::awaits_isr_change(Time now) const {
   return false;
 }
 
-void ReplicaManager::skip(Time now, Duration length) {
-  for (Partition& partition : partitions_) {
-    for (auto& [at, end] : partition.written) at -= length;
+void ReplicaManager::skip(Time now, Duration length, Time steady_since) {
+  const auto age = [&](Time& time) {
+    if (time < steady_since) time -= length;
+  };
+  for (std::int32_t i = 0; Partition& partition : partitions_) {
+    const PartitionIndex index(i++);
+    age(partition.fetched_at);
+    age(partition.asked_at);
+    for (auto& [node, follower] : partition.followers) {
+      // A follower that waits in a long Fetch request would have renewed it.
+      if (holds_fetch_of(node) && !is_behind(index, node)) continue;
+      age(follower.caught_up);
+      age(follower.fetched);
+    }
   }
   reschedule(now, [&](std::string_view, Duration period, Duration remaining) {
     return cluster::TimerPhases::after_skip(period, remaining, length);
@@ -79,18 +89,8 @@ bool ReplicaManager::holds_fetch_of(NodeId follower) const {
   return std::ranges::any_of(fetches_, [&](const DelayedFetch& fetch) { return fetch.from.node == follower; });
 }
 
-void ReplicaManager::end(std::optional<Time> lost_since) {
+void ReplicaManager::end() {
   for (Partition& partition : partitions_) {
-    if (lost_since) {
-      Offset kept = partition.log.end();
-      for (const auto& [at, end] : partition.written) {
-        if (at > *lost_since) break;
-        kept = end;
-      }
-      const bool all_lost = !partition.written.empty() && partition.written.front().first > *lost_since;
-      partition.log.truncate(all_lost ? Offset(0) : kept);
-      partition.written = {{kLongAgo, partition.log.end()}};  // what is left is on the disk
-    }
     partition.state = {};
     partition.fetch_error = Error::kNone;
     partition.followers.clear();
@@ -102,10 +102,6 @@ void ReplicaManager::end(std::optional<Time> lost_since) {
   fetches_.clear();
   produces_.clear();
   isr_check_at_ = kraft::kNever;
-}
-
-void ReplicaManager::flush() {
-  for (Partition& partition : partitions_) partition.written = {{kLongAgo, partition.log.end()}};
 }
 
 void ReplicaManager::wipe() {
@@ -151,14 +147,6 @@ bool ReplicaManager::follows(const Partition& partition) const {
   return leader != kNobody && leader != self_ && contains(partition.state.replicas, self_);
 }
 
-void ReplicaManager::append(Time now, Partition& partition, LeaderEpoch epoch, std::int64_t records) {
-  partition.log.append(epoch, records);
-  partition.written.emplace_back(now, partition.log.end());
-  // The newest of those that are on the disk stays: it says how much that is.
-  std::deque<std::pair<Time, Offset>>& written = partition.written;
-  while (written.size() > 1 && written[1].first + kWritebackDelay <= now) written.pop_front();
-}
-
 // ---- metadata ----
 
 void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState& said, Effects& fx) {
@@ -173,10 +161,7 @@ void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState&
     return new_epoch || contains(state.isr, replica) || (!awaits_response && !contains(state.active, replica));
   });
   if (state.version > before.version && partition.joining.empty()) partition.asked_at = kLongAgo;
-  if (contains(before.replicas, self_) && !contains(state.replicas, self_)) {  // a reassignment has removed it
-    partition.log = {};
-    partition.written.clear();
-  }
+  if (contains(before.replicas, self_) && !contains(state.replicas, self_)) partition.log = {};  // reassigned away
   if (state.now.leader == self_) {
     if (new_epoch) {
       // A new leader knows no follower's offset: the high watermark stays until all of the ISR have fetched. A broker
@@ -304,7 +289,7 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
       part.result = Error::kNotEnoughReplicas;
     } else {
       part.from = partition.log.end();
-      append(now, partition, part.epoch, records);
+      partition.log.append(part.epoch, records);
       fx.writes_records = true;
       part.required = partition.log.end();
       if (request.acks != Acks::kAll) part.result = Error::kNone;
@@ -617,9 +602,8 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
     } else if (result.diverging) {
       const EpochEnd own = partition.log.end_of(result.diverging->epoch);
       partition.log.truncate(std::min(own.end, result.diverging->end));
-      for (auto& [at, end] : partition.written) end = std::min(end, partition.log.end());
     } else {
-      for (const Run& run : result.records) append(now, partition, run.epoch, run.records);
+      for (const Run& run : result.records) partition.log.append(run.epoch, run.records);
       if (!result.records.empty()) fx.writes_records = true;
       partition.log.commit(result.high_watermark);
       partition.fetched_at = now;

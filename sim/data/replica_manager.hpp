@@ -7,7 +7,6 @@
 #pragma once
 
 #include <chrono>
-#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -74,11 +73,9 @@ class ReplicaManager {
   /// The most records of each partition in one Fetch response; empty: no limit.
   void limit_fetches(std::vector<std::int64_t> limits) { fetch_limits_ = std::move(limits); }
   void start(Time now);
-  /// The process is gone. `lost_since`: with the machine, and what was written since then.
-  void end(std::optional<Time> lost_since);
+  /// The process is gone.
+  void end();
   void wipe();
-  /// A clean shutdown syncs every log.
-  void flush();
   /// The log directory of the partition's replica has failed: it neither leads nor follows any more.
   void lose(Time now, PartitionIndex partition, Effects& fx);
 
@@ -94,8 +91,8 @@ class ReplicaManager {
   [[nodiscard]] bool runs() const { return runs_; }
   /// A partition that it leads has an ISR member that no longer fetches, or a replica that is about to join.
   [[nodiscard]] bool awaits_isr_change(Time now) const;
-  /// Its clock was suspended for `length`, while the kernel went on writing.
-  void skip(Time now, Duration length);
+  /// Its clock was suspended for `length`. What has not recurred since `steady_since` is that much older now.
+  void skip(Time now, Duration length, Time steady_since);
 
   /// The broker has applied metadata that say this.
   void learn(Time now, PartitionIndex partition, const PartitionState& state, Effects& fx);
@@ -114,6 +111,7 @@ class ReplicaManager {
     kraft::reschedule(isr_check_at_, kIsrCheckTask, config_.lag_time_max / 2, now, next_run);
   }
   [[nodiscard]] const PartitionLog& log(PartitionIndex partition) const { return at(partition).log; }
+  [[nodiscard]] PartitionLog& log(PartitionIndex partition) { return at(partition).log; }
   /// The partitions whose high watermark it has advanced as their leader, since `forget_advanced`.
   [[nodiscard]] const std::vector<PartitionIndex>& advanced() const { return advanced_; }
   void forget_advanced() { advanced_.clear(); }
@@ -142,7 +140,6 @@ class ReplicaManager {
   struct Partition {
     PartitionLog log;
     bool is_offline = false;  // nobody can read it
-    std::deque<std::pair<Time, Offset>> written{};  // when each end was reached, as far back as a power failure reaches
     bool was_replicated = false;  // it has led the partition, or fetched it successfully
     Time fetched_at{};
     std::map<NodeId, Offset> copied_until{};  // by followers, in a catch-up that the recovery model accounted for
@@ -197,7 +194,6 @@ class ReplicaManager {
   /// The high watermark cannot advance.
   [[nodiscard]] bool is_held_by_min_isr(const Partition& partition) const;
   [[nodiscard]] bool is_caught_up(const Partition& partition, const Follower& follower, Time now) const;
-  void append(Time now, Partition& partition, LeaderEpoch epoch, std::int64_t records);
 
   void produce(Time now, const Caller& from, const Message& message, const ProduceRequest& request, Effects& fx);
   void advance(Time now, Partition& partition);

@@ -34,8 +34,9 @@ class ReplicationEngine {
   virtual void receive(Time now, const Caller& from, const Message& message, Effects& fx) = 0;
   virtual void connection_lost(Time now, NodeId leader, Effects& fx) = 0;
   virtual void tick(Time now, Effects& fx) = 0;
-  /// The process is gone, if it ran, and the disk is as `how` leaves it.
-  virtual void end(Time now, const cluster::CrashFault& how) = 0;
+  /// The process is gone, if it ran, and the disk is as `how` leaves it. Later writes than `written_back` are still in
+  /// the page cache, unless they were synced.
+  virtual void end(Time now, const cluster::CrashFault& how, Time written_back) = 0;
 
   [[nodiscard]] virtual bool runs() const = 0;
   /// Whether one of its fetchers has a connection to this leader, or is making one.

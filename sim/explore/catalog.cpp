@@ -141,17 +141,17 @@ class NodeFaults {
   }
 
   void add_crashes(const std::vector<NodeId>& nodes, const Document& targets) {
-    const bool models_disks = spec_.coordination == cluster::Coordination::kKraft;
     const auto crash = [&](Duration downtime, Document fields, Need need = Need::kNothing) {
       fields["node"] = targets;
       if (downtime > Duration{}) fields["restart_after"] = duration_value(downtime);
       add({.type = kCrash, .need = need, .nodes = nodes, .has_own_length = downtime != length_}, std::move(fields));
     };
-    const Document killed = models_disks ? Document{{"unsynced", "kept"}} : Document::object();
     const Duration quick = std::min(kQuickRestart, length_);
-    crash(quick, killed);
-    if (models_disks) crash(quick, Document::object(), Need::kUnsyncedWrites);
-    if (length_ > quick) crash(length_, killed);
+    crash(quick, Document::object());
+    if (length_ > quick) {
+      crash(quick, {{"machine", true}}, Need::kUnsyncedWrites);
+      crash(length_, Document::object());
+    }
     crash(length_, {{"machine", true}});
     if (allows_permanent_crash_ && !cluster::is_broker(nodes.front())) {
       crash({}, Document::object(), Need::kAllControllers);

@@ -260,9 +260,10 @@ void KraftCluster::on_connection_lost(Host& host, const world::ConnectionLost& l
 }
 
 void KraftCluster::on_crashed(Host& host, Time at) {
-  if (world_->lacks_disk(host.id)) report(host.id, exit_with(kraft::Error::kKafkaStorageError));
+  const bool was_refused = world_->lacks_disk(host.id);
+  if (was_refused && world_->has_power(host.id)) report(host.id, exit_with(kraft::Error::kKafkaStorageError));
   host.disk.crash(at, host.next_crash,
-                  host.process.writing ? host.process.writing->writes : std::vector<raft::Write>{});
+                  host.process.writing && !was_refused ? host.process.writing->writes : std::vector<raft::Write>{});
   end_process(host);
 }
 
@@ -595,8 +596,6 @@ void KraftCluster::stop_cleanly(NodeId id) {
   const auto partner = cluster::partner_of(*spec_, id);
   if (partner && cluster::is_broker(*partner)) {
     Host* const broker = find(*partner);
-    // The roles start in separate events. Between them the process does not run yet, as before the first.
-    if (broker->replica() == nullptr && broker->incarnation < host->incarnation) return;
     if (broker->replica() != nullptr) host = broker;
   }
   ask_to_stop(*host, world_->at_its_pace(host->id, host->service.sample(Service::kShutdown)));
@@ -778,7 +777,7 @@ std::vector<NodeId> KraftCluster::resolve(const cluster::Target& target, Rng& rn
       break;
     case Kind::kMajority:
     case Kind::kMinority: {
-      add_if([&](const Host& host) { return cluster::is_coordinator(host.id); });
+      add_if([&](const Host& host) { return std::ranges::count(voters_, host.id) > 0; });
       const std::size_t voters = nodes.size();
       return cluster::draw(std::move(nodes), target.kind == Kind::kMajority ? voters / 2 + 1 : (voters - 1) / 2, rng);
     }

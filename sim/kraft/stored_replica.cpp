@@ -11,11 +11,10 @@
 #include "core/base/overloaded.hpp"
 #include "core/node/recovery.hpp"
 #include "core/records/bytes.hpp"
+#include "sim/data/page_cache.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
-constexpr kraft::Duration kWriteBack = std::chrono::seconds(30);
-
 /// What a file has where nothing was written.
 std::string zeros(std::int64_t count) { return std::string(static_cast<std::size_t>(count), '\0'); }
 
@@ -57,12 +56,10 @@ void StoredReplica::apply(const kraft::raft::Write& write) {
   visit(kraft::overloaded{
                  [&](const kraft::raft::TruncateLog&) {
                    synced_ = std::min(synced_, end);
-                   while (!dirty_.empty() && dirty_.back().second > end) dirty_.pop_back();
                    damaged_.erase(damaged_.lower_bound(end), damaged_.end());
                  },
                  [&](const kraft::raft::ResetLog&) {
                    synced_ = end;  // what the log held is in the snapshot
-                   dirty_.clear();
                    damaged_.clear();
                  },
                  [&](const kraft::raft::TrimLog&) {
@@ -78,31 +75,26 @@ void StoredReplica::apply(const kraft::raft::Write& write) {
 }
 
 void StoredReplica::perform(const std::vector<kraft::raft::Write>& writes, bool sync, kraft::Time now) {
+  write_back(now);
   const std::size_t unfrozen_before = unfrozen_;
   for (const kraft::raft::Write& write : writes) apply(write);
   if (unfrozen_ > unfrozen_before) unfrozen_since_ = now;
   if (sync) {
     synced_ = stored_.log.end_offset();
-    dirty_.clear();
     unfrozen_ = 0;
-  } else if (stored_.log.end_offset() > synced_) {
-    dirty_.emplace_back(now, stored_.log.end_offset());
-    write_back(now);
   }
 }
 
 void StoredReplica::write_back(kraft::Time now) {
-  while (!dirty_.empty() && dirty_.front().first + kWriteBack <= now) {
-    synced_ = dirty_.front().second;
-    dirty_.pop_front();
-  }
-  if (unfrozen_since_ + kWriteBack <= now) unfrozen_ = 0;
+  if (dirty_since_ + data::kDirtyExpiry <= now) synced_ = stored_.log.end_offset();
+  if (synced_ == stored_.log.end_offset()) dirty_since_ = now;  // the next append is at this time or later
+  if (unfrozen_since_ + data::kDirtyExpiry <= now) unfrozen_ = 0;
 }
 
 void StoredReplica::crash(kraft::Time now, const cluster::CrashFault& how,
                           const std::vector<kraft::raft::Write>& in_flight) {
   write_back(now);
-  dirty_.clear();
+  const cluster::Unsynced outcome = how.unsynced_writes();
   drop_unfrozen(stored_);
   unfrozen_ = 0;
   if (how.machine && platter_) {
@@ -115,13 +107,13 @@ void StoredReplica::crash(kraft::Time now, const cluster::CrashFault& how,
     damaged_.erase(damaged_.lower_bound(synced_), damaged_.end());
     return;
   }
-  std::uint32_t kept = how.unsynced == cluster::Unsynced::kSubset ? how.subset.value_or(0) : UINT32_MAX;
+  std::uint32_t kept = outcome == cluster::Unsynced::kSubset ? how.subset.value_or(0) : UINT32_MAX;
   const auto next_is_kept = [&kept] {
     const bool is_kept = (kept & 1U) != 0;
     kept = kept >> 1U | 1U << 31U;
     return is_kept;
   };
-  if (how.unsynced != cluster::Unsynced::kLost) {
+  if (outcome != cluster::Unsynced::kLost) {
     for (const kraft::raft::Write& write : in_flight) {
       if (!has_what_it_needs(write)) break;
       // A log makes way after the snapshot has its name, in a step of its own.
@@ -133,10 +125,11 @@ void StoredReplica::crash(kraft::Time now, const cluster::CrashFault& how,
       if (!holds_alternative<kraft::raft::WriteSnapshot>(write) || next_is_kept()) apply(write);
     }
     unfrozen_ = 0;  // those that got their names
+    if (outcome == cluster::Unsynced::kKept && !how.machine) return;  // the batches stay in the page cache
     const auto& batches = stored_.log.batches();
     for (std::size_t i = stored_.log.index_of(synced_); i < batches.size(); ++i) {
       const bool is_kept = next_is_kept();
-      const bool is_torn = how.unsynced == cluster::Unsynced::kTorn && i + 1 == batches.size();
+      const bool is_torn = outcome == cluster::Unsynced::kTorn && i + 1 == batches.size();
       if (is_kept && !is_torn && tail_.empty()) {
         synced_ = batches[i]->end_offset();
         continue;
@@ -224,6 +217,7 @@ std::optional<StoredReplica::Recovery> StoredReplica::recover() {
     all = Recovery{.found = all ? all->found + "; " + found->found : found->found, .usable = found->usable};
     if (!all->usable) break;
   }
+  synced_ = stored_.log.end_offset();  // a replica takes the log that it starts with for durable
   return all;
 }
 

@@ -1,10 +1,9 @@
 // StoredReplica: what a node's disk holds of its replica, and what crashes and disk faults leave of it.
 //
 // The quorum-state file is always written through (the core asks for a sync). Log batches that nobody synced, an
-// observer's, sit in the page cache until the kernel writes them back after 30 s (Linux, vm.dirty_expire_centisecs); a
-// crash loses what is younger, unless its fault says that some of it got through. Which suffix is lost is thus the
-// worst case of what a power cut may do. A snapshot that is not synced is lost whole: it gets its name only when it is
-// (KAFKA-15312).
+// observer's, sit in the page cache until the kernel writes the file back (sim/data/page_cache.hpp). They survive the
+// end of the process and are lost with the power, unless the fault says otherwise. A snapshot that is not synced is
+// lost whole: it gets its name only when it is (KAFKA-15312).
 //
 // Bytes are made only of what is damaged: the disk then keeps what really lies in the place of a batch or in a file. A
 // process that runs does not notice (it has the page cache); the next one to start reads these bytes, as Kafka does
@@ -14,7 +13,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -36,13 +34,13 @@ class StoredReplica {
 
   /// Performs writes that took effect at `now`.
   void perform(const std::vector<kraft::raft::Write>& writes, bool sync, kraft::Time now);
-  /// Forgets what was not synced, or as much of it as `how` says; `in_flight` was being written. Then nothing is dirty.
+  /// Forgets what was not synced, or as much of it as `how` says; `in_flight` was being written.
   void crash(kraft::Time now, const cluster::CrashFault& how, const std::vector<kraft::raft::Write>& in_flight);
   struct Recovery {
     std::string found;   // "cuts its log at offset 812: the checksum of a batch is wrong"
     bool usable = true;  // if not, no process starts on this disk
   };
-  /// What a start does first: it reads what is damaged. Nothing, if nothing is.
+  /// What a start does first: it reads what is damaged, and syncs the log. Returns nothing if nothing is damaged.
   std::optional<Recovery> recover();
   /// A new, empty disk.
   void wipe();
@@ -97,7 +95,7 @@ class StoredReplica {
 
   kraft::raft::Durable stored_;
   kraft::Offset synced_{0};
-  std::deque<std::pair<kraft::Time, kraft::Offset>> dirty_;  // when each unsynced end was written, in order
+  kraft::Time dirty_since_{};                                // the first append after `synced_`
   std::map<kraft::Offset, std::string> damaged_;             // what lies in the place of batches, by base offset
   std::string tail_;  // behind the log's last batch: what a crash left of writes that did not get through whole
   std::optional<std::pair<kraft::raft::OffsetAndEpoch, std::string>> damaged_snapshot_;

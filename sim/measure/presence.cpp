@@ -22,13 +22,7 @@ void Presence::set(NodeId node, ProcessState state) {
   }
 }
 
-void Presence::set_stalled(NodeId node, bool stalled) {
-  if (stalled) {
-    stalled_.insert(node);
-  } else {
-    stalled_.erase(node);
-  }
-}
+void Presence::set_stalled(NodeId node, bool stalled) { add_or_remove(stalled_, node, stalled); }
 
 void Presence::set_cut(Link link, bool cut) {
   if (!cut) {

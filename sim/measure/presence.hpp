@@ -20,7 +20,7 @@ class Presence {
   using Link = std::pair<NodeId, NodeId>;  // one direction
 
   void set(NodeId node, ProcessState state);
-  /// Its disk completes nothing, or does again.
+  /// One fault begins or ends to stall its disk.
   void set_stalled(NodeId node, bool stalled);
   /// Nothing gets through, or again.
   void set_cut(Link link, bool cut);
@@ -57,7 +57,7 @@ class Presence {
   [[nodiscard]] bool carries(Link link) const { return !cut_.contains(link) && !lost_.contains(link); }
 
   std::map<NodeId, ProcessState> states_;  // that are or were other than up
-  std::set<NodeId> stalled_;
+  std::multiset<NodeId> stalled_;  // once for each fault
   std::set<Link> cut_;
   std::set<Link> blocked_;
   std::map<Link, int> unreachable_;  // by how many faults

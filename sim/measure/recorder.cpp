@@ -106,9 +106,9 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   const auto* const crash = get_if<cluster::CrashFault>(&fault.action);
   if (cluster::wipes_disks(fault.action) && !inputs_.faults.back().is_of_roll()) {
     disks_erased(fault.nodes, at);
-  } else if (crash != nullptr && crash->machine && crash->unsynced != cluster::Unsynced::kKept) {
+  } else if (crash != nullptr && crash->loses_page_cache()) {
     for (const NodeId node : fault.nodes) {
-      if (cluster::is_broker(node)) availability_->storage_lost(node, LossCause::kPowerLoss, at);
+      if (cluster::is_broker(node)) availability_->power_lost(node, last_working(node, at), at);
     }
   }
   if (inputs_.faults.back().lasts || cluster::degrades_until_healed(fault.action)) ++standing_;
@@ -120,10 +120,19 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   return inputs_.faults.size() - 1;
 }
 
+/// The start of the stalls that the node's disk has been in without a break, or else `now`.
+Time Recorder::last_working(NodeId node, Time now) const {
+  for (auto fault = inputs_.faults.rbegin(); fault != inputs_.faults.rend(); ++fault) {
+    const bool stalls = fault->action && cluster::effects(*fault->action).sets == world::Mechanism::kDiskStall;
+    if (stalls && fault->ended.value_or(now) >= now && std::ranges::count(fault->nodes, node) > 0) now = fault->at;
+  }
+  return now;
+}
+
 void Recorder::disks_erased(const std::vector<NodeId>& nodes, Time at) {
   for (const NodeId node : nodes) {
     if (knows_disks_) command_.disk_replaced(node, presence_, at);
-    if (cluster::is_broker(node)) availability_->storage_lost(node, LossCause::kDiskErased, at);
+    if (cluster::is_broker(node)) availability_->disk_erased(node, at);
   }
 }
 

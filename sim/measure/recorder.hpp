@@ -122,6 +122,7 @@ class Recorder {
 
   [[nodiscard]] When when() const;
   [[nodiscard]] Unfinished unfinished(const Measures& measures, Time end) const;
+  [[nodiscard]] Time last_working(NodeId node, Time now) const;
   [[nodiscard]] bool has_blocked_appends(NodeId broker) const {
     return episodes().is_open(Kind::kAppendsBlocked, broker);
   }

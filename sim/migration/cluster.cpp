@@ -489,7 +489,7 @@ cluster::Membership MigrationCluster::membership() const {
 }
 
 void MigrationCluster::before_crash(NodeId id, const cluster::CrashFault& how) {
-  if (!cluster::is_of_ensemble(id)) kraft_.before_crash(id, how);
+  cluster::is_of_ensemble(id) ? zookeeper_.before_crash(id, how) : kraft_.before_crash(id, how);
 }
 
 void MigrationCluster::configure(NodeId id, const cluster::ConfigValues& settings) {

@@ -154,15 +154,13 @@ void Operator::report_kill(MigrationCluster& cluster, NodeId node, cluster::Node
 }
 
 void Operator::stop(MigrationCluster& cluster, NodeId node) {
-  const cluster::NodeRestart::Options options{.grace = grace_of(cluster.spec(), node)};
-  cluster::NodeRestart& stop = stops_.try_emplace(node, node, options).first->second;
+  cluster::NodeRestart& stop = stops_.try_emplace(node, node, grace_of(cluster.spec(), node)).first->second;
   if (!cluster.world().exists(node)) return cluster::shut_down(cluster, node);  // cancels a supervisor's restart
   report_kill(cluster, node, stop.advance(cluster, [] { return Duration{}; }));
 }
 
 bool Operator::restart(MigrationCluster& cluster, NodeId node) {
-  const cluster::NodeRestart::Options options{.grace = grace_of(cluster.spec(), node), .restores_power = true};
-  if (!restart_) restart_.emplace(node, options);
+  if (!restart_) restart_.emplace(node, grace_of(cluster.spec(), node));
   const auto action = restart_->advance(cluster, [&] { return cluster.spec().migration.restart.sample(rng_); });
   report_kill(cluster, node, action);
   if (has_begun_ && action == cluster::NodeRestart::Action::kSignalled) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/cluster/timer_phases.hpp"
+#include "sim/data/config.hpp"
 #include "sim/data/page_cache.hpp"
 #include "sim/data/recovery_step.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
@@ -197,8 +198,12 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
   const world::World::Outlook outlook = world.outlook(is_change);
   Duration sample = outlook.next_change - now > kLongGap && !data.is_recovering() ? kLongSample : kShortSample;
   std::vector<NodeId> nodes = cluster::ids_of(spec_->brokers);
+  Duration commit_interval{};  // the records that a group reads again after a fault must have been simulated
   for (std::int32_t index = 0; const cluster::DataClients& clients : plane.data_clients()) {
     if (data.exists()) nodes.push_back(cluster::data_client_id(index++));
+    if (clients.commit == cluster::OffsetCommit::kAuto) {
+      commit_interval = std::max(commit_interval, data::client_config(clients).group.auto_commit_interval);
+    }
     if (!clients.reads) sample = std::max(sample, 2 * clients.every);
   }
   if (now < sampled_since_ + sample) return sampled_since_ + sample;
@@ -209,7 +214,7 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
 
   const bool loses_power =
       outlook.next_change != kraft::kNever && run.may_cut_power_by(outlook.next_change + data::kWritebackDelay);
-  Duration lead = kLead + (loses_power ? Duration(data::kWritebackDelay) : Duration{});
+  Duration lead = kLead + commit_interval + (loses_power ? Duration(data::kWritebackDelay) : Duration{});
   lead += waits ? rng_.between(kRetryPeriods, 2 * kRetryPeriods) : rng_.between({}, kLead);
   data_resumes_at_ = before(outlook.next_change, lead);
   if (const std::optional<Duration> cycle = data.cycle(); cycle && data_resumes_at_ != kraft::kNever) {

@@ -156,7 +156,7 @@ class Generator {
     };
     Document restart{{"node", broker}, {"restart_after", length}};
     switch (type) {
-      case Fault::kKill: restart["unsynced"] = "kept"; break;
+      case Fault::kKill: break;
       case Fault::kPowerLoss:
         restart.update({{"machine", true}, {"unsynced", dice_.chance(1, 2) ? "torn" : "lost"}});
         break;

@@ -78,6 +78,8 @@ Document FaultGenerator::crash() {
   if (dice_.chance(1, 4)) fields["machine"] = true;
   if (!scope_.zookeeper && dice_.chance(1, 3)) {
     fields["unsynced"] = dice_.weighted<const char*>({{"kept", 1}, {"torn", 2}, {"random", 2}});
+  } else if (!fields.contains("machine") && (!scope_.zookeeper || dice_.chance(2, 3))) {
+    fields["unsynced"] = "lost";  // as with the power, but the peers notice at once
   }
   return {{"crash", fields}};
 }

@@ -44,7 +44,12 @@ class Disk {
   }
 
   /// Nothing is completed before `until`; stalls that overlap end with the last.
-  void stall(Time until) { stalled_until_ = std::max(stalled_until_, until); }
+  void stall(Time now, Time until) {
+    if (stalled_until_ < now) stalled_since_ = now;
+    stalled_until_ = std::max(stalled_until_, until);
+  }
+  /// The latest time at which it could complete a write.
+  [[nodiscard]] Time last_working(Time now) const { return stalled_until_ > now ? stalled_since_ : now; }
   [[nodiscard]] Time stalled_until() const { return stalled_until_; }
 
   /// The last error set holds.
@@ -103,6 +108,7 @@ class Disk {
   Layer own_;
   Layer extra_;
   Duration last_added_{};
+  Time stalled_since_{};
   Time stalled_until_{};
   DiskError error_ = DiskError::kNone;
 };

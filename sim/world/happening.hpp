@@ -72,7 +72,7 @@ struct HandedOver {
   NodeId node;
   ThreadNumber thread = 0;
 };
-/// The process is gone; whatever it had not synced is gone with it.
+/// The process has been killed, or the machine has lost power, even if the process had ended before.
 struct Crashed {
   NodeId node;
 };

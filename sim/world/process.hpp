@@ -112,6 +112,8 @@ struct Process {
   bool supervised = false;
   bool held = true;                 // see World::hold
   bool restarted_in_place = false;  // the latest start was World::restart
+  std::optional<Time> planned_start{};  // see World::plan_start
+  Time power_returns{};                 // while the machine has no power; kNever: by no fault's end
   Time starts_at{};                 // with start_wanted: when the start-up delay ends
   Time start_paused_until{};
   bool lacks_disk = false;  // down because its disk refused it

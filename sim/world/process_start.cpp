@@ -6,7 +6,7 @@
 
 namespace kraftsim::world {
 
-bool World::is_starting(NodeId node) const { return start_delay_ > Duration{} && at(node).start_wanted; }
+bool World::is_starting(NodeId node) const { return at(node).start_wanted; }
 
 bool World::exists(NodeId node) const { return at(node).state != ProcessState::kDown || is_starting(node); }
 
@@ -17,6 +17,21 @@ bool World::awaits_restart(NodeId node) const {
 
 void World::hold(NodeId node) {
   for (const NodeId each : sharing(node)) at(each).held = true;
+}
+
+void World::plan_start(NodeId node, std::optional<Time> time) {
+  for (const NodeId each : sharing(node)) at(each).planned_start = time;
+}
+
+bool World::may_start(NodeId node) const { return has_power(node) && planned_start(node).value_or(now_) <= now_; }
+
+void World::set_power_return(NodeId node, Time time) {
+  for (const NodeId each : sharing(node, /*machine=*/true)) at(each).power_returns = time;
+}
+
+void World::restore_power(NodeId node) {
+  if (power_returns(node) > now_) return;
+  for (const NodeId each : sharing(node, /*machine=*/true)) at(each).machine_up = true;
 }
 
 void World::restart(NodeId node) { launch(node, /*in_place=*/true); }

@@ -365,7 +365,7 @@ void World::slow_cpu(NodeId node, std::int32_t percent) {
 }
 
 void World::slow_disk(NodeId node, const DiskProfile& extra) { at(node).disk.slow_by(extra); }
-void World::stall_disk(NodeId node, Duration length) { at(node).disk.stall(now_ + length); }
+void World::stall_disk(NodeId node, Duration length) { at(node).disk.stall(now_, now_ + length); }
 
 void World::block_appends(ThreadOf who) {
   Process& process = at(who.node);
@@ -403,6 +403,7 @@ void World::launch(NodeId node, bool in_place) {
     Process& process = at(each);
     process.start_wanted = true;
     process.held = false;
+    process.planned_start.reset();
     process.restarted_in_place = in_place;
     if (!in_place && process.boot() > 0) {
       const Address previous = std::exchange(process.address, names_.replace(each, now_));
@@ -463,13 +464,12 @@ void World::crash_one(Process& process, bool machine) {
   const bool runs = process.state != ProcessState::kDown;
   const bool launched = process.start_wanted;
   // Between two incarnations the host still applies the crash to the disk.
-  const bool tells = runs || is_starting(process.node) || awaits_restart(process.node);
+  const bool ends_boot = runs || launched || awaits_restart(process.node);
   process.start_wanted = false;
   if (launched) note_launch(process, ProcessChange::Kind::kStartAborted);
-  if (!tells) return;
-  process.crash_untold = true;
-  push(now_, CrashDue{process.node});
-  process.end(now_);
+  if (!ends_boot && !(machine && process.boot() > 0)) return;
+  if (!std::exchange(process.crash_untold, true)) push(now_, CrashDue{process.node});
+  if (ends_boot) process.end(now_);
   if (!runs) return;
   note_state(process);
   network_.clear_wires(process.node, now_);

@@ -168,7 +168,7 @@ class World {
   /// From now on a process stays kDown for this long after `start`, scaled by the speed of its CPU.
   void set_start_delay(Duration delay) { start_delay_ = delay; }
   [[nodiscard]] Duration start_delay() const { return start_delay_; }
-  /// The process is within its start-up delay. `crash` ends it as it ends one that runs, and `pause` delays it.
+  /// The process has been launched and does not run yet. `crash` ends it as it ends one that runs, and `pause` delays it.
   [[nodiscard]] bool is_starting(NodeId node) const;
   /// The process runs, is paused or is starting.
   [[nodiscard]] bool exists(NodeId node) const;
@@ -181,9 +181,19 @@ class World {
   [[nodiscard]] bool is_held(NodeId node) const { return at(node).held; }
   /// The node is down and its supervisor will restart it.
   [[nodiscard]] bool awaits_restart(NodeId node) const;
+  /// A fault or an operator will start the process at `time`, and no other may do so earlier. kNever: it was stopped
+  /// for good. Any start forgets the plan.
+  void plan_start(NodeId node, std::optional<Time> time);
+  [[nodiscard]] std::optional<Time> planned_start(NodeId node) const { return at(node).planned_start; }
+  /// The machine has power, and no later start is planned.
+  [[nodiscard]] bool may_start(NodeId node) const;
   /// Kills the process: its kernel resets its connections. With `machine`, the whole machine is gone and resets
-  /// nothing.
+  /// nothing; `Crashed` is then also told of a process that had ended before, whose page cache is lost now.
   void crash(NodeId node, bool machine = false);
+  /// When `restore_power` has an effect on the node's machine.
+  [[nodiscard]] Time power_returns(NodeId node) const { return has_power(node) ? Time{} : at(node).power_returns; }
+  void set_power_return(NodeId node, Time time);
+  void restore_power(NodeId node);
   /// The node has ended of its own will (after a clean shutdown): as a crash, but nothing is lost. No `Crashed`. Others
   /// in its process go on.
   void stop(NodeId node);

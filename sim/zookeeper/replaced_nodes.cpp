@@ -8,6 +8,7 @@ namespace kraftsim::zookeeper {
 
 void ZookeeperCluster::before_crash(NodeId node, const cluster::CrashFault& how) {
   if (how.wipe) to_wipe_.insert(node);
+  if (servers_.contains(node) && how.unsynced_writes() == cluster::Unsynced::kLost) servers_.at(node).abort_write();
   cluster::CrashFault next = how;
   next.wipe = to_wipe_.contains(node);
   data_->before_crash(node, next);

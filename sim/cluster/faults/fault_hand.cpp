@@ -70,9 +70,10 @@ std::vector<Target> Hand::by_number(const std::vector<NodeId>& nodes) {
 void end_absence(ControlPlane& plane, const Stroke& stroke) {
   world::World& world = plane.world();
   for (const auto& [node, boot] : stroke.absences) {
+    world.restore_power(node);
     // As a service manager does it: what was told to stop and has not ended by now is killed, then started.
     if (world.boot(node) < boot) world.crash(node);
-    if (world.boot(node) == boot && plane.is_member(node)) world.start(node);
+    if (world.boot(node) == boot && plane.is_member(node) && world.may_start(node)) world.start(node);
   }
 }
 

@@ -58,11 +58,11 @@ class Hand {
       struck(nodes);
     }
   }
-  /// Does it once to every process meant, or with `machine` to every machine, on which something runs: `act` is given
-  /// the nodes that do, or are starting. `or_awaited`: also those that wait for their supervisor to restart them.
+  /// Does it once to every process meant in which something runs: `act` is given the nodes that do, or are starting.
+  /// `or_awaited`: also those that wait for their supervisor to restart them.
   template <class Act>
-  void each_running(const Whom& whom, bool machine, Act act, bool or_awaited = false) {
-    for (std::vector<NodeId>& nodes : sharing(whom, machine)) {
+  void each_running(const Whom& whom, Act act, bool or_awaited = false) {
+    for (std::vector<NodeId>& nodes : sharing(whom)) {
       std::erase_if(nodes, [&](NodeId node) {
         return !world().exists(node) && !(or_awaited && world().awaits_restart(node));
       });
@@ -80,7 +80,8 @@ class Hand {
   Stroke& stroke_;
 };
 
-/// Starts again who went down by the stroke; not who was started since and went down by something else.
+/// Starts again who went down by the stroke; not who was started since and went down by something else, or whom another
+/// fault keeps down for longer.
 void end_absence(ControlPlane& plane, const Stroke& stroke);
 
 }  // namespace kraftsim::cluster

@@ -15,9 +15,9 @@ namespace kraftsim::cluster {
 std::string CrashFault::text() const {
   std::string said = machine ? "crash machine of " : "crash ";
   said += line(node);
-  switch (unsynced) {
-    case Unsynced::kLost: break;
-    case Unsynced::kKept: said += ", unsynced writes kept"; break;
+  switch (unsynced_writes()) {
+    case Unsynced::kLost: said += machine ? "" : ", unsynced writes lost"; break;
+    case Unsynced::kKept: said += machine ? ", unsynced writes kept" : ""; break;
     case Unsynced::kTorn: said += ", last write torn"; break;
     case Unsynced::kSubset: said += ", some unsynced writes kept"; break;
   }
@@ -29,6 +29,51 @@ namespace {
 
 /// " with controller.quorum.fetch.timeout.ms=4000"; empty for none.
 std::string with(const NodeChange& change) { return change.empty() ? "" : " with " + change.text(); }
+
+/// When a fault of this length that begins now is over.
+Time end_of(const world::World& world, const Span& length) {
+  return length == Span() ? kraft::kNever : world.now() + length.fixed();
+}
+
+/// The start that another fault or an operator is yet to carry out; time 0 if there is none.
+Time pending_start(const world::World& world, NodeId node) {
+  const Time planned = world.planned_start(node).value_or(Time{});
+  return planned == kraft::kNever ? Time{} : planned;
+}
+
+/// The machine loses its page cache and stays down, whether or not its processes run.
+void cut_power(Hand& hand, const CrashFault& fault, const std::vector<NodeId>& nodes) {
+  world::World& world = hand.world();
+  const Time ends = end_of(world, fault.restart_after);
+  world.set_power_return(nodes.front(), std::max(ends, world.power_returns(nodes.front())));
+  for (const NodeId each : nodes) {
+    if (!is_data_client(each)) hand.plane().before_crash(each, fault);
+  }
+  world.crash(nodes.front(), /*machine=*/true);
+  for (const NodeId each : nodes) {
+    hand.stroke().absences.emplace_back(each, world.boot(each));
+    world.hold(each);
+    if (ends != kraft::kNever) world.plan_start(each, std::max(ends, pending_start(world, each)));
+  }
+}
+
+/// Of a process that is down, SIGTERM cancels or postpones the start that is planned.
+void stop_processes(Hand& hand, const Whom& whom, const Span& restart_after) {
+  world::World& world = hand.world();
+  for (std::vector<NodeId>& nodes : hand.sharing(whom)) {
+    const Time pending = pending_start(world, nodes.front());
+    std::erase_if(nodes, [&](NodeId each) {
+      return !world.exists(each) && !world.awaits_restart(each) && pending == Time{};
+    });
+    if (nodes.empty()) continue;
+    for (const NodeId each : nodes) {
+      hand.stroke().absences.emplace_back(each, world.boot(each) + (world.exists(each) ? 1 : 0));
+    }
+    shut_down(hand.plane(), nodes.front());
+    world.plan_start(nodes.front(), std::max(pending, end_of(world, restart_after)));
+    hand.struck(nodes);
+  }
+}
 
 }  // namespace
 
@@ -42,16 +87,12 @@ std::string RestartFault::told(const Telling& of) const {
 void RestartFault::strike(Hand& hand) const {
   if (change.changes_installation()) {
     // Such a change is also how an operator repairs a node that refuses to start.
+    world::World& world = hand.world();
     for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
-      const auto is_down = [&](NodeId each) {
-        return !hand.world().exists(each) && !hand.world().awaits_restart(each);
-      };
-      if (!std::ranges::all_of(nodes, is_down)) continue;
-      for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, hand.world().boot(each));
-      hand.struck(nodes);
+      world.plan_start(nodes.front(), std::max(pending_start(world, nodes.front()), end_of(world, restart_after)));
     }
   }
-  StopFault{.node = node}.strike(hand);
+  stop_processes(hand, node, restart_after);
   for (const NodeId each : hand.stroke().nodes) change.apply(hand.plane(), each);
 }
 
@@ -99,9 +140,7 @@ const std::vector<GcPauses>& gc_pauses() {
 }
 
 void PauseFault::strike(Hand& hand) const {
-  hand.each_running(node, /*machine=*/false, [&](const std::vector<NodeId>& nodes) {
-    hand.world().pause(nodes.front(), length.fixed());
-  });
+  hand.each_running(node, [&](const std::vector<NodeId>& nodes) { hand.world().pause(nodes.front(), length.fixed()); });
 }
 
 void CrashFault::settle(Hand& hand) {
@@ -110,35 +149,36 @@ void CrashFault::settle(Hand& hand) {
 }
 
 void CrashFault::strike(Hand& hand) const {
-  const bool overrides_supervisor = machine || restart_after != Span();
+  world::World& world = hand.world();
+  if (machine) {
+    for (std::vector<NodeId>& nodes : hand.sharing(node, machine)) {
+      // A node that has yet to be installed is not started when the power returns.
+      std::erase_if(nodes, [&](NodeId each) { return world.boot(each) == 0 && !world.exists(each); });
+      if (nodes.empty()) continue;
+      cut_power(hand, *this, nodes);
+      hand.struck(nodes);
+    }
+    for (const NodeId client : hand.clients_in_racks(node)) {
+      cut_power(hand, *this, {client});
+      hand.stroke().clients.push_back(client);
+    }
+    return;
+  }
+  const bool restarts = restart_after != Span();
   const auto kill = [&](const std::vector<NodeId>& nodes) {
     for (const NodeId each : nodes) hand.plane().before_crash(each, *this);
-    hand.world().crash(nodes.front(), machine);
-    for (const NodeId each : nodes) {
-      hand.stroke().absences.emplace_back(each, hand.world().boot(each));
-      if (overrides_supervisor) hand.world().hold(each);
-    }
+    world.crash(nodes.front());
+    for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, world.boot(each));
+    if (!restarts) return;
+    world.hold(nodes.front());
+    world.plan_start(nodes.front(), end_of(world, restart_after));
   };
-  hand.each_running(node, machine, kill, /*or_awaited=*/overrides_supervisor || wipe);
-  for (const NodeId client : machine ? hand.clients_in_racks(node) : std::vector<NodeId>()) {
-    if (!hand.world().exists(client)) continue;
-    hand.world().crash(client, machine);
-    hand.stroke().absences.emplace_back(client, hand.world().boot(client));
-    hand.stroke().clients.push_back(client);
-  }
+  hand.each_running(node, kill, /*or_awaited=*/restarts || wipe);
 }
 
 void CrashFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
 
-void StopFault::strike(Hand& hand) const {
-  const auto stop = [&](const std::vector<NodeId>& nodes) {
-    for (const NodeId each : nodes) {
-      hand.stroke().absences.emplace_back(each, hand.world().boot(each) + (hand.world().exists(each) ? 1 : 0));
-    }
-    shut_down(hand.plane(), nodes.front());
-  };
-  hand.each_running(node, /*machine=*/false, stop, /*or_awaited=*/true);
-}
+void StopFault::strike(Hand& hand) const { stop_processes(hand, node, restart_after); }
 
 void StopFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
 
@@ -162,6 +202,8 @@ void ReplaceFault::strike(Hand& hand) const {
     for (const NodeId each : nodes) hand.plane().before_crash(each, {.wipe = true});
     const auto running = std::ranges::find_if(nodes, [&](NodeId each) { return world.exists(each); });
     if (running != nodes.end()) world.crash(*running);
+    world.plan_start(nodes.front(), end_of(world, restart_after));
+    world.set_power_return(nodes.front(), end_of(world, restart_after));  // it is another machine
     for (const NodeId each : nodes) {
       hand.stroke().absences.emplace_back(each, world.boot(each));
       world.hold(each);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/cluster/faults/fault_keys.hpp"
@@ -55,8 +56,8 @@ struct PauseFault {
 
 /// What becomes of writes that nobody had synced, the one in flight included.
 enum class Unsynced : std::uint8_t {
-  kLost,    // all of them: the worst that a power failure may do, and the default
-  kKept,    // none is lost: the kernel lived, or the disk was quick
+  kLost,    // all of them, as when the power fails
+  kKept,    // none is lost, as when only the process is killed
   kTorn,    // all but the last are kept, and of that one only a part
   kSubset,  // each is kept or not, by the bits of `subset`; recovery keeps what comes before the first gap
 };
@@ -70,7 +71,7 @@ struct CrashFault {
   Span restart_after{};
   bool machine = false;
   bool wipe = false;
-  Unsynced unsynced = Unsynced::kLost;
+  std::optional<Unsynced> unsynced{};      // none: as on a real machine
   std::optional<std::uint32_t> subset{};   // none: drawn
   std::optional<std::uint32_t> torn_at{};  // none: drawn
 
@@ -81,18 +82,21 @@ struct CrashFault {
     keys.targets(kNode, node.targets);
     keys.span(kRestartAfter, restart_after);
     keys.flag({.name = "machine",
-               .what = "Fails the whole machine, so that peers receive no connection reset. With a rack as the target, "
-                       "the clients in that rack also lose power."},
+               .what = "Cuts the power of the machine, whether or not its process runs. Peers receive no connection "
+                       "reset, and writes that are only in the page cache are lost. With a rack as the target, the "
+                       "clients in that rack also lose power."},
               machine);
     keys.flag({.name = "wipe", .what = "Restarts the node with an empty disk (not in a migration)."}, wipe);
-    keys.word<Unsynced>({.name = "unsynced",
-                         .what = "The outcome of unsynced writes, including one in progress: all are lost, all are "
-                                 "kept, the last is torn, or a random subset is kept (kraft only)."},
-                        {{"lost", Unsynced::kLost},
-                         {"kept", Unsynced::kKept},
-                         {"torn", Unsynced::kTorn},
-                         {"random", Unsynced::kSubset}},
-                        unsynced);
+    std::vector<Keys::Word<Unsynced>> outcomes{
+        {"kept", Unsynced::kKept}, {"lost", Unsynced::kLost}, {"torn", Unsynced::kTorn}, {"random", Unsynced::kSubset}};
+    if (machine) std::swap(outcomes[0], outcomes[1]);  // the first is the default
+    Unsynced outcome = unsynced_writes();
+    keys.word({.name = "unsynced",
+               .what = "The outcome of unsynced metadata writes, including one in progress: all are kept, all are "
+                       "lost, the last is torn, or a random subset is kept. With `machine`, the default is \"lost\". "
+                       "Other values than \"lost\" and the default require KRaft mode."},
+              outcomes, outcome);
+    unsynced = outcome == usual_outcome() ? std::nullopt : std::optional(outcome);
     std::optional<std::int64_t> bits = subset;
     keys.number({.name = "subset",
                  .what = "For \"random\": a bit mask of the writes to keep, lowest bit first. Random by default.",
@@ -119,7 +123,13 @@ struct CrashFault {
   }
   [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true}; }
   [[nodiscard]] bool breaks_durability() const { return wipe; }
-  [[nodiscard]] bool needs_disk_contents() const { return unsynced != Unsynced::kLost; }
+  [[nodiscard]] Unsynced usual_outcome() const { return machine ? Unsynced::kLost : Unsynced::kKept; }
+  [[nodiscard]] Unsynced unsynced_writes() const { return unsynced.value_or(usual_outcome()); }
+  /// Topic logs, which are never synced, lose records only with the power.
+  [[nodiscard]] bool loses_page_cache() const { return machine && unsynced != Unsynced::kKept; }
+  [[nodiscard]] bool needs_disk_contents() const {
+    return unsynced_writes() != Unsynced::kLost && unsynced_writes() != usual_outcome();
+  }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const {
     return (machine ? of.they("loses power", "lose power") : of.they("is killed", "are killed")) +
@@ -139,7 +149,8 @@ struct StopFault {
 
   static constexpr FaultCard kCard{.name = "stop",
                                    .what = "Shuts a process down cleanly (SIGTERM). A supervised process is killed if "
-                                           "it outlasts `supervision.grace`.",
+                                           "it outlasts `supervision.grace`. If the process is down, a restart that "
+                                           "is planned waits for the end of this fault.",
                                    .example = R"({"node": "broker:1", "restart_after": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/cluster/faults/fault_process.hpp"
+#include "sim/cluster/process_control.hpp"
 #include "sim/cluster/supervision_spec.hpp"
 
 namespace kraftsim::cluster {
@@ -147,7 +148,7 @@ void Roll::begin_restart(ControlPlane& plane) {
   std::optional<Duration> grace;
   if (const auto& supervision = spec_of(current_.back()).supervision) grace = supervision->grace;
   if (plan_.grace > Duration{}) grace = plan_.grace;
-  restart_.emplace(current_.front(), NodeRestart::Options{.grace = grace});
+  restart_.emplace(current_.front(), grace);
   for (const NodeId node : current_) {
     plan_.change.apply(plane, node);
     if (wipes_current()) plane.before_crash(node, {.wipe = true});

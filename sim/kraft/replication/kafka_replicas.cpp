@@ -7,7 +7,6 @@
 
 #include "core/base/check.hpp"
 #include "sim/cluster/keys/keys.hpp"
-#include "sim/data/page_cache.hpp"
 #include "sim/external/session.hpp"
 #include "sim/kraft/replication/client_codec.hpp"
 
@@ -92,20 +91,22 @@ void KafkaReplicas::shut_down(kraft::Time now) { stop(now, /*is_clean=*/true); }
 void KafkaReplicas::stop(kraft::Time now, bool is_clean) {
   if (!process_) return;
   process_.reset();
+  unsynced_until_ = is_clean ? kraft::Time::min() : now;
   for (Replica& replica : replicas_) replica.state = {};
   updates_.push_back({.kind = ReplicaUpdate::Kind::kStopped, .broker = self_});
   external::FieldWriter body;
   session_->call(external::Operation::kReplicationStop, self_, now, body.boolean(is_clean));
 }
 
-void KafkaReplicas::end(kraft::Time now, const cluster::CrashFault& how) {
+void KafkaReplicas::end(kraft::Time now, const cluster::CrashFault& how, kraft::Time written_back) {
   stop(now, /*is_clean=*/false);
   if (how.wipe) {
     directory_.clear();
     updates_.push_back({.kind = ReplicaUpdate::Kind::kWiped, .broker = self_});
-  } else if (how.machine && how.unsynced != cluster::Unsynced::kKept) {
-    power_loss_ = {.since = std::min(power_loss_.since, now - data::kWritebackDelay),
-                   .is_partial = how.unsynced != cluster::Unsynced::kLost};
+  } else if (how.loses_page_cache() && unsynced_until_ > written_back) {
+    power_loss_ = {.since = std::min(power_loss_.since, written_back),
+                   .is_partial = how.unsynced_writes() != cluster::Unsynced::kLost};
+    unsynced_until_ = kraft::Time::min();
     updates_.push_back({.kind = ReplicaUpdate::Kind::kLostWrites, .broker = self_});
   }
 }

@@ -52,7 +52,7 @@ class KafkaReplicas final : public data::ReplicationEngine {
   void receive(kraft::Time now, const data::Caller& from, const data::Message& message, Effects& fx) override;
   void connection_lost(kraft::Time now, kraft::NodeId leader, Effects& fx) override;
   void tick(kraft::Time now, Effects& fx) override;
-  void end(kraft::Time now, const cluster::CrashFault& how) override;
+  void end(kraft::Time now, const cluster::CrashFault& how, kraft::Time written_back) override;
   [[nodiscard]] bool runs() const override { return process_ != nullptr; }
   [[nodiscard]] bool fetches_from(kraft::NodeId leader) const override {
     return process_ && process_->leaders.contains(leader);
@@ -110,6 +110,7 @@ class KafkaReplicas final : public data::ReplicationEngine {
   std::vector<std::string> client_racks_;
   std::vector<Replica> replicas_;  // by index
   std::string directory_;          // empty: the next process starts without logs
+  kraft::Time unsynced_until_{};   // the end of the last process, unless that was clean
   PowerLoss power_loss_;           // that the next process finds
   std::unique_ptr<Process> process_;
   std::vector<data::PartitionIndex> advanced_;

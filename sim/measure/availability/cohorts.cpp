@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "sim/cluster/spec.hpp"
-#include "sim/data/page_cache.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -147,9 +146,8 @@ void PartitionCohorts::note_isr_change(Cohort& cohort, const PartitionLeadership
   }
 }
 
-void PartitionCohorts::lose_storage(NodeId broker, LossCause cause) {
+void PartitionCohorts::lose_storage(NodeId broker, LossCause cause, Time synced_until) {
   all_changed_ = true;
-  Time synced_until = now_ - data::kWritebackDelay;
   if (const auto flush = flushed_.find(broker); flush != flushed_.end()) {
     synced_until = std::max(synced_until, flush->second);
   }

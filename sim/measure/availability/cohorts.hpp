@@ -76,7 +76,8 @@ class PartitionCohorts {
   /// partition waits for is forgotten, because a follower that joins an ISR or gets a new leader fetches again.
   void set_stall(Fetcher fetcher, std::optional<Time> since);
   void flush(NodeId broker) { flushed_[broker] = now_; }
-  void lose_storage(NodeId broker, LossCause cause);
+  /// A power loss spares what the kernel had written back by `synced_until`, and what the broker has flushed.
+  void lose_storage(NodeId broker, LossCause cause, Time synced_until);
   void set_controller_view(NodeId controller, std::int64_t offline, bool is_withheld) {
     controller_ = controller;
     log_.set_controller_view(offline, is_withheld);

@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "sim/data/config.hpp"
+#include "sim/data/page_cache.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -177,9 +178,14 @@ void AvailabilityTracker::logs_flushed(NodeId broker, Time at) {
   cohorts_.flush(broker);
 }
 
-void AvailabilityTracker::storage_lost(NodeId broker, LossCause cause, Time at) {
+void AvailabilityTracker::power_lost(NodeId broker, Time disk_worked_until, Time at) {
   advance(at);
-  cohorts_.lose_storage(broker, cause);
+  cohorts_.lose_storage(broker, LossCause::kPowerLoss, disk_worked_until - data::kWritebackDelay);
+}
+
+void AvailabilityTracker::disk_erased(NodeId broker, Time at) {
+  advance(at);
+  cohorts_.lose_storage(broker, LossCause::kDiskErased, Time::min());
 }
 
 }  // namespace kraftsim::measure

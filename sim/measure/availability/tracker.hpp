@@ -27,8 +27,9 @@ class AvailabilityTracker {
   /// See PartitionCohorts::set_stall.
   void fetcher_changed(Fetcher fetcher, std::optional<Time> stalled_since, Time at);
   void logs_flushed(NodeId broker, Time at);
-  /// The broker has lost its page cache or its disk.
-  void storage_lost(NodeId broker, LossCause cause, Time at);
+  /// The broker has lost its page cache, which was not written back after `disk_worked_until`.
+  void power_lost(NodeId broker, Time disk_worked_until, Time at);
+  void disk_erased(NodeId broker, Time at);
 
   [[nodiscard]] AvailabilityResult finish(Time end) const { return PartitionCohorts(cohorts_).finish(end); }
 

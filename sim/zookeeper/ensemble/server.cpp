@@ -38,7 +38,14 @@ void Server::start(Time now, Effects& fx) {
   look(now + load, fx);
 }
 
+void Server::complete_write() {
+  disk_.synced = std::max(disk_.synced, writing_.value());
+  writing_.reset();
+  if (disk_.previous && disk_.synced >= disk_.previous->log_size) disk_.previous.reset();
+}
+
 void Server::crash() {
+  if (writing_) complete_write();
   disk_.log.resize(disk_.synced);
   if (const auto previous = std::exchange(disk_.previous, {})) disk_.current_epoch = previous->epoch;
   election_ = Election(self_, ensemble_, config_);
@@ -46,7 +53,6 @@ void Server::crash() {
   in_memory_ = false;
   tree_ = ZnodeTree(tree_.initial());
   applied_ = 0;
-  writing_.reset();
   after_write_.clear();
   unwritten_ = 0;
   after_next_write_.clear();
@@ -263,9 +269,7 @@ void Server::flush(Effects& fx) {
 }
 
 void Server::write_done(Time now, Effects& fx) {
-  disk_.synced = std::max(disk_.synced, writing_.value());
-  writing_.reset();
-  if (disk_.previous && disk_.synced >= disk_.previous->log_size) disk_.previous.reset();
+  complete_write();
   for (Act& act : after_write_) fx.acts.push_back(std::move(act));
   after_write_.clear();
   visit(overloaded{

@@ -46,7 +46,9 @@ class Server {
   /// Of a server that is down: it starts with these settings.
   void configure(const ServerConfig& config);
   void start(Time now, Effects& fx);
+  /// The process ends. The kernel completes the write in progress, unless `abort_write` came before.
   void crash();
+  void abort_write() { writing_.reset(); }
   /// Of a server that is down.
   void wipe() {
     disk_ = {};
@@ -171,6 +173,7 @@ class Server {
   void persist(std::int64_t bytes, std::vector<Act> then);
   void enter_epoch(std::int64_t epoch);
   void flush(Effects& fx);
+  void complete_write();
   void apply_until(Zxid zxid, Effects& fx);
   void apply(const Txn& txn, Effects& fx);
   [[nodiscard]] Zxid last_synced() const { return disk_.synced == 0 ? Zxid{} : disk_.log[disk_.synced - 1]->zxid; }
