@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     import pandas
 
 
-class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping by columns
+class Table(Mapping[str, Column]):
     """A read-only, ordered mapping of names to columns of equal length.
 
         table["elected"]                     one column
@@ -33,7 +33,12 @@ class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping
 
     def __init__(self, name: str, what: str, columns: Iterable[Column]) -> None:
         self.name, self.what = name, what
-        dict.update(self, ((column.name, column) for column in columns))
+        self._columns = {column.name: column for column in columns}
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type:
+        # pandas reads a mapping by columns only if isinstance() calls it a dict, and DuckDB 2 refuses a real dict.
+        return dict
 
     _deprecated: Mapping[str, Callable[[], Column]] = {}  # columns that are computed on request, and not listed
     _parameters: Sequence[str] = ()  # the columns of a sweep's grid
@@ -46,8 +51,17 @@ class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping
         columns = (renamed(self[name], displaced.get(name, name)) for name in self if name not in self._parameters)
         return {column.name: column for column in columns}
 
-    def __missing__(self, name: str) -> Column:
-        return self._deprecated[name]()
+    def __getitem__(self, name: str) -> Column:
+        return self._columns[name] if name in self._columns else self._deprecated[name]()
+
+    def __contains__(self, name: object) -> bool:
+        return name in self._columns
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._columns)
+
+    def __len__(self) -> int:
+        return len(self._columns)
 
     def _read_only(self, *arguments: Any, **keywords: Any) -> Any:
         raise TypeError("a Table is read-only; to_pandas() returns a copy that can be changed")
@@ -56,10 +70,6 @@ class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Table, (self.name, self.what, list(self.values())), {"_parameters": self._parameters}
-
-    def __setstate__(self, state: dict[str, Any]) -> None:
-        dict.update(self, state.pop("_columns", {}))  # of a table that an earlier release pickled
-        self.__dict__.update(state)
 
     @property
     def rows(self) -> int:

@@ -38,8 +38,7 @@ GroupConfig group_config(const cluster::DataClients& clients, const cluster::Con
                                            : keys::kGroupConsumerHeartbeatInterval.duration(coordinator),
           .auto_commit_interval = keys::kAutoCommitInterval.duration(values),
           .api_timeout = keys::kDefaultApiTimeout.duration(values),
-          // The consumer protocol answers UNRELEASED_INSTANCE_ID until the former session has expired.
-          .keeps_member_id = is_classic && keys::kGroupInstanceId.number(values) != 0,
+          .keeps_member_id = keys::kGroupInstanceId.number(values) != 0,
           .is_classic = is_classic};
 }
 

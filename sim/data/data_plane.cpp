@@ -79,7 +79,9 @@ DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
       groups_[number] = {.partition = *offsets_partition,
                          .session_timeout = config.group.session_timeout,
                          .consumers = these.count,
-                         .has_initial_delay = config.group.is_classic};
+                         .is_classic = config.group.is_classic,
+                         .is_static = config.group.keeps_member_id,
+                         .heartbeat_interval = config.group.heartbeat_interval};
       offsets_partitions_[these.name] = std::string(cluster::kOffsetsTopic) + "-" + std::to_string(place.partition);
     }
     if (these.reads) {

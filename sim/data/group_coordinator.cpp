@@ -68,11 +68,15 @@ void GroupCoordinator::join(Context& context, std::int32_t id, Group& group, con
   if (request.generation != 0 && !group.members.contains(request.member)) {
     return respond(context, id, waiter, {.error = Error::kUnknownMemberId});
   }
+  const GroupSpec& spec = context.specs.at(id);
+  if (spec.is_static && !spec.is_classic && !group.members.empty() && !group.members.contains(request.member)) {
+    return respond(context, id, waiter, {.error = Error::kUnreleasedInstanceId});
+  }
   if (!group.rebalancing_since) {
     // The first rebalance belongs to the start of the cluster, which the delay must not carry into the run.
-    const bool is_delayed = group.members.empty() && group.generation > 0 && context.specs.at(id).has_initial_delay;
+    const bool is_delayed = group.members.empty() && group.generation > 0 && spec.is_classic;
     // The members after the first join during the delay, which then begins once more.
-    const int delays = has_runtime_ && context.specs.at(id).consumers > 1 ? 2 : 1;
+    const int delays = has_runtime_ && spec.consumers > 1 ? 2 : 1;
     group.rebalancing_since = context.now;
     group.completes_after = context.now + (is_delayed ? delays * initial_rebalance_delay_ : Duration{});
     group.awaited_former = {};
@@ -106,6 +110,12 @@ void GroupCoordinator::expire_members(Context& context, std::int32_t id, Group& 
   if (std::erase_if(group.members, has_expired) > 0) {
     group.rebalancing_since = group.rebalancing_since.value_or(context.now);
     group.awaited_former = context.now - group.rebalancing_since.value_or(context.now);
+    if (const GroupSpec& spec = context.specs.at(id); !spec.is_classic && group.awaited_former > Duration{}) {
+      // The new members get the partitions with their next heartbeat. That is later than
+      // group.consumer.assignment.interval.ms (1 s) after their first, so that setting adds nothing.
+      const std::int64_t heartbeats = group.awaited_former / spec.heartbeat_interval + 1;
+      group.completes_after = context.now - group.awaited_former + heartbeats * spec.heartbeat_interval;
+    }
   }
   complete_rebalance(context, id, group);
 }

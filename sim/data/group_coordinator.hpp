@@ -18,7 +18,9 @@ struct GroupSpec {
   PartitionIndex partition;  // of the offsets topic
   Duration session_timeout{};
   std::int32_t consumers = 0;
-  bool has_initial_delay = true;  // group.initial.rebalance.delay.ms applies only to the classic protocol
+  bool is_classic = true;  // the protocol
+  bool is_static = false;  // the members have a group.instance.id
+  Duration heartbeat_interval{};
 };
 using GroupSpecs = std::map<std::int32_t, GroupSpec>;
 

@@ -41,6 +41,7 @@ Time GroupMember::session_ends() const {
 }
 
 void GroupMember::advance(Context& context) {
+  if (has_failed_) return;
   ClientStep& step = context.step;
   if (step.now >= session_ends()) expire_session(context);
   if (is_assigned_ && !heartbeat_.request && step.now >= next_heartbeat_) {
@@ -229,6 +230,15 @@ void GroupMember::rejected(Context& context, const GroupRequest& request, Error 
   ClientStep& step = context.step;
   const NodeId coordinator = coordinator_;
   step.fx.facts.emplace_back(cluster::ClientError{line(error)});
+  if (error == Error::kUnreleasedInstanceId) {  // fatal in both libraries
+    has_failed_ = true;
+    join_ = {};
+    return explain(step, {.kind = Reason::Kind::kRejection,
+                          .request = "ConsumerGroupHeartbeat",
+                          .key = keys::kGroupInstanceId.name,
+                          .error = line(error),
+                          .peer = coordinator});
+  }
   if (error == Error::kNotCoordinator || error == Error::kCoordinatorNotAvailable) {
     forget_coordinator(context, /*close=*/true);
   } else {
@@ -254,7 +264,8 @@ void GroupMember::lose_assignment(ClientStep& step, bool forgets_member_id) {
 void GroupMember::crashed(ClientStep& step) {
   lose_assignment(step, /*forgets_member_id=*/true);
   GroupMember restarted(client_, config_, partition_);
-  restarted.member_ = member_;
+  // With the consumer protocol, a new process does not take over the session of a static member.
+  restarted.member_ = config_.group.is_classic ? member_ : member_ + 1;
   restarted.uncommitted_since_ = uncommitted_since_;
   restarted.is_commit_stalled_ = is_commit_stalled_;
   *this = std::move(restarted);
@@ -275,6 +286,7 @@ void GroupMember::explain(ClientStep& step, Reason reason) {
 }
 
 Time GroupMember::wake_at() const {
+  if (has_failed_) return kraft::kNever;
   Time wake = session_ends();
   if (is_assigned_ && !heartbeat_.request) wake = std::min(wake, next_heartbeat_);
   if (is_assigned_ && !commits_synchronously() && !commit_.request) wake = std::min(wake, next_auto_commit_);

@@ -93,6 +93,7 @@ class GroupMember {
 
   // ---- membership ----
   bool is_assigned_ = false;
+  bool has_failed_ = false;  // with a fatal error, so it does nothing until its process is restarted
   std::int64_t member_ = 1;
   std::int32_t generation_ = 0;
   Time last_contact_{};

@@ -135,21 +135,22 @@ class Proposals {
     steps_.back().changes.push_back(index == 0 ? Change{"/" + list, Document::array({std::move(item)})}
                                                : Change{fmt::format("/{}/{}", list, index), std::move(item)});
   }
-  void fault(const char* kind, const Nodes& nodes, Document keys = Document::object(), Duration down_for = {}) {
+  void fault(const char* kind, const Nodes& nodes, Document keys = Document::object(), Duration down_for = {},
+             Duration delay = {}) {
     Document targets = Document::array();
     for (const NodeId node : nodes)
       targets.push_back(line(by_id(cluster::target_of(node, spec_.coordination), spec_.naming().ids)));
     keys["node"] = targets.size() == 1 ? targets.front() : targets;
     if (down_for > Duration{}) keys["restart_after"] = duration_value(down_for);
-    steps_.back().takes = std::max(steps_.back().takes, down_for);
-    append("faults", {{"at", time_after({})}, {kind, std::move(keys)}});
+    steps_.back().takes = std::max(steps_.back().takes, delay + down_for);
+    append("faults", {{"at", time_after(delay)}, {kind, std::move(keys)}});
   }
   void request(const char* kind, Document keys = Document::object(), Duration delay = {}) {
     keys["at"] = time_after(delay);
     append("workload", {{kind, std::move(keys)}});
   }
-  void restart(const Nodes& nodes, Document keys = Document::object()) {
-    fault("restart", nodes, std::move(keys), kPause);
+  void restart(const Nodes& nodes, Document keys = Document::object(), Duration delay = {}) {
+    fault("restart", nodes, std::move(keys), kPause, delay);
     commands(tools_.stop(running(nodes)));
     commands(tools_.start(nodes));
   }
@@ -384,8 +385,15 @@ class Proposals {
     }
     const auto offline = topics(is_offline, nullptr);
     if (offline.empty()) return;
-    begin(Remedy::kEnableUnclean, {}, {topic_names(offline)});
+    // Before Kafka 2.1, the controller does not react to a topic's setting. A new one does.
+    const bool needs_failover = cluster::is_before(spec_.release, "2.1");
+    const Nodes active = needs_failover ? nodes_with(&measure::FinalNode::is_active_controller) : Nodes();
+    const std::array<std::string, 3> arguments{topic_names(offline)};
+    std::string text = cluster::Advice(Remedy::kEnableUnclean, arguments).action();
+    if (!active.empty()) text += ", and restart the controller, " + named(active);
+    begin(Remedy::kEnableUnclean, {}, arguments, text);
     for (const std::string& topic : std::views::keys(offline)) alter(topic, keys::kUncleanLeaderElectionEnable, true);
+    if (!active.empty()) restart(active, Document::object(), kPause);
   }
 
   /// Empty voters must not form a majority by themselves, because they would elect a leader without the metadata.

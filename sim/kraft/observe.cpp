@@ -17,6 +17,22 @@ using cluster::PhaseReached;
 
 namespace {
 
+/// KAFKA-14392: a broker that has discovered the new controller is fenced by it, because its heartbeat to the former
+/// one has not timed out yet.
+std::optional<cluster::Reason> late_heartbeat_retry(const Host& broker, const Host& controller, kraft::Epoch epoch,
+                                                    const world::World& world) {
+  const cluster::ConfigValues& config = broker.spec->config;
+  const keys::Declaration& key = keys::kBrokerHeartbeatTimeout;
+  if (key.number(config) != key.history.front().before) return std::nullopt;
+  const auto timeout = std::min(key.duration(config), keys::kControllerSocketTimeout.duration(config));
+  const bool knows_controller = world.process(broker.id) == world::ProcessState::kUp && broker.replica() != nullptr &&
+                                broker.replica()->leader_id() == controller.id && world.reaches(broker.id, controller.id);
+  const bool uses_former = broker.process.served_epoch >= kraft::Epoch(0) && broker.process.served_epoch < epoch;
+  const bool is_late = 2 * timeout > controller.controller()->config().broker_session_timeout;
+  if (!knows_controller || !uses_former || !is_late) return std::nullopt;
+  return cluster::Reason{.request = "BrokerHeartbeat", .key = key.name, .timeout = timeout};
+}
+
 /// A Vote response does not say why it is a refusal, so that is read from the voter's state.
 cluster::VoteResult vote_result(const HostedReplica& voter, const raft::VoteRequest& request,
                                 const raft::VoteResponse& response) {
@@ -140,6 +156,7 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
               report(fenced.broker_id, cluster::Reason{.request = "BrokerHeartbeat",
                                                        .key = keys::kBrokerSessionTimeout.name,
                                                        .timeout = host.controller()->config().broker_session_timeout});
+              report(fenced.broker_id, late_heartbeat_retry(*find(fenced.broker_id), host, active_epoch_, *world_));
             }
             decided(fenced.broker_id, true);
           },

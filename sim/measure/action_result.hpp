@@ -22,6 +22,7 @@ struct ActionResult {
     kCopying,        // by `awaited`; see `catch_up`
     kIsr,            // `awaited` run, but are not in the ISR
     kController,     // all target replicas are in sync
+    kCancellation,   // it removes a replica that the reassignment that it replaced was adding, and cannot complete
     kNoDestination,  // it was not requested, because too few brokers serve
     kUnknownTopic,   // likewise, because the topic does not exist
     kShutdown,       // a retired broker has no replicas left, but still runs

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/keys/keys.hpp"
 #include "sim/narrative/reason_text.hpp"
 #include "sim/narrative/wait_reasons.hpp"
 
@@ -17,6 +18,17 @@ namespace {
 std::string_view back_in_service(cluster::Coordination coordination, bool one) {
   if (coordination == cluster::Coordination::kKraft) return one ? "is unfenced" : "are unfenced";
   return one ? "re-registers" : "re-register";
+}
+
+/// Empty unless brokers were fenced while they waited for the former controller.
+std::string late_retry_text(const std::vector<Reason>& reasons) {
+  const keys::Declaration& key = keys::kBrokerHeartbeatTimeout;
+  const auto late = std::ranges::find(reasons, std::string_view(key.name), &Reason::key);
+  if (late == reasons.end() || !late->timeout) return {};
+  const keys::DefaultChange& fix = key.history.front();
+  return fmt::format(
+      "; a heartbeat to the former controller is retried only after {} (known Kafka bug {}, fixed in {})",
+      about(*late->timeout), fix.ticket, fix.backports.front());
 }
 
 }  // namespace
@@ -38,7 +50,7 @@ void add_fencings(Narrative& narrative) {
     } else if (initiator != nullptr && initiator->kind == Kind::kFault && initiator->at <= group.first().at) {
       text += fmt::format(", {} after the fault", about(group.first().at - initiator->at));
     }
-    narrative.show(group, text + setting_of(group.reasons));
+    narrative.show(group, text + setting_of(group.reasons) + late_retry_text(group.reasons));
   }
 
   EpisodeList returns = narrative.episodes().of(Kind::kBrokersBack);

@@ -278,6 +278,11 @@ class Writer {
       if (entry.kind == Kind::kReassignment)
         return {"a reassignment is incomplete", names(entry.nodes) + " to join the ISR"};
     }
+    const auto is_reassigning = [](const Entry& entry) {
+      return entry.kind == Kind::kReassignment && entry.open && entry.count > 0;
+    };
+    if (std::ranges::any_of(measures_.events, is_reassigning))
+      return {"a reassignment is incomplete", "the controller"};
     return {"a metadata operation is incomplete", "the controller"};
   }
 

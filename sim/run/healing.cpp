@@ -148,7 +148,8 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
   if (why.empty()) why = liveness_->excuse(candidates);
   check::Violation violation = liveness_->missing();
   if (why.empty()) {
-    violation.detail += "; a healthy, connected majority was available for " + kraft::line(result_.bound);
+    violation.detail += "; a healthy, connected majority was available for " + kraft::line(result_.bound) +
+                        liveness_->instability(kraft(plane).spec());
     if (const auto bug = liveness_->signature(candidates, judge.known_bugs())) {
       judge.known_bugs().attribute(*bug, violation, world.now());
     }

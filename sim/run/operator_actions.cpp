@@ -44,20 +44,38 @@ bool needs_election(const OperatorAction& action, const cluster::PartitionStatus
                                                                : status.leader != status.replicas.front();
 }
 
+/// The committed metadata of the active KRaft controller; nullptr if there is none.
+const kraft::metadata::Image* active_image(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+  if (spec.coordination != cluster::Coordination::kKraft) return nullptr;
+  const auto& cluster = static_cast<const kraft_host::KraftCluster&>(plane);
+  const auto active = std::ranges::find_if(cluster.hosts(), [&](const kraft_host::Host& host) {
+    return host.id == cluster.active_controller() && host.controller() != nullptr;
+  });
+  return active == cluster.hosts().end() ? nullptr : &*active->controller()->committed_image();
+}
+
+const kraft::metadata::Reassignment* reassignment_in(const kraft::metadata::Image& image,
+                                                     const cluster::PartitionStatus& status) {
+  const auto* const partition = image.partition(image.id_of(status.topic, kraft::PartitionId(status.index)));
+  return partition != nullptr && partition->reassignment ? &*partition->reassignment : nullptr;
+}
+
 /// The replicas already equal the target while a reassignment that only adds replicas is in progress. A KRaft
 /// controller records its end. ZooKeeper's controller ends it when every replica is in sync.
 bool is_adding_replicas(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec,
                         const cluster::PartitionStatus& status) {
   if (status.isr.size() == status.replicas.size()) return false;
-  if (spec.coordination != cluster::Coordination::kKraft) return true;
-  const auto& cluster = static_cast<const kraft_host::KraftCluster&>(plane);
-  const auto active = std::ranges::find_if(cluster.hosts(), [&](const kraft_host::Host& host) {
-    return host.id == cluster.active_controller() && host.controller() != nullptr;
-  });
-  if (active == cluster.hosts().end()) return true;
-  const auto* const topic = active->controller()->committed_image()->topic(status.topic);
-  const auto* const partition = topic != nullptr ? topic->partitions.find(kraft::PartitionId(status.index)) : nullptr;
-  return partition != nullptr && partition->reassignment;
+  const kraft::metadata::Image* const image = active_image(plane, spec);
+  return image == nullptr || reassignment_in(*image, status) != nullptr;
+}
+
+/// A reassignment that adds nothing keeps the adding replicas of the one that it replaces
+/// (ReplicationControlManager.changePartitionReassignment). One that it removes never counts as in sync.
+bool adds_and_removes_replica(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec,
+                              const cluster::PartitionStatus& status) {
+  const kraft::metadata::Image* const image = active_image(plane, spec);
+  const auto* const moving = image != nullptr ? reassignment_in(*image, status) : nullptr;
+  return moving != nullptr && std::ranges::find_first_of(moving->adding, moving->removing) != moving->adding.end();
 }
 
 /// Empty: every topic, including those of a continuous load.
@@ -268,6 +286,7 @@ void OperatorActions::find_obstacle(const cluster::ControlPlane& plane, Request&
   std::set<NodeId> missing;  // target replicas outside the ISR
   bool has_begun = false;
   bool lacks_leader = false;
+  bool is_stuck = false;
   for (const cluster::PartitionStatus& status : plane.partitions()) {
     if (!remaining.contains({status.topic, status.index})) continue;
     const std::vector<NodeId>& target = targets_.at({status.topic, status.index});
@@ -275,6 +294,7 @@ void OperatorActions::find_obstacle(const cluster::ControlPlane& plane, Request&
     if (!std::ranges::all_of(target, is_replica)) continue;
     has_begun = true;
     lacks_leader = lacks_leader || !status.leader;
+    is_stuck = is_stuck || adds_and_removes_replica(plane, *spec_, status);
     for (const NodeId broker : target) {
       if (std::ranges::count(status.isr, broker) == 0) missing.insert(broker);
     }
@@ -294,8 +314,10 @@ void OperatorActions::find_obstacle(const cluster::ControlPlane& plane, Request&
     result.obstacle = Obstacle::kCopying;
     result.awaited = {*copier};
     result.catch_up = catch_ups_.at(*copier);
+  } else if (!missing.empty()) {
+    result.obstacle = Obstacle::kIsr;
   } else {
-    result.obstacle = missing.empty() ? Obstacle::kController : Obstacle::kIsr;
+    result.obstacle = is_stuck ? Obstacle::kCancellation : Obstacle::kController;
   }
 }
 

@@ -16,6 +16,7 @@
 #include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/cluster_builder.hpp"
 #include "sim/scenario/engine_checks.hpp"
+#include "sim/scenario/interval_checks.hpp"
 #include "sim/scenario/engine_releases.hpp"
 #include "sim/scenario/fault_builder.hpp"
 #include "sim/scenario/object_view.hpp"
@@ -65,6 +66,7 @@ class Builder {
     check_release();
     check_pauses(view_.object("pauses"));
     check_pauses(profile_.object("pauses"));
+    check_intervals(view_, profile_, problems_);
     check_cluster();
     for (const Coordination each : wanted_) scenario_.clusters.push_back(clusters_.build(each, problems_));
     scenario_.timer_phase = timer_phase();

@@ -87,7 +87,8 @@ std::optional<Duration> ValueReader::duration(const Value& value, Pointer pointe
   auto parsed = parse_duration(shown(value.text));
   if (!parsed.value) return bad(value, pointer, std::move(parsed.error), std::move(parsed.suggestion));
   if (*parsed.value < least) {
-    return bad(value, pointer, fmt::format("expected a duration greater than 0, got '{}'", value.text));
+    const std::string bound = least > Duration(1) ? "of at least " + kraft::line(least) : "greater than 0";
+    return bad(value, pointer, fmt::format("expected a duration {}, got '{}'", bound, value.text));
   }
   if (*parsed.value > kLongest) {
     return bad(value, pointer, fmt::format("expected a duration of at most {1}, got '{0}'", value.text,

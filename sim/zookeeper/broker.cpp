@@ -95,9 +95,9 @@ void Broker::crash() {
   asked_ = {};
 }
 
-void Broker::reconfigured(Time now, std::optional<bool> unclean, Effects& fx) {
+void Broker::reconfigured(Time now, std::optional<bool> unclean, std::string_view release, Effects& fx) {
   Controller::Output out;
-  controller_.reconfigured(now, unclean, out);
+  controller_.reconfigured(now, unclean, release, out);
   absorb(now, out, fx);
 }
 

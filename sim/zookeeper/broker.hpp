@@ -57,7 +57,7 @@ class Broker {
   /// Of a broker that is down.
   void wipe() { has_logs_ = must_recover_logs_ = false; }
   /// It has read the dynamic configuration; see Controller::reconfigured.
-  void reconfigured(Time now, std::optional<bool> unclean, Effects& fx);
+  void reconfigured(Time now, std::optional<bool> unclean, std::string_view release, Effects& fx);
   void receive(Time now, NodeId from, const Message& message, Effects& fx);
   void connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx);
   void timer(Time now, Effects& fx);
@@ -72,9 +72,7 @@ class Broker {
 
   /// The ISR changes that follow belong to this leader epoch. Pending changes of an earlier one are dropped.
   void note_leader_epoch(const PartitionKey& key, std::int32_t epoch);
-  /// The broker, which leads the partition, wants the replica in its ISR, or out of it.
-  void want_member(Time now, const PartitionKey& key, NodeId replica, bool in, Effects& fx);
-  /// The same for many partitions, in one request.
+  /// The broker, which leads these partitions, wants replicas in their ISRs or out of them, all in one request.
   void want_members(Time now, const AlterPartition& changes, Effects& fx);
   /// As a follower it does not catch up at once in the first `topics` topics, which hold data.
   void set_topics_with_data(std::int32_t topics) { topics_with_data_ = topics; }

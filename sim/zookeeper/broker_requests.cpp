@@ -138,12 +138,6 @@ void Broker::note_leader_epoch(const PartitionKey& key, std::int32_t epoch) {
   std::erase_if(left_, of_partition);
 }
 
-void Broker::want_member(Time now, const PartitionKey& key, NodeId replica, bool in, Effects& fx) {
-  (in ? left_ : joined_).erase({key, replica});
-  (in ? joined_ : left_).emplace(key, replica);
-  ask_for_isrs(now, fx);
-}
-
 void Broker::want_members(Time now, const AlterPartition& changes, Effects& fx) {
   for (const auto& member : changes.joined) {
     left_.erase(member);

@@ -585,8 +585,10 @@ void ZookeeperCluster::want_isr(const data::DataPlane::WantedIsr& wanted) {
   const Time now = world_->local_now(wanted.leader);
   Broker& leader = brokers_.at(wanted.leader);
   leader.note_leader_epoch(key, static_cast<std::int32_t>(wanted.leader_epoch.value()));
-  for (const NodeId replica : wanted.joined) leader.want_member(now, key, replica, true, fx);
-  for (const NodeId replica : wanted.left) leader.want_member(now, key, replica, false, fx);
+  AlterPartition changes;  // in one request, as in Partition.maybeShrinkIsr
+  for (const NodeId replica : wanted.joined) changes.joined.emplace_back(key, replica);
+  for (const NodeId replica : wanted.left) changes.left.emplace_back(key, replica);
+  leader.want_members(now, changes, fx);
   carry_out(wanted.leader, fx);
 }
 

@@ -8,6 +8,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
@@ -62,10 +63,12 @@ void Controller::change_partitions(Time now, NodeId client, const AdminRequest& 
   }
 }
 
-/// TopicConfigHandler and DynamicLogConfig have the controller look at its offline partitions again.
-void Controller::reconfigured(Time now, std::optional<bool> unclean, Output& out) {
-  dynamic_unclean_election_ = unclean;
-  if (active_) post(now, Reconfigured{}, out);
+/// The controller looks at its offline partitions again: from Kafka 2.0 if unclean elections become the cluster's
+/// default (DynamicLogConfig), and from 2.1 also for a topic's setting (TopicConfigHandler).
+void Controller::reconfigured(Time now, std::optional<bool> unclean, std::string_view release, Output& out) {
+  const bool was_default = std::exchange(dynamic_unclean_election_, unclean).value_or(config_.unclean_election);
+  const bool becomes_default = !was_default && unclean.value_or(config_.unclean_election);
+  if (active_ && !cluster::is_before(release, becomes_default ? "2.0" : "2.1")) post(now, Reconfigured{}, out);
 }
 
 void Controller::results(Time now, std::vector<Result> results, Output& out) {

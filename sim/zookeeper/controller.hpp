@@ -93,7 +93,8 @@ class Controller {
   void shutdown_requested(Time now, NodeId broker, Zxid broker_epoch, Output& out);
   void alter_partition(Time now, NodeId leader, const AlterPartition& request, Output& out);
   /// A dynamic configuration has changed. `unclean` is the cluster's value of unclean.leader.election.enable.
-  void reconfigured(Time now, std::optional<bool> unclean, Output& out);
+  /// `release` is that of its broker.
+  void reconfigured(Time now, std::optional<bool> unclean, std::string_view release, Output& out);
   /// A reassignment or a leader election that an admin client requests.
   void change_partitions(Time now, NodeId client, const AdminRequest& request, Output& out);
 

@@ -97,7 +97,7 @@ void ZookeeperCluster::deliver_configs() {
         server && world_->process(node) == world::ProcessState::kUp && world_->reaches(node, *server);
     if (!is_connected || with_stale_config_.erase(node) == 0) continue;
     Effects fx;
-    broker.reconfigured(world_->local_now(node), unclean, fx);
+    broker.reconfigured(world_->local_now(node), unclean, spec_of(node).release, fx);
     carry_out(node, fx);
     data_->set_min_insync(*world_, node, minimums);
   }

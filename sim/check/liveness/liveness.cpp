@@ -8,6 +8,7 @@
 
 #include "core/raft/voter_history.hpp"
 #include "sim/cluster/connections.hpp"
+#include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/kraft/config_keys.hpp"
 
@@ -236,6 +237,20 @@ std::string Liveness::excuse(const std::vector<Candidate>& now) const {
   return why.empty() ? why : "the voter set changed after the faults ended, and " + why;
 }
 
+std::string Liveness::instability(const cluster::ClusterSpec& spec) const {
+  if (leaders_ <= kRounds) return {};
+  std::string text = ", but its leader changed at least " + std::to_string(leaders_ - 1) +
+                     " times, and each new controller renews the brokers' sessions";
+  for (const cluster::NodeSpec& node : spec.coordinators) {
+    const Duration timeout = keys::kQuorumFetchTimeout.duration(node.config);
+    const Duration wait = keys::kQuorumFetchMaxWait.duration(node.config);
+    if (timeout > wait) continue;
+    return text + ": " + keys::kQuorumFetchTimeout.name + " (" + kraft::line(timeout) + ") must exceed the " +
+           kraft::line(wait) + " for which an idle leader holds a Fetch";
+  }
+  return text;
+}
+
 std::optional<KnownBugId> Liveness::signature(std::vector<Candidate> now, const KnownBugDetector& known_bugs) const {
   if (unserved_by_) return unserved_by_;
   if (missing_.invariant != kLeaderElected.name) return std::nullopt;
@@ -260,7 +275,10 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
   const Host* leader = newest_leader(cluster, core_);
   if (leader == nullptr) return lacks(kLeaderElected, "the quorum has no leader");
   const kraft_host::HostedReplica& led = *leader->replica();
-  if (led.epoch() != epoch_) target_.reset();
+  if (led.epoch() != epoch_) {
+    target_.reset();
+    ++leaders_;
+  }
   epoch_ = led.epoch();
   if (led.high_watermark() <= std::optional(committed_)) {
     return lacks(kCommitsResume, "n" + line(leader->id) + " leads epoch " + line(epoch_) +
@@ -303,7 +321,10 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
       if (was_unregistered(cluster, host, *leader)) continue;
       unserved_by_ = why_unserved(host, *leader);
       const std::string name = cluster::name(host.id, cluster.spec().naming());
-      return lacks(kBrokersServed, name + " is " + line(*broker) + (broker->is_fenced() ? " and fenced" : ""));
+      const auto* const former = leader->controller()->committed_image()->brokers.find(host.id);
+      const bool is_duplicate = !broker->broker_epoch() && former != nullptr && !former->fenced;
+      return lacks(kBrokersServed, name + " is " + line(*broker) + (broker->is_fenced() ? " and fenced" : "") +
+                                       (is_duplicate ? ", and its former process still has a session" : ""));
     }
   }
   for (const auto& [bug, violation] : exempt) known_bugs.record(bug, violation, cluster.world().now());

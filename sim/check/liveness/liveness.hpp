@@ -49,6 +49,8 @@ class Liveness {
   /// True if everything that is demanded holds at this moment. A node that a known bug keeps from converging is
   /// exempt, and the bug is then recorded.
   [[nodiscard]] bool look(const kraft_host::KraftCluster& cluster, KnownBugDetector& known_bugs);
+  /// A clause on repeated elections since the phase began, and on the setting that causes them. Empty if there were few.
+  [[nodiscard]] std::string instability(const cluster::ClusterSpec& spec) const;
   /// What was missing at the last look.
   [[nodiscard]] const Violation& missing() const { return missing_; }
   [[nodiscard]] const std::vector<NodeId>& core() const { return core_; }
@@ -68,6 +70,7 @@ class Liveness {
   Offset committed_;
   std::vector<Candidate> then_;    // the coordinators when the phase began
   Epoch epoch_{-1};                // of the leader at the last look
+  std::int64_t leaders_ = 0;       // the epochs in which a look has found a leader
   std::optional<Offset> target_;   // what it had committed when it was first seen to commit: others must have it too
   Violation missing_;
   std::optional<KnownBugId> unserved_by_;  // the signature of the broker that `missing_` names

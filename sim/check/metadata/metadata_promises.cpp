@@ -7,7 +7,9 @@
 #include <string>
 #include <utility>
 
+#include "core/base/check.hpp"
 #include "core/base/variant.hpp"
+#include "core/metadata/apply.hpp"
 #include "core/metadata/config_control.hpp"
 #include "sim/check/metadata/broker_memo.hpp"
 #include "sim/cluster/keys/keys.hpp"
@@ -31,35 +33,28 @@ bool all_gained(const Replicas& now, const Replicas& then, const auto& holds) {
   return std::ranges::all_of(now, [&](NodeId id) { return contains(then, id) || holds(id); });
 }
 
-/// Counts the records that change each partition. Few checks need that, so it reads the records at its first use.
-class PartitionChangeCounts {
+/// The states between the records of a commit. Few commits need them, so a record is applied only on demand.
+/// It only moves forward, and each call invalidates the previous result.
+class Replay {
  public:
-  explicit PartitionChangeCounts(const Written& written) : written_(&written) {}
+  Replay(const Image& before, const Written& written) : before_(&before), batch_(written.begin()) {}
 
-  /// How many records changed it for certain, and how many may have.
-  std::pair<std::int64_t, std::int64_t> of(const TopicPartition& id) {
-    if (!std::exchange(has_read_, true)) read();
-    const auto certain = std::ranges::ssize(std::ranges::equal_range(changed_, id));
-    return {certain, certain + elr_clears_};
+  const Image& after(std::size_t records) {
+    ENSURE_LE(applied_, records);
+    if (!image_) image_.emplace(*before_);
+    for (; applied_ < records; ++applied_) {
+      for (; next_ == batch_->size(); next_ = 0) ++batch_;
+      kraft::metadata::apply(*image_, (*batch_)[next_++]);
+    }
+    return *image_;
   }
 
  private:
-  void read() {
-    for (const auto& records : *written_) {
-      for (const MetadataRecord& record : records) {
-        if (const auto* change = get_if<PartitionChangeRecord>(&record)) {
-          changed_.push_back({change->topic_id, change->partition_id});
-        }
-        if (holds_alternative<ClearElrRecord>(record)) ++elr_clears_;
-      }
-    }
-    std::ranges::sort(changed_);
-  }
-
-  const Written* written_;
-  bool has_read_ = false;
-  std::vector<TopicPartition> changed_;  // one entry per record, sorted
-  std::int64_t elr_clears_ = 0;
+  const Image* before_;
+  Written::const_iterator batch_;
+  std::size_t next_ = 0;  // in that batch
+  std::size_t applied_ = 0;
+  std::optional<Image> image_;
 };
 
 /// Finds partitions in an image, with one topic lookup for consecutive partitions of the same topic.
@@ -94,26 +89,31 @@ std::optional<TopicPartition> partition_of(const MetadataRecord& record) {
   return std::nullopt;
 }
 
+/// The records that are checked together, and the image after all of them.
+struct Commit {
+  const Image& image;
+  const Written& written;
+  Awaited awaited;
+  Replay replay;
+  BrokerMemo active_brokers{};
+};
+
+/// The change that one record makes to its partition.
 struct Changed {
   const TopicPartition& id;
   const Partition& before;  // without replicas if it was made just now
   const Partition& after;
-  const kraft::metadata::Topic& topic;  // after
-  const Image& image;                   // after
-  const Written& written;
-  PartitionChangeCounts& changes;
-  BrokerMemo& active_brokers;
-  Awaited awaited;
-  const Image& image_before;
+  const kraft::metadata::Topic* topic;  // after the commit; nullptr if that deletes it
+  Commit& commit;
+  std::size_t records;         // of the commit, up to and including this one
+  bool is_replayed = false;    // the image after the commit does not show the state at this record
+  bool is_superseded = false;  // the commit leaves the partition with another leader or other replicas, or deletes it
 
   [[nodiscard]] bool is_active(NodeId broker) const {
-    return active_brokers.passes(broker, [&] { return image.is_active(broker); });
+    return commit.active_brokers.passes(broker, [&] { return commit.image.is_active(broker); });
   }
   [[nodiscard]] bool is_new() const { return before.replicas.empty(); }
-  /// Or else there was something in between, which nobody sees.
-  [[nodiscard]] bool in_one_step() const {
-    return after.partition_epoch == (is_new() ? kraft::PartitionEpoch(0) : before.partition_epoch + 1);
-  }
+  [[nodiscard]] const Image& image_at_record() const { return commit.replay.after(records); }
 };
 
 bool is_sound(const Changed& p) {
@@ -126,82 +126,56 @@ bool epochs_rise(const Changed& p) {
   if (p.is_new()) return true;
   const std::int64_t led = p.after.leader_epoch - p.before.leader_epoch;
   if (led < 0 || (led == 0 && p.after.leader != p.before.leader)) return false;
-  if (p.in_one_step()) return led <= 1;
-  const auto [certain, possible] = p.changes.of(p.id);
-  const std::int64_t changed = p.after.partition_epoch - p.before.partition_epoch;
-  return certain <= changed && changed <= possible && led <= certain;
-}
-
-/// Whether the broker was active at the first record that concerns the partition.
-bool was_active_at_change(const Changed& p, NodeId broker) {
-  const auto* const known = p.image_before.brokers.find(broker);
-  bool is_fenced = known == nullptr || known->fenced;
-  bool is_stopping = known != nullptr && known->in_controlled_shutdown;
-  for (const auto& records : p.written) {
-    for (const MetadataRecord& record : records) {
-      if (partition_of(record) == p.id) return !is_fenced && !is_stopping;
-      if (const auto* added = get_if<RegisterBrokerRecord>(&record); added != nullptr && added->broker_id == broker) {
-        is_fenced = added->fenced;
-        is_stopping = added->in_controlled_shutdown;
-      }
-      if (const auto* gone = get_if<UnregisterBrokerRecord>(&record); gone != nullptr && gone->broker_id == broker) {
-        is_fenced = true;
-      }
-      const auto* const change = get_if<BrokerRegistrationChangeRecord>(&record);
-      if (change == nullptr || change->broker_id != broker) continue;
-      is_fenced = change->fenced == kFence || (is_fenced && change->fenced != kUnfence);
-      is_stopping = is_stopping || change->in_controlled_shutdown == kEnterControlledShutdown;
-    }
-  }
-  return false;
-}
-
-/// Without ELR, the last member of the ISR of an offline partition can become inactive without a partition change.
-bool became_inactive_later(const Changed& p, NodeId broker) {
-  return p.after.isr.size() == 1 && p.after.leader == kNoLeader && was_active_at_change(p, broker);
+  return led <= 1 && p.after.partition_epoch == p.before.partition_epoch + 1;
 }
 
 /// A migration copies the ISR that it finds. Its brokers have registered by then, and may not be unfenced yet
 /// (KRaftMigrationDriver.areZkBrokersReadyForMigration).
 bool nobody_fenced_joins(const Changed& p) {
-  if (!p.in_one_step()) return true;
   return all_gained(p.after.isr, p.before.isr, [&](NodeId id) {
-    return p.is_active(id) || became_inactive_later(p, id) || (p.is_new() && p.image.brokers.find(id)->is_migrating);
+    if (!p.is_replayed && p.is_active(id)) return true;
+    const auto* const copied = p.is_new() ? p.commit.image.brokers.find(id) : nullptr;
+    if (copied != nullptr && copied->is_migrating) return true;
+    // Without ELR, the last member of the ISR of an offline partition can become inactive without a partition change.
+    const bool is_last_member = p.after.isr.size() == 1 && p.after.leader == kNoLeader;
+    return (p.is_replayed || is_last_member) && p.image_at_record().is_active(id);
   });
 }
 
 bool leader_has_everything(const Changed& p) {
-  if (p.is_new() || !p.in_one_step() || p.after.leader == kNoLeader || p.after.leader == p.before.leader) return true;
+  if (p.is_new() || p.after.leader == kNoLeader || p.after.leader == p.before.leader) return true;
+  if (p.after.is_recovering || contains(p.before.isr, p.after.leader) ||
+      contains(p.before.eligible_leader_replicas, p.after.leader)) {
+    return true;
+  }
   // It may have joined the ISR by the very change that ended a reassignment.
-  const bool moved = p.before.reassignment && !p.after.reassignment;
+  if (p.before.reassignment && !p.after.reassignment) return true;
   // Or by the AlterPartition request of a leader whose registration no longer lists the replica's log directory.
-  const bool replaced = contains(p.after.isr, p.before.leader) && !p.image.is_online(p.after, p.before.leader);
-  return moved || replaced || p.after.is_recovering || contains(p.before.isr, p.after.leader) ||
-         contains(p.before.eligible_leader_replicas, p.after.leader);
+  return contains(p.after.isr, p.before.leader) && !p.image_at_record().is_online(p.after, p.before.leader);
 }
 
 bool eligible_were_in_sync(const Changed& p) {
-  if (p.is_new() || !p.in_one_step()) return true;
+  if (p.is_new()) return true;
   return std::ranges::all_of(p.after.eligible_leader_replicas, [&](NodeId id) {
     return contains(p.before.isr, id) || contains(p.before.eligible_leader_replicas, id);
   });
 }
 
 bool unclean_election_clears_elr(const Changed& p) {
-  if (p.is_new() || !p.in_one_step() || p.after.leader == kNoLeader) return true;
+  if (p.is_new() || p.after.leader == kNoLeader) return true;
   const bool unclean = p.after.is_recovering && !contains(p.before.isr, p.after.leader) &&
                        !contains(p.before.eligible_leader_replicas, p.after.leader);
   return !unclean || p.after.eligible_leader_replicas.empty();
 }
 
 bool replicas_go_last(const Changed& p) {
-  if (p.is_new() || !p.in_one_step() || subset(p.before.replicas, p.after.replicas)) return true;
+  if (p.is_new() || subset(p.before.replicas, p.after.replicas)) return true;
   const auto was_being_added = [&](NodeId id) { return contains(p.before.reassignment->adding, id); };
   const bool taken_back = p.before.reassignment && all_gained(p.before.replicas, p.after.replicas, was_being_added);
   if (taken_back || subset(p.after.replicas, p.after.isr)) return true;
-  const bool ignores_remaining = p.awaited == Awaited::kAddedReplicasOnly;
+  const bool ignores_remaining = p.commit.awaited == Awaited::kAddedReplicasOnly;
   if (!p.before.reassignment) return ignores_remaining && subset(p.after.replicas, p.before.replicas);
-  if (p.awaited == Awaited::kAllReplicas) return false;
+  if (p.commit.awaited == Awaited::kAllReplicas) return false;
   const auto& added = p.before.reassignment->adding;
   const bool lowers_replication_factor = p.after.replicas.size() + added.size() < p.before.replicas.size();
   // An unclean election in the same change replaces the ISR.
@@ -215,7 +189,7 @@ bool is_followed_by(const Changed& p, NodeId broker) {
   const auto assigns = [&](const auto* record) {
     return record != nullptr && record->topic_id == p.id.topic_id && record->partition_id == p.id.partition_id;
   };
-  for (const auto& records : p.written) {
+  for (const auto& records : p.commit.written) {
     for (const MetadataRecord& record : records) {
       is_assigned =
           is_assigned || assigns(get_if<PartitionRecord>(&record)) || assigns(get_if<PartitionChangeRecord>(&record));
@@ -228,7 +202,7 @@ bool is_followed_by(const Changed& p, NodeId broker) {
 
 bool replicas_are_brokers(const Changed& p) {
   return all_gained(p.after.replicas, p.before.replicas, [&](NodeId id) {
-    return p.is_active(id) || p.image.brokers.contains(id) || is_followed_by<UnregisterBrokerRecord>(p, id);
+    return p.is_active(id) || p.commit.image.brokers.contains(id) || is_followed_by<UnregisterBrokerRecord>(p, id);
   });
 }
 
@@ -239,13 +213,14 @@ bool reassignment_is_sound(const Changed& p) {
 }
 
 bool numbers_have_no_gaps(const Changed& p) {
-  return !p.is_new() || p.id.partition_id.value() < static_cast<std::int64_t>(p.topic.partitions.size());
+  return !p.is_new() || p.topic == nullptr ||
+         p.id.partition_id.value() < static_cast<std::int64_t>(p.topic->partitions.size());
 }
 
 /// A broker may amend its registration with other log directories, which moves no leader
-/// (ClusterControlManager.registerBroker).
+/// (ClusterControlManager.registerBroker). AssignReplicasToDirs replaces a leader only in its second record.
 bool can_read(const Changed& p) {
-  return p.after.leader == kNoLeader || p.image.is_online(p.after, p.after.leader) ||
+  return p.is_superseded || p.after.leader == kNoLeader || p.commit.image.is_online(p.after, p.after.leader) ||
          is_followed_by<RegisterBrokerRecord>(p, p.after.leader);
 }
 
@@ -280,7 +255,8 @@ bool elects_and_assigns_directory(const Changed& p) {
     return change != nullptr && change->topic_id == p.id.topic_id && change->partition_id == p.id.partition_id &&
            change->leader == p.after.leader && change->directories && !change->replicas;
   };
-  return std::ranges::any_of(p.written, [&](const auto& records) { return std::ranges::any_of(records, does_both); });
+  return std::ranges::any_of(p.commit.written,
+                             [&](const auto& records) { return std::ranges::any_of(records, does_both); });
 }
 
 bool unfences_leader_in_shutdown(const Changed& p) {
@@ -288,8 +264,9 @@ bool unfences_leader_in_shutdown(const Changed& p) {
     const auto* change = get_if<BrokerRegistrationChangeRecord>(&record);
     return change != nullptr && change->broker_id == p.after.leader && static_cast<int>(change->fenced) < 0;
   };
-  return std::ranges::any_of(p.written, [&](const auto& records) { return std::ranges::any_of(records, unfences); }) &&
-         p.image.brokers.find(p.after.leader)->in_controlled_shutdown;
+  const auto has_unfencing = [&](const auto& records) { return std::ranges::any_of(records, unfences); };
+  const auto* const leader = p.image_at_record().brokers.find(p.after.leader);
+  return leader != nullptr && leader->in_controlled_shutdown && std::ranges::any_of(p.commit.written, has_unfencing);
 }
 
 std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
@@ -297,7 +274,7 @@ std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
   if (violated.name == kLeaderHasItsLog && elects_and_assigns_directory(p)) return KnownBugId::kFailedDirectoryLeads;
   // ReplicationControlManager.processBrokerHeartbeat derives the records for both from the state before the heartbeat.
   if ((violated.name == kLeaderHasItsLog || violated.name == kPartitionsSound) &&
-      changes_state_and_directories(p.written, p.after.leader)) {
+      changes_state_and_directories(p.commit.written, p.after.leader)) {
     return KnownBugId::kFailedDirectoryLeads;
   }
   if (p.after.isr.size() != 1) return std::nullopt;
@@ -545,6 +522,29 @@ const Card* first_violated(const Facts&... facts) {
   }(std::make_index_sequence<std::size(kTable)>());
 }
 
+/// If so, the image after the commit does not show whether that broker was active when the partition changed.
+bool unfences_after_partition_change(const Written& written) {
+  bool has_changed = false;
+  for (const auto& records : written) {
+    for (const MetadataRecord& record : records) {
+      if (holds_alternative<PartitionChangeRecord>(record) || holds_alternative<PartitionRecord>(record)) {
+        has_changed = true;
+      } else if (has_changed) {
+        const auto* const change = get_if<BrokerRegistrationChangeRecord>(&record);
+        if (change != nullptr ? change->fenced == kUnfence : holds_alternative<UnfenceBrokerRecord>(record)) return true;
+      }
+    }
+  }
+  return false;
+}
+
+/// Whether `record` alone has made `now` of `then`. Every change increments the partition epoch.
+bool is_only_change(const MetadataRecord& record, const Partition* then, const Partition& now) {
+  if (then != nullptr) return now.partition_epoch == then->partition_epoch + 1;
+  const auto* const made = get_if<PartitionRecord>(&record);
+  return made != nullptr && now.partition_epoch == made->partition_epoch;
+}
+
 }  // namespace
 
 std::vector<Card> metadata_promises() {
@@ -559,10 +559,13 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
   const Partition none;
   PartitionFinder in_before(before);
   PartitionFinder in_after(after);
-  PartitionChangeCounts changes(written);
-  BrokerMemo active_brokers;
+  Commit commit{.image = after, .written = written, .awaited = awaited, .replay = Replay(before, written)};
+  const bool replays_all = unfences_after_partition_change(written);
+  Partition former;  // of a record that is replayed
+  std::size_t count = 0;
   for (const auto& records : written) {
     for (const MetadataRecord& record : records) {
+      ++count;
       const auto id = partition_of(record);
       if (!id) {
         const Card* const violated = first_violated<kOfRecords>(record, before, written, after);
@@ -571,12 +574,20 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
         if (!knows_configs && setting != nullptr && !can_be_read(*setting, before, after)) continue;
         return violation_of(*violated, line(record));
       }
-      const Partition* const now = in_after.find(*id);
-      if (now == nullptr) continue;  // deleted again
-      const Partition* const then = in_before.find(*id);
+      const Partition* const last = in_after.find(*id);
+      const Partition* then = in_before.find(*id);
+      const Partition* now = last;
+      const bool is_replayed = replays_all || last == nullptr || !is_only_change(record, then, *last);
+      bool is_superseded = false;
+      if (is_replayed) {
+        then = commit.replay.after(count - 1).partition(*id);
+        if (then != nullptr) then = &(former = *then);
+        now = commit.replay.after(count).partition(*id);
+        is_superseded = last == nullptr || last->leader != now->leader || last->directories != now->directories ||
+                        last->replicas != now->replicas;
+      }
       const Changed changed{
-          *id,    then == nullptr ? none : *then, *now, *in_after.topic(), after, written, changes, active_brokers,
-          awaited, before};
+          *id, then == nullptr ? none : *then, *now, in_after.topic(), commit, count, is_replayed, is_superseded};
       if (const Card* const violated = first_violated<kOfPartitions>(changed)) {
         Violation violation =
             violation_of(*violated, line(*id) + " changed from " + line(changed.before) + " to " + line(*now));

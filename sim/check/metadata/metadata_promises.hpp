@@ -32,8 +32,8 @@ enum class Awaited : std::uint8_t {
 };
 /// Decides whether checking continues after a violation that has the signature of a known bug.
 using Tolerates = std::function<bool(KnownBugId, Violation&)>;
-/// The first promise that is broken by what `written` made of `before`. Where several records changed the same thing,
-/// only what holds of their sum is asked.
+/// The first promise that is broken by what `written` made of `before`. Each change of a partition is checked by
+/// itself. Where several records changed anything else, only what holds of their sum is asked.
 [[nodiscard]] std::optional<Violation> judge_metadata(const kraft::metadata::Image& before, const Written& written,
                                                       const kraft::metadata::Image& after,
                                                       Awaited awaited = Awaited::kAddedReplicas,

@@ -345,6 +345,8 @@ void CauseTracker::on(NodeId node, Time at, const cluster::Reason& reason) {
     nodes_[node].expiry_reasons = {reason};
     for (const EpisodeId id : episodes_.between(Kind::kSessionsExpired, {node}, at, at))
       episodes_[id].reasons = {reason};
+  } else if (reason.key == keys::kBrokerHeartbeatTimeout.name) {
+    add_distinct(nodes_[node].expiry_reasons, {reason});
   } else if (reason.key == keys::kReplicaLagTimeMax.name && reason.peer) {
     nodes_[*reason.peer].lag_reasons = {reason};
     nodes_[*reason.peer].lag = behind_replication(node, *reason.peer, from, at);

@@ -297,6 +297,83 @@ TEST_CASE("NobodyFencedJoins accepts the last member of an ISR that is fenced af
   CHECK(violation->invariant == "NobodyFencedJoins");
 }
 
+TEST_CASE("each of several changes of a partition in one commit is checked") {
+  const TopicId topic{0, 7};
+  const NodeId first(101), second(102), lagging(103), former(104);
+  MetadataRecords created;
+  for (const NodeId id : {first, second, lagging, former}) {
+    created.emplace_back(RegisterBrokerRecord{.broker_id = id, .broker_epoch = BrokerEpoch(1), .fenced = false});
+  }
+  PartitionRecord partition{.partition_id = PartitionId(0),
+                            .topic_id = topic,
+                            .replicas = {first, second, lagging, former},
+                            .isr = {first, second},
+                            .leader = first};
+  partition.eligible_leader_replicas = Array<NodeId>{former};
+  created.insert(created.end(), {TopicRecord{"t", topic}, partition});
+  const Ref<Image> before = metadata::apply(share<Image>(), created, Epoch(1));
+  // The verdict must not depend on how the records are batched.
+  const auto violated = [&](const MetadataRecords& records) {
+    const Ref<Image> after = metadata::apply(before, records, Epoch(1));
+    const std::string name(judge_metadata(*before, {records}, *after).value_or(Violation{}).invariant);
+    const std::span all(records);
+    for (std::size_t cut = 0; cut <= records.size(); ++cut) {
+      const auto split = judge_metadata(*before, {all.first(cut), {}, all.subspan(cut)}, *after);
+      CHECK(split.value_or(Violation{}).invariant == name);
+    }
+    return name;
+  };
+  const auto change = [&](Array<NodeId> isr, NodeId leader = kNoLeaderChange) {
+    return PartitionChangeRecord{
+        .partition_id = PartitionId(0), .topic_id = topic, .isr = std::move(isr), .leader = leader};
+  };
+  const auto elects = change({first, second}, second);
+  const auto joins = change({first, second, lagging});
+  const auto leaves = change({first, second});
+  const BrokerRegistrationChangeRecord fences{.broker_id = lagging, .broker_epoch = BrokerEpoch(1), .fenced = kFence};
+  auto unfences = fences;
+  unfences.fenced = kUnfence;
+
+  CHECK(violated({elects, fences, joins}) == "NobodyFencedJoins");
+  CHECK(violated({fences, joins, leaves}) == "NobodyFencedJoins");
+  CHECK(violated({fences, joins, unfences}) == "NobodyFencedJoins");
+  CHECK(violated({fences, joins, ClearElrRecord{}}) == "NobodyFencedJoins");
+  CHECK(violated({fences, joins, RemoveTopicRecord{topic}}) == "NobodyFencedJoins");
+  CHECK(violated({elects, joins, leaves, fences}) == "");
+  CHECK(violated({elects, fences, unfences, joins}) == "");
+  auto added = partition;
+  added.partition_id = PartitionId(1);
+  added.isr = {first, second, lagging};
+  auto shrinks_added = leaves;
+  shrinks_added.partition_id = PartitionId(1);
+  CHECK(violated({fences, added, shrinks_added}) == "NobodyFencedJoins");
+  CHECK(violated({added, shrinks_added, fences}) == "");
+
+  const auto lagging_leads = change({first, second, lagging}, lagging);
+  CHECK(violated({elects, lagging_leads}) == "LeaderHasEverything");
+  CHECK(violated({lagging_leads, elects}) == "LeaderHasEverything");
+  CHECK(violated({joins, lagging_leads}) == "");
+
+  auto makes_eligible = leaves;
+  makes_eligible.eligible_leader_replicas = Array<NodeId>{lagging};
+  CHECK(violated({elects, makes_eligible}) == "EligibleWereInSync");
+  CHECK(violated({joins, makes_eligible}) == "");
+
+  auto unclean = change({lagging}, lagging);
+  unclean.leader_recovery_state = kRecovering;
+  CHECK(violated({elects, unclean}) == "UncleanElectionClearsElr");
+  CHECK(violated({elects, ClearElrRecord{}, unclean}) == "");
+
+  auto removes = change({second, lagging});
+  removes.replicas = Array<NodeId>{second, lagging};
+  removes.eligible_leader_replicas.emplace();
+  CHECK(violated({elects, removes}) == "");
+  removes.isr = Array<NodeId>{second};
+  CHECK(violated({elects, removes}) == "ReplicasGoLast");
+
+  CHECK(violated({change({second}), elects}) == "PartitionsSound");
+}
+
 TEST_CASE("a registration may drop the log directory of a leader, which stays until its partition changes") {
   const Uuid topic{7, 7}, kept{8, 1}, dropped{8, 2}, other{8, 3};
   const NodeId broker(101);

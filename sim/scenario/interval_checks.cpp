@@ -1,0 +1,104 @@
+// A distribution of intervals counts by its median.
+#include "sim/scenario/interval_checks.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include <fmt/format.h>
+
+namespace kraftsim::scenario {
+namespace {
+
+using kraft::Duration;
+
+constexpr std::int64_t kMostRepetitions = 500'000;
+constexpr std::uint32_t kMedian = 500'000;
+constexpr std::uint32_t kMaximum = 1'000'000;
+// From these intervals on, the number of repetitions is not limited.
+constexpr Duration kOrdinary = std::chrono::milliseconds(1);
+constexpr Duration kOrdinaryIfRecorded = std::chrono::milliseconds(100);  // each repetition keeps kilobytes
+
+/// Something that happens once in every `interval`, for `length`.
+struct Repetition {
+  Duration interval{};
+  Duration length{};
+  Duration ordinary = kOrdinary;
+  std::string_view subject = "an interval";
+};
+
+void check(const ObjectView& view, std::string_view key, const Repetition& repetition, Problems& problems) {
+  const Duration share = std::chrono::ceil<std::chrono::microseconds>(repetition.length / kMostRepetitions);
+  const Duration least = std::min(repetition.ordinary, share);
+  if (repetition.interval >= least) return;
+  view.wrong(problems, key,
+             fmt::format("expected {} of at least {}, got {}; it repeats for {}, which is too often to simulate",
+                         repetition.subject, kraft::line(least), kraft::line(repetition.interval),
+                         kraft::line(repetition.length)));
+}
+
+/// Of a key that is a single duration, and may be absent or 0.
+void check_key(const ObjectView& view, std::string_view key, Duration length, Duration ordinary, Problems& problems) {
+  if (const Duration interval = view.duration(key); interval > Duration{}) {
+    check(view, key, {.interval = interval, .length = length, .ordinary = ordinary}, problems);
+  }
+}
+
+void check_flaky(const ObjectView& flaky, Duration length, Problems& problems) {
+  const auto down = flaky.maybe_duration("down");
+  const auto up = flaky.maybe_duration("up");
+  if (!down || !up) return;
+  check(flaky, "up", {.interval = *down + *up, .length = length, .subject = "a sum of 'down' and 'up'"}, problems);
+}
+
+void check_fault(const ObjectView& fault, Duration run, Problems& problems) {
+  const Duration length = fault.maybe_duration("until").value_or(run) - fault.duration("at");
+  const Value* const every = fault.find("every");
+  const auto intervals = every != nullptr ? ValueReader(nullptr).span(*every, {}) : std::nullopt;
+  if (intervals && (!fault.has("times") || fault.integer("times") > kMostRepetitions)) {
+    check(fault, "every",
+          {.interval = intervals->quantile(kMedian),
+           .length = std::min(length, run),
+           .ordinary = kOrdinaryIfRecorded,
+           .subject = every->kind == Value::Kind::kObject ? "a median interval" : "an interval"},
+          problems);
+  }
+  const ObjectView flaky = fault.object("flaky");
+  const bool ends_early = flaky.has("for") && every == nullptr;
+  check_flaky(flaky, ends_early ? std::min(length, flaky.span("for").quantile(kMaximum)) : length, problems);
+}
+
+void check_pauses(const ObjectView& pauses, Duration length, Problems& problems) {
+  const std::int64_t count = std::ssize(pauses.items("after"));
+  if (count == 0) return;
+  Duration mean{};
+  for (const char* const key : {"after", "for"}) {
+    for (const ObjectView::Item& item : pauses.items(key)) {
+      const auto part = ValueReader(nullptr).duration(*item.value, item.pointer);
+      if (!part) return;
+      mean += *part / count;
+    }
+  }
+  check(pauses, "after", {.interval = mean, .length = length, .subject = "a mean sum of 'after' and 'for'"}, problems);
+}
+
+}  // namespace
+
+void check_intervals(const ObjectView& root, const ObjectView& profile, Problems& problems) {
+  const Duration run = root.duration("duration");
+  const Duration with_warm_up = run + root.latency("warm_up").value_or(engine::Quantiles()).quantile(kMaximum);
+  check_key(root, "jmx", run, kOrdinaryIfRecorded, problems);
+  check_pauses((root.has("pauses") ? root : profile).object("pauses"), with_warm_up, problems);
+  for (const ObjectView& load : root.objects("workload")) {
+    check_key(load.object("clients"), "every", with_warm_up, kOrdinary, problems);
+    check_key(load.object("administration"), "every", run, kOrdinary, problems);
+    const ObjectView creations = load.object("create_topics");
+    check_key(creations, "every", std::min(run, creations.maybe_duration("until").value_or(run)), kOrdinary, problems);
+  }
+  for (const ObjectView& fault : root.objects("faults")) check_fault(fault, run, problems);
+  for (const ObjectView& rate : root.objects("failure_rates")) {
+    const ObjectView flaky = rate.object("flaky");
+    check_flaky(flaky, flaky.has("for") ? flaky.span("for").quantile(kMaximum) : run, problems);
+  }
+}
+
+}  // namespace kraftsim::scenario
