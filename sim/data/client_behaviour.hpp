@@ -24,6 +24,7 @@ struct ClientBehaviour {
   // ---- consumers ----
   bool fetches_in_background = false;  // also while the application does not poll
   bool timeout_adds_fetch_wait = false;
+  bool refreshes_on_unknown_epoch = false;  // UNKNOWN_LEADER_EPOCH; FetchCollector.handleInitializeErrors only retries
   bool commits_after_empty_poll = true;
   bool polls_for_coordinator = false;  // at fixed intervals, also while it connects to one
   bool defers_commits = false;         // for up to a session timeout, while it has no coordinator
@@ -41,6 +42,7 @@ inline constexpr ClientBehaviour kLibrdkafkaBehaviour{.channel = cluster::channe
                                                       .abandons_unlisted_brokers = true,
                                                       .fetches_in_background = true,
                                                       .timeout_adds_fetch_wait = true,
+                                                      .refreshes_on_unknown_epoch = true,
                                                       .commits_after_empty_poll = false,
                                                       .polls_for_coordinator = true,
                                                       .defers_commits = true};

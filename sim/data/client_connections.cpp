@@ -88,13 +88,13 @@ void ClientConnections::connect_any(ClientStep& step, const std::vector<NodeId>&
 }
 
 std::int64_t ClientConnections::send(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline,
-                                     const world::Stream& records) {
+                                     const world::Stream& size) {
   ENSURE(state_of(endpoint) == State::kReady, "a request needs a ready connection");
-  return transmit(step, endpoint, std::move(body), deadline, records);
+  return transmit(step, endpoint, std::move(body), deadline, size);
 }
 
 std::int64_t ClientConnections::transmit(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline,
-                                         const world::Stream& records) {
+                                         const world::Stream& size) {
   Connection& connection = connections_.at(endpoint);
   const std::int64_t id = ++last_id_;
   connection.last_sent = step.now;
@@ -108,11 +108,9 @@ std::int64_t ClientConnections::transmit(ClientStep& step, Endpoint endpoint, Bo
     in_flight.emplace_back(id, noticed);
   }
   Message message{.id = id, .client = client_, .body = std::move(body)};
-  world::Stream stream = records;
-  if (stream.bytes > 0) stream.bytes += header_bytes(message);
   step.world.request(
       cluster::data_client_id(client_), endpoint.broker,
-      stream.bytes > 0 ? kraft::share<Payload>(std::move(message), stream) : kraft::share<Payload>(std::move(message)),
+      size.bytes > 0 ? kraft::share<Payload>(std::move(message), size) : kraft::share<Payload>(std::move(message)),
       channel_of(endpoint));
   return id;
 }

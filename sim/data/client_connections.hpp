@@ -41,9 +41,10 @@ class ClientConnections {
   /// A connected broker for a request that any broker can serve. If there is none, an attempt is in progress.
   [[nodiscard]] std::optional<NodeId> any_broker(ClientStep& step, const std::vector<NodeId>& brokers);
 
-  /// Returns the id of the request. Without a deadline, no response is expected.
+  /// Returns the id of the request. Without a deadline, no response is expected. `size` is that of the real requests
+  /// that it stands for, if producers state a rate.
   std::int64_t send(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline,
-                    const world::Stream& records = {});
+                    const world::Stream& size = {});
   [[nodiscard]] std::int64_t next_id() const { return last_id_ + 1; }
   /// To be called for every message that arrives.
   void received(Endpoint endpoint, const Message& response);
@@ -76,7 +77,7 @@ class ClientConnections {
   [[nodiscard]] State state_of(Endpoint endpoint) const;
   [[nodiscard]] world::Channel channel_of(Endpoint endpoint) const;
   std::int64_t transmit(ClientStep& step, Endpoint endpoint, Body body, std::optional<Time> deadline,
-                        const world::Stream& records = {});
+                        const world::Stream& size = {});
   /// Lower is better.
   [[nodiscard]] std::int64_t rank(const Connection& connection, Time now) const;
   void connect_any(ClientStep& step, const std::vector<NodeId>& brokers, std::size_t first);

@@ -86,6 +86,11 @@ void ClientMetadata::answered(ClientStep& step, NodeId broker, const MetadataRes
 }
 
 /// Any disconnect makes the Java client refresh, but librdkafka only the end of an established connection.
+void ClientMetadata::disconnected(Disconnect why) {
+  const bool was_established = why == Disconnect::kReset || why == Disconnect::kRequestTimeout;
+  if (was_established || !config_.behaviour.polls_metadata) wanted_ = true;
+}
+
 void ClientMetadata::failed(ClientStep& step, NodeId broker, Disconnect why) {
   if (brokers_.failed(broker, why == Disconnect::kRequestTimeout || why == Disconnect::kSetupTimeout)) {
     step.fx.facts.emplace_back(cluster::Reason{.kind = cluster::Reason::Kind::kUnreachable,
@@ -94,8 +99,7 @@ void ClientMetadata::failed(ClientStep& step, NodeId broker, Disconnect why) {
                                                .peer = broker,
                                                .client = client_});
   }
-  const bool was_established = why == Disconnect::kReset || why == Disconnect::kRequestTimeout;
-  if (was_established || !config_.behaviour.polls_metadata) wanted_ = true;
+  disconnected(why);
   if (asked_ != broker) return;
   if (why == Disconnect::kRequestTimeout) {
     step.fx.facts.emplace_back(cluster::Reason{.request = "Metadata",

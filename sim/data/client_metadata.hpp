@@ -39,6 +39,8 @@ class ClientMetadata {
   /// Sends a Metadata request if one is due.
   void refresh(ClientStep& step, ClientConnections& connections);
   void answered(ClientStep& step, NodeId broker, const MetadataResponse& response);
+  /// Any connection of the client has ended, or an attempt has failed.
+  void disconnected(Disconnect why);
   /// The connection to that broker is gone, and with it whatever was asked there.
   void failed(ClientStep& step, NodeId broker, Disconnect why);
   void heard_from(NodeId broker) { brokers_.heard_from(broker); }

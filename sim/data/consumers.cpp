@@ -208,9 +208,10 @@ void Consumers::fetched(ClientStep& step, NodeId broker, const Fetched& result) 
   Offset& position = positions_[static_cast<std::size_t>(result.partition.value())];
   if (result.error != Error::kNone) {
     reasons_.rejected(result.partition, broker, result.error, step);
-    end_lease(result.partition);
     const bool news = metadata_.take_hint(result.partition, result.error, result.now);
     partition.retry_at = news ? now : now + config_.fetch_error_backoff;
+    if (result.error == Error::kUnknownLeaderEpoch && !config_.behaviour.refreshes_on_unknown_epoch) return;
+    end_lease(result.partition);
     metadata_.want();
     return;
   }
@@ -263,7 +264,7 @@ void Consumers::fail(ClientStep& step, Endpoint endpoint, Disconnect why) {
     GroupMember::Context context = group_context(step);
     group_->disconnected(context, endpoint, why);
   }
-  if (endpoint.is_coordinator) return metadata_.want();
+  if (endpoint.is_coordinator) return metadata_.disconnected(why);
   metadata_.failed(step, broker, why);
   fetch_at(broker).end();
   std::vector<PartitionIndex> affected;

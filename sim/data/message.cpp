@@ -1,7 +1,10 @@
-// Texts and sizes. A size is what such a message takes in Kafka, roughly: a header, some bytes for each partition.
+// Texts and sizes. The sizes of Produce, Fetch and record batches follow from Kafka's message definitions
+// (clients/src/main/resources/common/message, DefaultRecordBatch and DefaultRecord).
 #include "sim/data/message.hpp"
 
 #include <fmt/format.h>
+
+#include <algorithm>
 
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/write_size.hpp"
@@ -9,8 +12,27 @@
 namespace kraftsim::data {
 namespace {
 
-constexpr std::int64_t kHeaderBytes = 50;
-constexpr std::int64_t kPartitionBytes = 60;
+/// With the length prefix, the request or response header, one topic, and a client id of the usual length.
+struct Layout {
+  std::int64_t fixed = 0;
+  std::int64_t per_partition = 0;
+
+  [[nodiscard]] std::int64_t of(std::int64_t partitions) const { return fixed + partitions * per_partition; }
+};
+constexpr Layout kProduceRequest{.fixed = 52, .per_partition = 7};
+constexpr Layout kProduceResponse{.fixed = 33, .per_partition = 33};
+constexpr Layout kFetchRequest{.fixed = 93, .per_partition = 33};
+constexpr Layout kFetchResponse{.fixed = 40, .per_partition = 37};
+constexpr Layout kOtherMessage{.fixed = 50, .per_partition = 60};  // an estimate
+constexpr std::int64_t kBatchHeaderBytes = 61;
+/// A zigzag varint holds the numbers below this in one byte.
+constexpr std::int64_t kOneByteValues = 64;
+
+std::int64_t varint_bytes(std::int64_t value) {
+  std::int64_t bytes = 1;
+  for (; value >= kOneByteValues; value >>= 7) ++bytes;
+  return bytes;
+}
 
 std::int64_t records_in(const FetchResponse& response) {
   std::int64_t records = 0;
@@ -76,12 +98,29 @@ std::string line(const Message& message) {
 }
 
 std::int64_t header_bytes(const Message& message) {
-  const auto listed = [](const auto& m) -> std::size_t {
-    if constexpr (requires { m.partitions; }) return m.partitions.size();
-    if constexpr (requires { m.records; }) return m.records.size();
-    return 0;
-  };
-  return kHeaderBytes + static_cast<std::int64_t>(visit(listed, message.body)) * kPartitionBytes;
+  return visit(kraft::overloaded{
+                   [](const ProduceRequest& m) { return kProduceRequest.of(std::ssize(m.records)); },
+                   [](const ProduceResponse& m) { return kProduceResponse.of(std::ssize(m.partitions)); },
+                   [](const FetchRequest& m) { return kFetchRequest.of(std::ssize(m.partitions)); },
+                   [](const FetchResponse& m) { return m.interim ? 0 : kFetchResponse.of(std::ssize(m.partitions)); },
+                   [](const MetadataResponse& m) { return kOtherMessage.of(std::ssize(m.partitions)); },
+                   [](const auto&) { return kOtherMessage.fixed; },
+               },
+               message.body);
+}
+
+std::int64_t produce_header_bytes(std::int64_t partitions) { return kProduceRequest.of(partitions); }
+
+std::int64_t record_overhead(std::int64_t value_bytes) {
+  constexpr std::int64_t kSingleBytes = 5;  // attributes, timestamp and offset deltas, key length, number of headers
+  const std::int64_t fields = kSingleBytes + varint_bytes(value_bytes);
+  return fields + varint_bytes(fields + value_bytes);
+}
+
+std::int64_t batched_bytes(std::int64_t records, std::int64_t value_bytes, std::int64_t per_batch) {
+  const std::int64_t batches = (records + per_batch - 1) / per_batch;
+  const std::int64_t longer_offsets = std::max<std::int64_t>(0, records - batches * kOneByteValues);
+  return records * (value_bytes + record_overhead(value_bytes)) + batches * kBatchHeaderBytes + longer_offsets;
 }
 
 std::int64_t size_bytes(const Message& message) {

@@ -142,8 +142,14 @@ struct Message {
 };
 /// "Produce 5 acks=all 3 partitions".
 [[nodiscard]] std::string line(const Message& message);
-/// The size without the records.
+/// The size without the record batches, in the versions that Kafka 4 uses.
 [[nodiscard]] std::int64_t header_bytes(const Message& message);
+/// Of one Produce request with batches for this many partitions.
+[[nodiscard]] std::int64_t produce_header_bytes(std::int64_t partitions);
+/// The size of `records` values without keys or headers, in record batches of at most `per_batch`.
+[[nodiscard]] std::int64_t batched_bytes(std::int64_t records, std::int64_t value_bytes, std::int64_t per_batch);
+/// What a record adds to a batch besides its value, if it is among the first.
+[[nodiscard]] std::int64_t record_overhead(std::int64_t value_bytes);
 /// The size if every record is small, as it is without a stated rate.
 [[nodiscard]] std::int64_t size_bytes(const Message& message);
 

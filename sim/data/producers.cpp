@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/data/traffic.hpp"
+
 namespace kraftsim::data {
 namespace {
 
@@ -12,7 +14,6 @@ namespace {
 constexpr Duration kProbeInterval = std::chrono::milliseconds(500);
 constexpr Duration kShortLinger = std::chrono::milliseconds(5);
 constexpr std::uint32_t kSenderWinsPercent = 25;        // estimated from real trials on two cores
-constexpr std::int64_t kRecordOverhead = 9;             // in a batch, without key and headers
 constexpr std::int64_t kSocketBufferBytes = 4 << 20;    // Linux's default net.ipv4.tcp_wmem maximum
 constexpr std::int64_t kMergedBatchBytes = 1 << 20;     // that one request carries of a backlog, if batches are quick
 
@@ -29,9 +30,7 @@ Producers::Producers(std::int32_t client, const cluster::DataClients& these,
       these_(these),
       config_(client_config(these)),
       size_(cluster::write_size(these)),
-      batch_records_(these.count *
-                     std::clamp<std::int64_t>(config_.batch.bytes / (size_.record_bytes + kRecordOverhead),
-                                              1, config_.batch.records)),
+      batch_records_(these.count * batch_capacity(config_, size_.record_bytes)),
       lingered_(these.every > config_.batch.linger ? std::min(config_.batch.linger, kShortLinger) : Duration{}),
       rng_(kraft::Rng::stream(seed, client, "client.batches")),
       tail_rng_(kraft::Rng::stream(seed, client, "client.tail")),
@@ -288,6 +287,25 @@ std::pair<std::int64_t, Time> Producers::take_batch(PartitionIndex index, NodeId
   return {records, oldest};
 }
 
+/// Each producer sends its own. A request has at most one batch of a partition.
+world::Stream Producers::stream_of(std::span<const Batch> batches) const {
+  std::int64_t bytes = 0;
+  std::int64_t all_batches = 0;
+  std::int64_t requests = 0;
+  for (const auto& [index, records] : batches) {
+    if (records == 0) continue;
+    const std::int64_t per_batch = (std::min(records, batch_records_) + these_.count - 1) / these_.count;
+    const std::int64_t its_batches = (records + per_batch - 1) / per_batch;
+    bytes += batched_bytes(records, size_.record_bytes, per_batch);
+    all_batches += its_batches;
+    requests = config_.behaviour.combines_partitions ? std::max(requests, its_batches) : all_batches;
+  }
+  if (requests == 0) return {};
+  bytes += produce_header_bytes(all_batches) + (requests - 1) * produce_header_bytes(0);
+  const std::int64_t segments = requests * world::segments_for((bytes + requests - 1) / requests);
+  return {.bytes = bytes, .spread = these_.every, .extra_segments = segments - world::segments_for(bytes)};
+}
+
 void Producers::send_request(ClientStep& step, NodeId leader, std::span<const PartitionIndex> partitions) {
   Request sent{.broker = leader};
   sent.records.reserve(partitions.size());
@@ -303,7 +321,7 @@ void Producers::send_request(ClientStep& step, NodeId leader, std::span<const Pa
   }
   ProduceRequest request{
       .acks = these_.acks, .records = sent.records, .timeout = config_.ack_timeout, .producers = these_.count};
-  const world::Stream stream{.bytes = these_.rate > 0 ? sent.bytes : 0, .spread = these_.every};
+  const world::Stream stream = these_.rate > 0 ? stream_of(sent.records) : world::Stream{};
   if (these_.acks != Acks::kNone) {
     pipeline(leader).sent(step.now, sent.bytes);
     const std::int64_t id = connections_.send(step, {leader}, std::move(request), deadline, stream);
@@ -354,11 +372,12 @@ void Producers::produced(ClientStep& step, std::int64_t id, const Request& reque
   if (result.error != Error::kNone) {
     reasons_.rejected(result.partition, request.broker, result.error, step);
     metadata_.take_hint(result.partition, result.error, result.now);
-    // rd_kafka_handle_Produce_error retries these errors without a refresh.
+    // Both libraries retry these without a refresh: Sender.completeBatch, because none of them is an
+    // InvalidMetadataException, and rd_kafka_handle_Produce_error.
     const bool names_no_other_leader = result.error == Error::kRequestTimedOut ||
                                        result.error == Error::kNotEnoughReplicas ||
                                        result.error == Error::kNotEnoughReplicasAfterAppend;
-    if (!config_.behaviour.polls_metadata || !names_no_other_leader) metadata_.want();
+    if (!names_no_other_leader) metadata_.want();
     return retry(step, result.partition, id);
   }
   const std::int64_t sent = std::ranges::find(request.records, result.partition, &Batch::first)->second;

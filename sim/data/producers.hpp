@@ -117,6 +117,8 @@ class Producers {
   [[nodiscard]] std::int64_t batch_limit(const Partition& partition, const ProducePipeline& pipeline) const;
   /// Assigns the oldest records that wait to the next request. Returns their number and the time of the first.
   std::pair<std::int64_t, Time> take_batch(PartitionIndex index, NodeId leader);
+  /// The real requests that carry these batches.
+  [[nodiscard]] world::Stream stream_of(std::span<const Batch> batches) const;
   void send_request(ClientStep& step, NodeId leader, std::span<const PartitionIndex> partitions);
   void produced(ClientStep& step, std::int64_t id, const Request& request, const Produced& result);
   void retry(ClientStep& step, PartitionIndex index, std::int64_t request);

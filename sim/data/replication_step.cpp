@@ -42,6 +42,10 @@ class RecoveryModel::Replication {
   static constexpr kraft::Duration kFirstRepeat = std::chrono::seconds(1);
   static constexpr kraft::Duration kLastRepeat = std::chrono::seconds(16);
 
+  static bool is_network(Kind kind) {
+    return kind == Kind::kLink || kind == Kind::kFollowerNetwork || kind == Kind::kLeaderNetwork;
+  }
+
   /// A flow that works. A leader's own replicas are one too, from the producers.
   struct Transfer {
     Broker* follower = nullptr;
@@ -60,11 +64,20 @@ class RecoveryModel::Replication {
   struct Resource {
     NodeId broker{};
     cluster::Bottleneck what{};
-    std::int64_t load = 0;  // of the replicas that are in sync
+    std::int64_t load = 0;     // of the replicas that are in sync
+    std::int64_t awaited = 0;  // the load of those that are behind, once they have caught up
+
+    /// The bytes of records per second. On the network, each segment also has its headers.
+    [[nodiscard]] std::int64_t capacity() const {
+      if (!is_network(what.kind)) return what.bandwidth;
+      return cluster::scaled(what.bandwidth, world::kSegmentBytes, world::kSegmentBytes + world::kPacketHeaderBytes);
+    }
   };
   struct Progress {
     cluster::CatchUp state{};
     bool copies = false;
+    bool leads = false;         // any partition
+    bool contends = false;      // see CatchUp::contention
     bool is_blocked = false;    // in some of its partitions
     std::int64_t slowest = -1;  // nanoseconds that its slowest transfer needs
   };
@@ -197,7 +210,11 @@ class RecoveryModel::Replication {
         resources_.push_back({.broker = transfer.follower->id, .what = connection_limit(transfer)});
       }
       const std::int64_t load = transfer.is_produced_to ? transfer.in_sync_rate : 0;
-      for (const std::size_t resource : transfer.resources) resources_[resource].load += load;
+      for (const std::size_t resource : transfer.resources) {
+        resources_[resource].load += load;
+        resources_[resource].awaited += transfer.is_produced_to ? transfer.behind_rate : 0;
+      }
+      progress_[index_of(*transfer.leader)].leads = true;
       if (transfer.throttle > 0) add_throttles(transfer);
       // Older records than the leader's page cache holds are read from its disk.
       if (cluster::scaled(transfer.deepest, transfer.leader->replicas) > model_.spec_->page_cache) {
@@ -264,12 +281,12 @@ class RecoveryModel::Replication {
   /// A disk that a fault has slowed is not reported here: its page cache fills, and then appends block.
   void report_overloads() {
     model_.next_overload_check_ = now_ + kOverloadCheckEvery;
-    for (const Resource& resource : resources_) {
+    for (Resource resource : resources_) {
       Broker& broker = model_.at(resource.broker);
-      cluster::Bottleneck what = resource.what;
+      cluster::Bottleneck& what = resource.what;
       if (what.kind == Kind::kFollowerDisk) what.bandwidth = broker.disk_bandwidth;
       if (what.kind == Kind::kThrottle) continue;
-      if (resource.load <= what.bandwidth || std::exchange(broker.is_overloaded, true)) continue;
+      if (resource.load <= resource.capacity() || std::exchange(broker.is_overloaded, true)) continue;
       model_.step_.facts.emplace_back(broker.id,
                                       cluster::ReplicationOverloaded{.bottleneck = what, .needed = resource.load});
     }
@@ -280,7 +297,7 @@ class RecoveryModel::Replication {
     if (transfers_.empty()) return;
     std::vector<std::int64_t> capacities;
     capacities.reserve(resources_.size());
-    for (const Resource& resource : resources_) capacities.push_back(resource.what.bandwidth - resource.load);
+    for (const Resource& resource : resources_) capacities.push_back(resource.capacity() - resource.load);
     std::vector<std::vector<std::size_t>> paths;
     paths.reserve(transfers_.size());
     for (const Transfer& transfer : transfers_) paths.push_back(transfer.resources);
@@ -313,16 +330,33 @@ class RecoveryModel::Replication {
     const std::int64_t needs = share.rate > inflow
                                    ? cluster::scaled(backlog, cluster::kNanosPerSecond, share.rate - inflow)
                                    : cluster::kSaturated;
-    if (needs <= progress.slowest) return;
-    progress.slowest = needs;
     const Resource& resource = resources_[share.bottleneck];
-    cluster::Bottleneck& bottleneck = progress.state.bottleneck = resource.what;
+    cluster::Bottleneck bottleneck = resource.what;
     if (bottleneck.kind == Kind::kFollowerDisk && resource.broker != transfer.follower->id) {
       bottleneck.kind = Kind::kLeaderDisk;
       bottleneck.leader = resource.broker;
     } else if (bottleneck.kind == Kind::kFollowerDisk && bottleneck.bandwidth == 0) {
       bottleneck.kind = Kind::kFollowerDiskStalled;
     }
+    if (backlog > 0 && contends(transfer, resource, bottleneck.kind)) {
+      progress.contends = true;
+      progress.state.contended = bottleneck;
+    }
+    if (needs <= progress.slowest) return;
+    progress.slowest = needs;
+    progress.state.bottleneck = bottleneck;
+  }
+
+  /// Whether clients need the resource that limits the copy. They do if its broker leads a partition, or if in-sync
+  /// replicas share the copy's fetchers. Real partitions also rejoin their ISRs one by one, which matters unless their
+  /// traffic is slight. A follower's page cache absorbs a small copy.
+  [[nodiscard]] bool contends(const Transfer& transfer, const Resource& resource, Kind kind) const {
+    constexpr std::int64_t kSlightPercent = 10;  // of the capacity; assumed
+    const std::optional<cluster::CatchUp>& so_far = transfer.follower->catch_up;
+    const bool exceeds_cache = so_far && so_far->copied + so_far->backlog > model_.spec_->page_cache;
+    if (!is_network(kind) && kind != Kind::kLeaderDisk && (kind != Kind::kFollowerDisk || !exceeds_cache)) return false;
+    return progress_[index_of(model_.at(resource.broker))].leads || transfer.in_sync > 0 ||
+           resource.load + resource.awaited > cluster::scaled(resource.capacity(), kSlightPercent, 100);
   }
 
   // ---- results ----
@@ -384,7 +418,11 @@ class RecoveryModel::Replication {
       if (needs < cluster::kSaturated) state.remaining = kraft::Duration(needs);
     }
     const bool has_changed = !broker.catch_up || broker.catch_up->bottleneck.kind != state.bottleneck.kind;
-    if (broker.catch_up) state.copied = std::min(state.copied + broker.catch_up->copied, cluster::kSaturated);
+    if (broker.catch_up) {
+      state.copied = std::min(state.copied + broker.catch_up->copied, cluster::kSaturated);
+      state.contention = broker.catch_up->contention + (progress.contends ? elapsed_ : kraft::Duration{});
+      if (!progress.contends) state.contended = broker.catch_up->contended;
+    }
     broker.catch_up = state;
     if (state.partitions == 0) {
       state.stage = cluster::RecoveryStage::kDone;

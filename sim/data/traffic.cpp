@@ -8,6 +8,23 @@
 
 namespace kraftsim::data {
 
+std::int64_t batch_capacity(const ClientConfig& config, std::int64_t value_bytes) {
+  return std::clamp<std::int64_t>(config.batch.bytes / (value_bytes + record_overhead(value_bytes)), 1,
+                                  config.batch.records);
+}
+
+namespace {
+
+/// What one sampled write adds to a log. Each producer forms its own batches.
+std::int64_t stored_bytes(const cluster::DataClients& producers) {
+  const auto [records, value_bytes] = cluster::write_size(producers);
+  if (producers.rate == 0) return records * value_bytes;
+  const std::int64_t each = (records + producers.count - 1) / producers.count;
+  return batched_bytes(records, value_bytes, std::min(each, batch_capacity(client_config(producers), value_bytes)));
+}
+
+}  // namespace
+
 Traffic::Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::DataClients>& clients,
                  std::size_t partitions) {
   for (const cluster::DataClients& each : clients) {
@@ -16,18 +33,21 @@ Traffic::Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::Da
   if (spread_ == kraft::Duration{}) return;
   if (spec.recovery) thread_latency_ = spec.recovery->thread_latency;
   for (const cluster::NodeSpec& broker : spec.brokers) brokers_[broker.id] = cluster::recovery_config(broker.config);
+  std::vector<std::int64_t> stored;  // by entry
+  for (const cluster::DataClients& each : clients) stored.push_back(each.reads ? 0 : stored_bytes(each));
   for (std::int32_t index = 0; index < static_cast<std::int32_t>(partitions); ++index) {
     std::int64_t records = 0;  // in a thousand seconds
     std::int64_t bytes = 0;
-    for (const cluster::DataClients& each : clients) {
+    for (std::size_t entry = 0; entry < clients.size(); ++entry) {
+      const cluster::DataClients& each = clients[entry];
       if (each.reads || index >= each.partitions) continue;
       const cluster::WriteSize size = cluster::write_size(each);
       const std::int64_t own =
           std::max<std::int64_t>(1, cluster::scaled(size.records, 1000 * cluster::kNanosPerSecond, each.every.count()));
       records = std::min(records + own, cluster::kSaturated);
-      bytes = std::min(bytes + cluster::scaled(own, size.record_bytes), cluster::kSaturated);
+      bytes = std::min(bytes + cluster::scaled(own, stored[entry], size.records), cluster::kSaturated);
     }
-    partitions_.push_back({.record_bytes = records == 0 ? cluster::kSmallRecordBytes : bytes / records,
+    partitions_.push_back({.record_bytes = records == 0 ? cluster::kSmallRecordBytes : (bytes + records / 2) / records,
                            .bytes_per_second = bytes / 1000});
     bytes_per_second_ = std::min(bytes_per_second_ + bytes / 1000, cluster::kSaturated);
   }
@@ -72,11 +92,16 @@ world::PayloadRef Traffic::response(kraft::Time now, NodeId from, NodeId to, Mes
     stream.spread = cycle.slack;
   }
   if (fetched->partitions.empty()) return kraft::share<Payload>(std::move(message));
+  // A broker writes the records of each partition with sendfile, and the fields around them on their own.
+  std::int64_t segments = 1;
   for (const Fetched& each : fetched->partitions) {
     std::int64_t records = -each.copied;
     for (const Run& run : each.records) records += run.records;
-    stream.bytes += records * partitions_[static_cast<std::size_t>(each.partition.value())].record_bytes;
+    const std::int64_t bytes = records * partitions_[static_cast<std::size_t>(each.partition.value())].record_bytes;
+    stream.bytes += bytes;
+    if (bytes > 0) segments += world::segments_for(bytes) + 1;
   }
+  stream.extra_segments = std::max<std::int64_t>(0, segments - world::segments_for(stream.bytes));
   if (const auto follower = brokers_.find(to); follower != brokers_.end()) {
     const std::int64_t threads = std::min<std::int64_t>(follower->second.fetchers, std::ssize(fetched->partitions));
     stream.window = threads * std::min(follower->second.receive_window(), brokers_.at(from).send_window());

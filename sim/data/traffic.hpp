@@ -9,9 +9,13 @@
 #include <boost/container/flat_map.hpp>
 
 #include "sim/cluster/recovery_costs.hpp"
+#include "sim/data/config.hpp"
 #include "sim/data/message.hpp"
 
 namespace kraftsim::data {
+
+/// The most records that one producer puts into a batch.
+[[nodiscard]] std::int64_t batch_capacity(const ClientConfig& config, std::int64_t value_bytes);
 
 /// Without a stated rate it is empty, and messages keep their own small size.
 class Traffic {
@@ -32,7 +36,7 @@ class Traffic {
 
  private:
   struct Partition {
-    std::int64_t record_bytes = 0;
+    std::int64_t record_bytes = 0;  // in the log, with its share of the batch header
     std::int64_t bytes_per_second = 0;
   };
   /// Records that a sampled write stands for can have used a follower's link only while its fetch waited at the leader.

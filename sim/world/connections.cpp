@@ -49,13 +49,14 @@ void World::open(std::uint32_t index, PayloadRef&& payload) {
   connection.state = Connection::Client::kConnecting;
   network_.begin_flow(ref, Direction::kToServer);
   connection.waiting.push_back(std::move(payload));
-  if (!network_.profile().handshake) {
-    open_at_once(ref);
-  } else if (const Time sent = can_say_at(connection, Direction::kToServer);
-             sent < connection.retry_at && network_.policy(connection).fails_in_backoff) {
+  const bool needs_handshake = network_.profile().handshake;
+  const Time sent = can_say_at(connection, Direction::kToServer);
+  if (sent < connection.retry_at && (network_.policy(connection).fails_in_backoff || !needs_handshake)) {
     push(connection.retry_at, BackoffEnd{ref});
-  } else {
+  } else if (needs_handshake) {
     connect(ref, std::max(sent, connection.retry_at));
+  } else {
+    open_at_once(ref);
   }
 }
 
@@ -63,9 +64,12 @@ void World::open_at_once(ConnectionRef ref) {
   Connection& connection = network_[ref.index];
   const Process& server = at(connection.server);
   accept(ref);
-  if (server.state == ProcessState::kDown) connection.close_server();
+  const bool is_refused = server.state == ProcessState::kDown;
+  if (is_refused) connection.close_server();
   connection.dialled = {.address = server.address};
+  const std::uint32_t failures = connection.failures;
   connected(ref);
+  if (is_refused) connection.failures = failures;  // the backoff grows as it does with handshakes
 }
 
 void World::assume_connected(NodeId client, NodeId server, Channel channel) {
@@ -301,7 +305,12 @@ bool World::handle(ConnectTimedOut& attempt) {
          lose_client(attempt.connection, network_[attempt.connection.index].setup_timeout);
 }
 
-bool World::handle(BackoffEnd& end) { return is_connecting(end.connection) && tell_lost(end.connection); }
+bool World::handle(BackoffEnd& end) {
+  if (!is_connecting(end.connection)) return false;
+  if (network_.policy(network_[end.connection.index]).fails_in_backoff) return tell_lost(end.connection);
+  open_at_once(end.connection);
+  return false;
+}
 
 bool World::connected(ConnectionRef ref) {
   Connection& connection = network_[ref.index];
@@ -336,7 +345,7 @@ void World::send(Process& sender, ConnectionRef ref, Direction direction, Payloa
     if (!paced) return write_to_transfer(std::move(message));
     leaves = *paced;
   }
-  const Stream size = network_.needs_size(connection, direction) ? message.payload->stream() : Stream{};
+  const Stream size = network_.needs_size(connection) ? message.payload->stream() : Stream{};
   const Network::Arrival arrival = network_.transmit(connection, flow, direction, leaves, size);
   if (network_.is_damaged(connection, direction)) apply_damage(connection, message, arrival);
   push(arrival.at, std::move(message));

@@ -36,7 +36,7 @@ engine::TraceEntry World::describe(const Event& event) const {
           [&](const Handshake& e) { return at_client(e.connection, "handshake"); },
           [&](const ConnectDone& e) { return at_client(e.connection, "connected"); },
           [&](const ConnectTimedOut& e) { return at_client(e.connection, "connect timed out"); },
-          [&](const BackoffEnd& e) { return at_client(e.connection, "not made while it backs off"); },
+          [&](const BackoffEnd& e) { return at_client(e.connection, "reconnect backoff ends"); },
           [&](const Reset& e) { return in_direction(e.connection, e.direction, "reset"); },
           [&](const Retransmit& e) { return in_direction(e.connection, e.direction, "retransmit"); },
           [&](const Segments& e) {

@@ -234,8 +234,9 @@ Network::Arrival Network::transmit(Connection& connection, Flow& flow, Direction
   const std::uint32_t index = link_index(connection, direction);
   Link& wire = links_[index];
   const LinkProfile& profile = profiles_[wire.profile];
+  if (size.bytes != 0) carry_acknowledgements(link_index(connection, reverse(direction)), departs, size);
   if (profile.bandwidth_bytes_per_s != 0) {
-    departs = wire.wire.add(departs, transfer_time(size.bytes, profile.bandwidth_bytes_per_s), size.spread);
+    departs = wire.wire.add(departs, transfer_time(size.wire_bytes(), profile.bandwidth_bytes_per_s), size.spread);
   }
   if (departs >= flow.latency_changes_at) {
     flow.latency = profile.latency.sample(wire.latency);
@@ -243,6 +244,18 @@ Network::Arrival Network::transmit(Connection& connection, Flow& flow, Direction
   }
   if (wire.damages != 0) return suffer(index, flow, departs, size);
   return {departs, flow.arrive_in_order(departs + flow.latency), std::nullopt};
+}
+
+/// They are queued when their data depart, because a Pipe cannot reserve a later time without holding up what precedes.
+void Network::carry_acknowledgements(std::uint32_t link, Time departs, const Stream& size) {
+  const std::int64_t bytes = size.acknowledgement_bytes();
+  const auto occupy = [&](Pipe& wire, std::int64_t limit) {
+    if (bytes != 0 && limit != 0) wire.add(departs, transfer_time(bytes, limit), size.spread);
+  };
+  occupy(links_[link].wire, profiles_[links_[link].profile].bandwidth_bytes_per_s);
+  if (links_[link].damages == 0) return;
+  DamagedLink& damaged = damaged_[link];
+  for (const auto& [id, damage] : damaged.damages) occupy(damaged.wire, damage.bandwidth_bytes_per_s);
 }
 
 std::int64_t Network::bandwidth(std::uint32_t link) const {
@@ -272,7 +285,7 @@ std::int64_t Network::window(const Connection& connection, const Stream& stream)
 
 std::optional<Time> Network::pace(Connection& connection, Direction direction, Time departs, const Stream& stream) {
   const std::uint32_t index = link_index(connection, direction);
-  const Duration on_wire = transfer_time(stream.bytes, bandwidth(index));
+  const Duration on_wire = transfer_time(stream.wire_bytes(), bandwidth(index));
   if (on_wire > kLongestBurst) {
     const Link& link = links_[index];
     const bool is_own_limit = bandwidth(index) == profiles_[link.profile].bandwidth_bytes_per_s;
@@ -308,7 +321,7 @@ Network::Arrival Network::suffer(std::uint32_t link, Flow& flow, Time departs, c
     const Time undamaged = departs + latency;
     const bool copied = damaged.rng.chance(damage.duplicate_millionths, kMillion);
     if (damage.bandwidth_bytes_per_s != 0) {
-      const Duration work = transfer_time(size.bytes * (copied ? 2 : 1), damage.bandwidth_bytes_per_s);
+      const Duration work = transfer_time(size.wire_bytes() * (copied ? 2 : 1), damage.bandwidth_bytes_per_s);
       departs = damaged.wire.add(departs, work, size.spread);
     }
     latency += damage.latency.sample(damaged.rng);

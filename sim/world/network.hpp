@@ -187,11 +187,13 @@ class Network {
     std::optional<Time> copy_at{};  // the network delivers it twice
   };
   /// Whether `transmit` needs to know the size of what is sent.
-  [[nodiscard]] bool needs_size(const Connection& connection, Direction direction) const {
-    const Link& wire = links_[link_index(connection, direction)];
-    return wire.damages != 0 || profiles_[wire.profile].bandwidth_bytes_per_s != 0;
+  [[nodiscard]] bool needs_size(const Connection& connection) const {
+    return std::ranges::any_of(connection.links, [&](std::uint32_t index) {
+      return links_[index].damages != 0 || profiles_[links_[index].profile].bandwidth_bytes_per_s != 0;
+    });
   }
-  /// When what is handed to the wire at `departs` arrives, in order behind the rest of its flow.
+  /// When what is handed to the wire at `departs` arrives, in order behind the rest of its flow. Its acknowledgements
+  /// take their share of the opposite link.
   [[nodiscard]] Arrival transmit(Connection& connection, Flow& flow, Direction direction, Time departs,
                                  const Stream& size);
   /// When the socket buffers let the last byte of the stream go. None if the stream would occupy the connection for so
@@ -242,6 +244,7 @@ class Network {
   [[nodiscard]] Duration round_trip(const Connection& connection) const;
   /// Puts on top of a message's times what the link's damages do to it.
   [[gnu::noinline]] Arrival suffer(std::uint32_t link, Flow& flow, Time departs, const Stream& size);
+  [[gnu::noinline]] void carry_acknowledgements(std::uint32_t link, Time departs, const Stream& size);
   Duration damage_latency(std::uint32_t link);
   /// Returns `delay`.
   Duration delayed_by(DamageId id, Duration delay);

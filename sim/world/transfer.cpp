@@ -41,15 +41,18 @@ void Transfer::limit_window(std::int64_t bytes) { receive_window_ = std::max<std
 void Transfer::begin_message(Deliver&& message) {
   ENSURE_EQ(uncut_bytes_, 0);
   uncut_bytes_ = size_of(message);
-  const auto segments = static_cast<std::uint32_t>((uncut_bytes_ + kSegmentBytes - 1) / kSegmentBytes);
+  uncut_extra_ = message.payload ? message.payload->stream().extra_segments : 0;
+  const auto segments = static_cast<std::uint32_t>(segments_for(uncut_bytes_));
   messages_.push_back({.content = std::move(message), .end = end() + segments});
 }
 
 /// Appends the next segment of the message that was begun last, and returns its size.
 std::int64_t Transfer::cut_segment() {
   const std::int64_t bytes = std::min(uncut_bytes_, kSegmentBytes);
+  const std::int64_t extra = uncut_extra_ / segments_for(uncut_bytes_);
   uncut_bytes_ -= bytes;
-  segments_.push_back({.bytes = bytes});
+  uncut_extra_ -= extra;
+  segments_.push_back({.bytes = bytes, .packets = 1 + extra});
   ++queued_;
   return bytes;
 }
@@ -133,10 +136,15 @@ std::optional<Transfer::Flight> Transfer::next_flight(Time now, std::int64_t mos
   return transmit(index, segments_.size() - index);
 }
 
-std::int64_t Transfer::bytes_of(const Flight& flight) const {
+Stream Transfer::content_of(const Flight& flight) const {
   std::int64_t bytes = 0;
-  for (std::uint32_t i = 0; i < flight.count; ++i) bytes += segments_[flight.first - first_ + i].bytes;
-  return bytes;
+  std::int64_t packets = 0;
+  for (std::uint32_t i = 0; i < flight.count; ++i) {
+    const Segment& segment = segments_[flight.first - first_ + i];
+    bytes += segment.bytes;
+    packets += segment.packets;
+  }
+  return {.bytes = bytes, .extra_segments = packets - segments_for(bytes)};
 }
 
 void Transfer::sent(const Flight& flight, Time at) {

@@ -17,9 +17,6 @@
 
 namespace kraftsim::world {
 
-/// The payload of a TCP segment on Ethernet, with timestamps.
-inline constexpr std::int64_t kSegmentBytes = 1448;
-
 /// Holds both the sender's and the receiver's view. Messages are received whole, once and in order. A message without
 /// a payload is the FIN. The sender acts only on acknowledgements and on its timer, never on what the receiver has.
 class Transfer {
@@ -45,7 +42,7 @@ class Transfer {
   void limit_window(std::int64_t bytes);
   /// At most `most` segments that may be sent now. The caller must then call `sent`.
   [[nodiscard]] std::optional<Flight> next_flight(Time now, std::int64_t most);
-  [[nodiscard]] std::int64_t bytes_of(const Flight& flight) const;
+  [[nodiscard]] Stream content_of(const Flight& flight) const;
   /// `at`: when its last byte is on the wire.
   void sent(const Flight& flight, Time at);
   /// The sender learns what the receiver had at `as_of`.
@@ -95,6 +92,7 @@ class Transfer {
     enum class State : std::uint8_t { kQueued, kInFlight, kAcknowledged } state = State::kQueued;
     bool is_adopted = false;  // `sent` then precedes its wait for the link
     std::int64_t bytes = 0;
+    std::int64_t packets = 1;        // with its share of Stream::extra_segments, which are never lost on their own
     std::uint32_t transmission = 0;  // the latest
     Time sent{};
     std::uint32_t arrived_as = 0;  // the transmission that arrived first
@@ -130,6 +128,7 @@ class Transfer {
   std::deque<Deliver> unsent_;
   std::deque<Message> messages_;  // that have been begun, and not received
   std::int64_t uncut_bytes_ = 0;  // of the last of them, for which there is no segment yet
+  std::int64_t uncut_extra_ = 0;  // likewise, of its Stream::extra_segments
   std::deque<Segment> segments_;  // from the oldest that is not acknowledged
   std::uint32_t first_ = 0;       // its number
   std::uint32_t received_ = 0;    // all segments before this one have arrived

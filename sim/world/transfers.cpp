@@ -65,7 +65,7 @@ void World::send_segments(ConnectionRef ref, Direction direction, Transfer& tran
   Connection& connection = network_[ref.index];
   while (const auto flight = transfer.next_flight(now_, network_.longest_flight(connection, direction))) {
     const Network::Arrival arrival =
-        network_.transmit(connection, transfer.flow(), direction, now_, {.bytes = transfer.bytes_of(*flight)});
+        network_.transmit(connection, transfer.flow(), direction, now_, transfer.content_of(*flight));
     note_delay(connection, direction, arrival.at);
     transfer.sent(*flight, arrival.departs);
     if (Transfer* const opposite = network_.find_transfer(ref, reverse(direction))) opposite->note_reply(now_);

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import threading
 import time
+from collections import Counter
 from contextlib import contextmanager
 from pathlib import Path
 from types import SimpleNamespace
@@ -220,6 +221,13 @@ def test_stalls_are_compared_by_rank_and_by_the_leaders_at_time_0(capsys):
     assert "!set 2+0" in capsys.readouterr().out
 
 
+def test_a_partition_of_links_has_the_same_failed_brokers_in_a_trial_and_in_a_run():
+    links = [["broker:2", "broker:1"], ["broker:1", "broker:3"]]
+    stated = {"cluster": {"topics": [{}]}, "workload": [], "faults": [{"partition": {"links": links}}]}
+    assert simulated.outcome_of_seed(stated, [{"nodes": "broker 1, broker 2, broker 3"}], [])["failed"] == [1]
+    assert real.outcome(stated, [2, 1], {}, [])["failed"] == [1]
+
+
 def test_trials_overlap_but_their_start_ups_do_not(tmp_path, monkeypatch):
     (harness := tmp_path / "harness").write_text(f"""
 import pathlib, sys, time
@@ -259,7 +267,7 @@ def test_the_relay_delays_one_direction_and_keeps_the_order_of_a_link():
             ours.send(each)
         began = time.monotonic()
         impairments = {("10.9.1.2", "10.9.2.2"): [relay.Impairment(delay=2)]}
-        thread = threading.Thread(target=relay.relay, args=(device.fileno(), impairments))
+        thread = threading.Thread(target=relay.relay, args=(device.fileno(), impairments, Counter()))
         thread.start()
         try:
             assert [ours.recv(100) for _ in range(4)] == [fast, *slow]
@@ -283,13 +291,14 @@ def test_the_relay_loses_packets_and_drops_those_that_would_queue_for_over_a_sec
         first, last = packet("10.9.2.2", b"first"), packet("10.9.3.2", b"last")
         for each in (packet("10.9.1.2", b"lost"), first, packet("10.9.2.2", b"overflow"), last):
             ours.send(each)
-        thread = threading.Thread(target=relay.relay, args=(device.fileno(), impairments))
+        thread = threading.Thread(target=relay.relay, args=(device.fileno(), impairments, carried := Counter()))
         thread.start()
         try:
             assert [ours.recv(100) for _ in range(2)] == [first, last]
         finally:
             ours.send(b"")
             thread.join()
+    assert carried["10.9.2.2", "10.9.9.2"] == len(first)
 
 
 def test_a_slow_disk_delays_only_the_files_of_its_directory_while_it_lasts(tmp_path):

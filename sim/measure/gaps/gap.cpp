@@ -65,8 +65,10 @@ constexpr std::array kRows{
         "a broker fails, and the partitions of __consumer_offsets have more than 10 MB; groups load instantly"},
     Gap{kNewCluster, "new_cluster", kAvailability,
         "a broker with an empty disk, or before Kafka 2.4, starts with an empty ZooKeeper ensemble"},
+    Gap{kCopyContention, "copy_contention", kData,
+        "for over a second, a catch-up or a reassignment saturates a link, an interface or a disk that clients need"},
 };
-static_assert(kRows.size() == static_cast<std::size_t>(kNewCluster) + 1);
+static_assert(kRows.size() == static_cast<std::size_t>(kCopyContention) + 1);
 static_assert(std::ranges::adjacent_find(kRows, std::greater_equal(), &Gap::id) == kRows.end());
 
 }  // namespace

@@ -37,6 +37,7 @@ enum class GapId : std::uint8_t {
   kAssumedFeature,
   kGroupLoading,
   kNewCluster,
+  kCopyContention,
 };
 
 /// One row for each GapId, in that order. Names appear in JSON and in saved results, and must not change.

@@ -92,13 +92,19 @@ class Entry:
         if self.client.process.poll() is not None:
             raise RuntimeError(f"the process of clients:{self.name} exited; see {self._log}")
 
+    def _latest(self) -> list[Operation]:
+        """The last acknowledged record of each producer and partition."""
+        return list({(each.stream, each.partition): each for each in self.client.succeeded("producer")}.values())
+
+    def backlog_ms(self) -> float:
+        return max((each.completed - each.sent for each in self._latest()), default=0)
+
     def is_ready(self) -> bool:
         """Whether each producer writes to each partition without a backlog, and the group has assigned each once."""
         self.check_running()
-        latest = {(each.stream, each.partition): each for each in self.client.succeeded("producer")}
-        if len(latest) < len(self.producers) * len(self.partitions):
+        if len(self._latest()) < len(self.producers) * len(self.partitions):
             return False
-        if any(each.completed - each.sent > BACKLOG_MS for each in latest.values()):
+        if self.backlog_ms() > BACKLOG_MS:
             return False
         held = {each.partition: each.number for each in self.client.succeeded("assigned")}
         return not self.group or (len(held), sum(held.values())) == (self.load["consumers"], self._subscribed)

@@ -239,11 +239,14 @@ class Injector:
         linked = {node for link in links for node in link} - set(self.clients)
         ends = [[[node for node in side if node in linked] for side in pair] for pair in pairs]
         smaller = dict.fromkeys(node for pair in ends for node in min(filter(None, pair), key=len, default=[]))
+        before = self.network.carried.copy()
         with self.network.impair([(a.address, b.address) for a, b in links], impairment):
             records = [self._record(kind, node, **details) for node in smaller]
             self.sleep(duration)
+        carried = self.network.carried.copy() - before
+        totals = {"link_bytes": sorted([a.name, b.name, carried[a.address, b.address]] for a, b in links)}
         for record in records:
-            record["until"] = now()
+            record |= {"until": now()} | ({} if impairment is None else totals)
 
     def _roll(self, nodes: list[Node], action: Json) -> None:
         def passes(node: Node, before: bool) -> bool:

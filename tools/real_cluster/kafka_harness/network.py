@@ -7,6 +7,7 @@ import struct
 import subprocess
 import sys
 import threading
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
@@ -30,6 +31,7 @@ class Network:
 
     def __init__(self, hosts: int, with_relay: bool = False, mtu: int = 1500) -> None:
         self.enter: dict[str, list[str]] = {}
+        self.carried: Counter[Link] = Counter()  # the bytes of the IP packets on each link while it was impaired
         self._holders = []  # a namespace lasts as long as a process is in it
         self._impairments: dict[Link, list[Impairment]] = {}
         self._priorities = itertools.count(1)
@@ -51,7 +53,7 @@ class Network:
             fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"relay", IFF_TUN | IFF_NO_PI))
             batch(["link set relay up txqueuelen 10000", f"route add default dev relay table {RELAY_TABLE}"])
             sys.setswitchinterval(0.0002)  # or another thread could hold up a packet for 5 ms
-            threading.Thread(target=relay, args=(device, self._impairments), daemon=True).start()
+            threading.Thread(target=relay, args=(device, self._impairments, self.carried), daemon=True).start()
 
     @contextmanager
     def impair(self, links: Collection[Link], impairment: Impairment | None) -> Iterator[None]:

@@ -7,7 +7,7 @@ import random
 import select
 import socket
 import time
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
@@ -21,8 +21,8 @@ class Impairment(NamedTuple):
     bandwidth: float = 0  # in bytes per second; 0: no limit
 
 
-def relay(device: int, impairments: Mapping[Link, Sequence[Impairment]]) -> None:
-    """Writes each packet back to `device`, after the impairments of its source and destination."""
+def relay(device: int, impairments: Mapping[Link, Sequence[Impairment]], carried: Counter[Link]) -> None:
+    """Counts each packet and writes it back to `device`, after the impairments of its source and destination."""
     held: list[tuple[float, int, bytes]] = []
     free_at: dict[Link, float] = defaultdict(float)
     for arrival in itertools.count():
@@ -36,6 +36,7 @@ def relay(device: int, impairments: Mapping[Link, Sequence[Impairment]]) -> None
                 departs = max(now, free_at[link]) + len(packet) / bandwidth
             if departs - now <= LONGEST_QUEUE_S:
                 free_at[link] = departs
+                carried[link] += len(packet)
                 if all(random.random() >= each.loss for each in present):
                     heapq.heappush(held, (departs + sum(each.delay for each in present), arrival, packet))
         while held and held[0][0] <= time.monotonic():

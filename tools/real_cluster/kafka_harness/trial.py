@@ -18,7 +18,7 @@ from typing import Any
 from . import cache, faults, probes
 from .client import Client, Operation
 from .disk import Disk
-from .entry import OFFSETS_TOPIC, entries_of, offsets_partition
+from .entry import BACKLOG_MS, OFFSETS_TOPIC, entries_of, offsets_partition
 from .layout import nodes_of
 from .network import Network, address
 from .node import FAST_START, Node, kafka_jars, now, uuid, wait_until
@@ -141,11 +141,23 @@ class Trial:
             "the admin client",
             every=0.2,
         )
-        wait_until(lambda: all(entry.is_ready() for entry in self.entries), "the clients", every=0.2)
+        self._wait_for_clients()
         wait_until(lambda: self._in_sync(self.brokers), "all replicas to be in sync")
         time.sleep(seconds(self.scenario.get("warm_up", "5s")))
         self.began = now()
         self.placements.append(self.observer.placement())
+
+    def _wait_for_clients(self) -> None:
+        try:
+            wait_until(lambda: all(entry.is_ready() for entry in self.entries), "the clients", every=0.2)
+        except TimeoutError as timeout:
+            slowest = max(self.entries, key=lambda entry: entry.backlog_ms())
+            if slowest.backlog_ms() <= BACKLOG_MS:
+                raise
+            raise RuntimeError(
+                f"expected a produce latency of at most {BACKLOG_MS} ms before the first fault, found "
+                f"{slowest.backlog_ms():.0f} ms for clients:{slowest.name}; raise its `every`, or lower its `rate`"
+            ) from timeout
 
     def _start(self, nodes: list[Node], ready: Callable[[], object], description: str) -> None:
         for node in nodes:

@@ -1,5 +1,7 @@
 """The form that a simulated run and a real trial share."""
 
+import re
+from collections import Counter
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
@@ -26,6 +28,16 @@ def is_gray(scenario: Json) -> bool:
     return any(fault.keys() & {"bad_link", "slow_disk", "every"} for fault in scenario["faults"])
 
 
+def _separated_brokers(scenario: Json) -> list[int]:
+    """A partition of `links` has no failed side. The brokers that most of its links name count as failed."""
+    separated: list[int] = []
+    for fault in scenario["faults"]:
+        ends = [end for link in fault.get("partition", {}).get("links", []) for end in link]
+        named = Counter(int(broker[1]) for end in ends if (broker := re.fullmatch(r"broker:(\d+)", end)))
+        separated += [broker for broker, links in named.items() if links == max(named.values())]
+    return separated
+
+
 def outcome(scenario: Json, failed: Iterable[int], leaders: dict[int, int], stalls: Iterable[Stall]) -> Json:
     """Brokers are numbers from 1. `stalls` has the longest stall of each partition in seconds, by "ENTRY/ROLE"."""
     count = sum(topic.get("partitions", 1) for topic in scenario["cluster"]["topics"])
@@ -39,7 +51,7 @@ def outcome(scenario: Json, failed: Iterable[int], leaders: dict[int, int], stal
         if stall.is_open:
             still_open.setdefault(key, set()).add(stall.partition)
     return {
-        "failed": sorted(set(failed)),
+        "failed": sorted(set(_separated_brokers(scenario) or failed)),
         "leaders": [leaders.get(partition) for partition in range(count)],
         "stalls": longest,
         "open": {key: sorted(partitions) for key, partitions in still_open.items()},
