@@ -63,12 +63,13 @@ report::Question question_of(const Analysis& analysis) {
   return question;
 }
 
-/// `samples(side, metric)` returns (value, open) pairs. If it is None, a comparison has no quantiles.
+/// `samples(side, metric, entry)` returns (value, open) pairs. If it is None, a comparison has no quantiles.
 report::SampleLookup lookup_of(const py::object& samples) {
-  return [samples](std::size_t side, const measure::Metric& metric) {
+  return [samples](std::size_t side, const measure::Metric& metric, const std::string& entry) {
     std::vector<measure::Sample> all;
     if (samples.is_none()) return measure::Censored();
-    for (const auto& [value, open] : samples(side, metric.name).cast<std::vector<std::pair<std::int64_t, bool>>>()) {
+    for (const auto& [value, open] :
+         samples(side, metric.name, entry).cast<std::vector<std::pair<std::int64_t, bool>>>()) {
       all.push_back({value, open});
     }
     return measure::Censored(all);
@@ -114,8 +115,8 @@ py::list compared_quantiles(const Sides& sides, const Analysis& analysis, const 
   py::list rows;
   for (const report::MetricQuantiles& row : comparison.quantiles) {
     rows.append(py::make_tuple(row.side, row.metric->name, row.missing ? reason_name(*row.missing) : "", row.count,
-                               value(row.p50, false), value(row.p99, false), value(row.p50, true),
-                               value(row.p99, true)));
+                               value(row.p50, false), value(row.p99, false), value(row.p50, true), value(row.p99, true),
+                               row.entry));
   }
   return rows;
 }
@@ -128,7 +129,7 @@ py::tuple compared_verdict(const Sides& sides, const Analysis& analysis) {
   const report::Comparison comparison = analyse(sides, analysis);
   py::list limits;
   for (const report::LimitKept& kept : comparison.limits)
-    limits.append(py::make_tuple(kept.side, kept.limit, kept.held));
+    limits.append(py::make_tuple(kept.side, kept.limit, kept.held, kept.entries_text()));
   return py::make_tuple(conclusion_json(comparison_conclusion(sides.summaries(), comparison, sides.rule())), limits);
 }
 
@@ -144,7 +145,7 @@ py::tuple compare_sides(const Sides& sides, const Analysis& analysis) {
   py::list findings;
   for (const report::Versus& versus : comparison.versus) {
     findings.append(py::make_tuple(versus.metric->name, versus.side, judged_for_python(versus.judged.known()),
-                                   versus.judged.baseline_open, versus.judged.design_open));
+                                   versus.judged.baseline_open, versus.judged.design_open, versus.entry));
   }
   py::list outcomes;
   for (const report::Outcomes& side : comparison.outcomes) {
@@ -160,18 +161,18 @@ py::dict mean_differences(const Sides& sides, std::size_t side, double error) {
   py::dict all;
   for (const measure::Metric& metric : measure::metrics()) {
     const report::Difference found = mean_difference(baseline, variant, metric, error);
-    all[py::cast(metric.name)] = py::make_tuple(
-        found.pairs, part_of(found.mean, &measure::Estimate::mean), part_of(found.mean, &measure::Estimate::low),
-        part_of(found.mean, &measure::Estimate::high), found.open, why_unpaired(baseline, variant, metric));
+    all[py::cast(metric.name)] =
+        py::make_tuple(found.pairs, part_of(found.mean, &measure::Estimate::mean),
+                       part_of(found.mean, &measure::Estimate::low), part_of(found.mean, &measure::Estimate::high),
+                       found.open, why_unpaired(baseline, variant, metric), found.entry);
   }
   return all;
 }
 
 std::optional<bool> within_limit(const Sides& sides, std::size_t side, const std::string& name, double share,
                                  double error) {
-  const measure::Metric& metric = metric_named(name);
-  return report::held({.metric = &metric, .share = share, .amount = 0, .text = {}},
-                      pairs_of(sides.summaries().front(), sides.summaries().at(side), metric), error);
+  const report::Limit limit{.metric = &metric_named(name), .share = share, .amount = 0, .text = {}};
+  return check_limit(sides.summaries().front(), sides.summaries().at(side), limit, error).held;
 }
 
 std::string sweep_page(const Sides& sides, const Texts& engine_notes, const Texts& code,
@@ -210,18 +211,19 @@ void bind_comparison(py::module_& module) {
              "The label of each side, and the pointers to what is meant to differ in it.");
   module.def("run_comparison", &run_looks, py::arg("analysis"), py::arg("most"), py::arg("stops_early"),
              py::arg("run_seeds"), "Calls run_seeds(count), which returns Sides, for each analysis. Returns those.");
-  module.def("compared_verdict", &compared_verdict, py::arg("sides"), py::arg("analysis"),
-             "The conclusion as JSON, and for each limit its side, its text and whether it passed.");
+  module.def(
+      "compared_verdict", &compared_verdict, py::arg("sides"), py::arg("analysis"),
+      "The conclusion as JSON, and for each limit its side, its text, whether it passed, and for which entries not.");
   module.def("compared_json", &compared_result, "The output of `kraftsim compare --format json`.");
   module.def("compare", &compare_sides, py::arg("sides"), py::arg("analysis"),
              "Findings, outcomes, interim analyses, whether to stop, and the error rate of the intervals.");
   module.def("compared_quantiles", &compared_quantiles, py::arg("sides"), py::arg("analysis"), py::arg("samples"),
-             "By metric and side: why it is missing, the count, p50, p99 and their lower bounds.");
+             "By metric and side: why it is missing, the count, p50, p99, their lower bounds and the entry.");
   module.def("comparison_notes", &compared_notes, py::arg("sides"), py::arg("analysis"),
              "The sentences that explain the metrics of a comparison.");
   module.def("mean_differences", &mean_differences, py::arg("sides"), py::arg("side"), py::arg("error"),
-             "By metric: pairs, the mean difference and its interval, the seeds with a lower bound, and why "
-             "there is no pair.");
+             "By metric: pairs, the mean difference and its interval, the seeds with a lower bound, why "
+             "there is no pair, and the entry.");
   module.def("within_limit", &within_limit, py::arg("sides"), py::arg("side"), py::arg("metric"), py::arg("share"),
              py::arg("error"), "Whether the side is worse by at most this fraction; None if that is inconclusive.");
   module.def("sweep_page", &sweep_page, py::arg("sides"), py::arg("engine_notes"), py::arg("code"), py::arg("analysis"),

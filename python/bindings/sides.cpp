@@ -93,6 +93,10 @@ report::RunValues decode_run_values(const ValuesJson& json) {
     const auto found = means.find(std::string(metric.name));
     values.metrics.push_back(found == means.end() ? report::MetricMeans{} : decode_means(*found));
   }
+  for (const ValuesJson& each : json.value("entries", ValuesJson::array())) {
+    const measure::Metric* const metric = measure::find_metric(each.at(0).get<std::string>());
+    if (metric != nullptr) values.entries.push_back({metric, each.at(1).get<std::string>(), decode_means(each.at(2))});
+  }
   return values;
 }
 
@@ -109,6 +113,9 @@ std::string encode_run_values(const scenario::RunResult& run) {
   for (const measure::Metric& metric : measure::metrics()) {
     const report::MetricMeans& means = values.of(metric);
     if (means.observed || means.recorded) json["means"][std::string(metric.name)] = encode_means(means);
+  }
+  for (const auto& [metric, entry, means] : values.entries) {
+    json["entries"].push_back(ValuesJson::array({metric->name, entry, encode_means(means)}));
   }
   return json.dump(-1, ' ', false, ValuesJson::error_handler_t::replace);
 }
@@ -145,10 +152,11 @@ void read_values(const py::handle& side, report::Summary& summary) {
   if (without_reason > 0) summary.verdicts.reasons[{}] += without_reason;
 }
 
-report::Samples read_samples(const py::handle& side, const measure::Metric& metric) {
-  auto [all, observed, recorded] =
-      side.attr("samples")(metric.name).cast<std::tuple<std::vector<std::int64_t>, ObservedByRun::value_type, bool>>();
-  return {&metric, measure::Sorted(std::move(all)), measure::Censored(samples_by_run({observed}).front()), recorded};
+report::Samples read_samples(const py::handle& side, const measure::Metric& metric, const std::string& entry = {}) {
+  auto [all, observed, recorded] = side.attr("samples")(metric.name, entry)
+                                       .cast<std::tuple<std::vector<std::int64_t>, ObservedByRun::value_type, bool>>();
+  return {&metric, measure::Sorted(std::move(all)), measure::Censored(samples_by_run({observed}).front()), recorded,
+          entry};
 }
 
 void read_caveats(const py::handle& side, report::Summary& summary) {
@@ -301,7 +309,12 @@ std::unique_ptr<Sides::WithRuns> Sides::with_runs(const py::list& sides) const {
     summary.events = of_outlines.events;
     summary.markers = of_outlines.markers;
     summary.happened = of_outlines.happened;
-    for (const measure::Metric& metric : measure::metrics()) summary.metrics.push_back(read_samples(sides[i], metric));
+    for (const measure::Metric& metric : measure::metrics()) {
+      report::Samples& samples = summary.metrics.emplace_back(read_samples(sides[i], metric));
+      for (const std::string& entry : listed_entries(summary, metric)) {
+        samples.entries.push_back(read_samples(sides[i], metric, entry));
+      }
+    }
   }
   return all;
 }

@@ -8,11 +8,12 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core, deprecated, sides
-from .bounds import Observed, observed
+from .bounds import Observed
 from .engine_choice import all_modes, choose, engine_for, one_mode
 from .interface import Concluded
 from .kafka_home import Directory
 from .plan import seed_ranges
+from .precision import Interval
 from .scenarios import Scenario, Source, load, load_for
 from .simulate import sweep
 from .spec import Mode
@@ -25,10 +26,14 @@ if TYPE_CHECKING:
     from matplotlib.axes import Axes
 
 _BASELINE = "a"  # its name in Comparison.designs
+_ENTRY = "the clients entry, if there are several; empty for the whole run"
 
 
 class Difference(NamedTuple):
-    """The paired difference in one metric: variant minus baseline, over the seeds in which both have a value."""
+    """The paired difference in one metric: variant minus baseline, over the seeds in which both have a value.
+
+    Of several `clients` entries, it is that of the entry whose mean grows most. `Comparison.findings` has each entry.
+    """
 
     metric: str
     unit: str            #: the metric's unit; see `kraftsim.metrics`
@@ -50,12 +55,18 @@ class Difference(NamedTuple):
         """Why the configurations cannot be compared in this metric, or None if they can."""
         return None
 
+    @property
+    def entry(self) -> str | None:
+        """The `clients` entry that these values are of, or None if they are of the whole run."""
+        return None
+
 
 class _QualifiedDifference(Difference):
     """A subclass, so that the tuple keeps its fields."""
 
     _exact: bool
     _missing: str | None
+    _entry: str | None = None
 
     @property
     def exact(self) -> bool:
@@ -65,9 +76,15 @@ class _QualifiedDifference(Difference):
     def missing(self) -> str | None:
         return self._missing
 
+    @property
+    def entry(self) -> str | None:
+        return self._entry
+
     def __repr__(self) -> str:
-        why = f"not comparable: {self._missing}" if self._missing else "not exact: some values are only lower bounds"
-        return f"{Difference(*self)!r}, {why}"
+        text = repr(Difference(*self)) + (f" of clients:{self._entry}" if self._entry else "")
+        if self._missing:
+            return f"{text}, not comparable: {self._missing}"
+        return text if self._exact else f"{text}, not exact: some values are only lower bounds"
 
 
 class LimitResult(NamedTuple):
@@ -122,25 +139,27 @@ class Comparison(Concluded):
         self.__dict__.update(state)
         if "_analysis" in state:  # earlier releases stored neither limits nor pointers
             self._analysis = (*state["_analysis"], [], [], [])[:6]
+        self._findings = [(*row, "")[:6] for row in state.get("_findings", ())]  # nor entries
+        self._differences = {}
 
     def __getitem__(self, which: str | tuple[str, str]) -> Difference:
         metric, name = which if isinstance(which, tuple) else (which, [*self.designs][1])
         if name not in self._differences:
             self._differences[name] = _core.mean_differences(self._summaries, self._number(name), self._error)
-        pairs, mean, low, high, bounded, reason = self._differences[name][known_metric(metric)]
+        pairs, mean, low, high, bounded, reason, entry = self._differences[name][known_metric(metric)]
         [unit] = [unit for one, unit, *_ in _core.metrics() if one == metric]
-        a, b = (side.timeline.table_of(metric)._results[metric].drop_missing()
+        a, b = ([value for value, _ in side._counted_rows(metric, entry).values() if value is not None]
                 for side in (self.a, self.designs[name]))
-        fields = (metric, unit, pairs, mean, low, high, _core.ks_distance([*a], [*b]))
-        if not bounded and not reason:
+        fields = (metric, unit, pairs, mean, low, high, _core.ks_distance(a, b))
+        if not bounded and not reason and not entry:
             return Difference(*fields)
         qualified = _QualifiedDifference(*fields)
-        qualified._exact, qualified._missing = not bounded, reason
+        qualified._exact, qualified._missing, qualified._entry = not bounded, reason, entry or None
         return qualified
 
     def within(self, metric: str, share: float, design: str | None = None) -> bool | None:
         """Checks that a variant is worse than the baseline by at most the fraction `share` of the baseline's mean, as
-        `kraftsim compare --limit` does.
+        `kraftsim compare --limit` does. Each `clients` entry must be within the limit by itself.
 
         `design` names the variant; the default is the first one. Returns None if the result is inconclusive: the 95 %
         confidence interval includes the limit, a variant that is within the limit so far has fewer than 20 seeds, or a
@@ -152,7 +171,7 @@ class Comparison(Concluded):
     def limits(self) -> list[LimitResult]:
         """The result of each of the `limits` that `compare` was given, for each variant."""
         _, limits = _core.compared_verdict(self._summaries, self._analysis)
-        return [LimitResult([*self.designs][side], text, passed) for side, text, passed in limits]
+        return [LimitResult([*self.designs][side], text, passed) for side, text, passed, _ in limits]
 
     @property
     def _conclusion(self) -> dict[str, Any]:
@@ -188,10 +207,11 @@ class Comparison(Concluded):
         """Why metrics were not compared, what one commit is in each metadata mode, and how many operations failed."""
         return _core.comparison_notes(self._summaries, self._analysis)
 
-    def _samples(self, side: int, metric: str) -> list[Observed]:
-        table = [*self.designs.values()][side].timeline.table_of(metric)._results
+    def _samples(self, side: int, metric: str, entry: str) -> list[Observed]:
+        sweep = [*self.designs.values()][side]
+        table = sweep.timeline.table_of(metric)._results
         compared = table.get("compared", [1] * len(table[metric]))
-        return [sample for sample, counts in zip(observed(table, metric), compared) if sample and counts]
+        return [sample for row, (_, sample) in sweep._counted_rows(metric, entry).items() if sample and compared[row]]
 
     @cached_property
     def quantiles(self) -> Table:
@@ -210,7 +230,8 @@ class Comparison(Concluded):
                                       (5, "p99", "the 99th percentile"),
                                       (6, "p50_at_least", "p50, if it is only a lower bound"),
                                       (7, "p99_at_least", "p99, if it is only a lower bound"),
-                                      (2, "missing", "other_mode or no_samples; empty if there are values")))])
+                                      (2, "missing", "other_mode or no_samples; empty if there are values"))),
+            _core.column("entry", "", _ENTRY, [row[8] for row in rows])])
 
     @property
     def different_roles(self) -> list[str]:
@@ -233,7 +254,7 @@ class Comparison(Concluded):
 
     @cached_property
     def findings(self) -> Table:
-        """One row per variant and compared metric, with the finding relative to the baseline.
+        """One row per variant, compared metric and `clients` entry, with the finding relative to the baseline.
 
         The column `finding` is "better", "worse", "alike" (equivalent) or "open" (inconclusive). The family-wise error
         rate over all rows is at most 5 % (Holm 1979).
@@ -258,7 +279,8 @@ class Comparison(Concluded):
                          [judged[6] for _, judged in rows]),
             *(_core.column(f"{side}_open", "", f"pairs in which the {role} has only a lower bound",
                            [row[i] for row in self._findings])
-              for i, side, role in ((3, "baseline", "baseline"), (4, "design", "variant")))])
+              for i, side, role in ((3, "baseline", "baseline"), (4, "design", "variant"))),
+            _core.column("entry", "", _ENTRY, [row[5] for row in self._findings])])
 
     @cached_property
     def differences(self) -> Table:
@@ -267,7 +289,7 @@ class Comparison(Concluded):
         """
         rows = [self[name] for name, *_ in _core.metrics()]
         rows = [row for row in rows if row.mean is not None]
-        medians = {name: [side.interval(row.metric) for row in rows] for name, side in (("a", self.a), ("b", self.b))}
+        medians = {name: [_median(side, row) for row in rows] for name, side in (("a", self.a), ("b", self.b))}
 
         def rounded(name: str, what: str, values: Iterable[float | None]) -> _core.Column:
             return _core.column(name, "", what, [None if value is None else round(value) for value in values])
@@ -284,7 +306,8 @@ class Comparison(Concluded):
             rounded("exact", "0 if either has only a lower bound in some runs", [row.exact for row in rows]),
             *(rounded(f"{name}_at_least", f"{name}, if it is only a lower bound",
                       [median.value if median.lower_bound else None for median in some])
-              for name, some in medians.items())])
+              for name, some in medians.items()),
+            _core.column("entry", "", _ENTRY, [row.entry or "" for row in rows])])
 
     def plot(self, metric: str | None = None, *, ax: Axes | None = None) -> Axes:
         """Plots the distribution of a metric, by default one that varies, with one line per configuration. See
@@ -303,7 +326,8 @@ class Comparison(Concluded):
     @property
     def _notes(self) -> list[str]:
         words = {True: "passed", False: "exceeded", None: "inconclusive"}
-        limits = [f"Limit {one.limit} for {one.design}: {words[one.passed]}" for one in self.limits]
+        limits = [f"Limit {text} for {[*self.designs][side]}: {words[passed]}{entries}"
+                  for side, text, passed, entries in _core.compared_verdict(self._summaries, self._analysis)[1]]
         return [*self._engine_notes, *self.caveats, *self.notes, *limits]
 
     def __repr__(self) -> str:
@@ -313,6 +337,11 @@ class Comparison(Concluded):
     def _repr_html_(self) -> str:
         notes = "".join(f"<p><b>{html.escape(note)}</b></p>" for note in self._notes)
         return notes + self.findings._repr_html_()
+
+
+def _median(sweep: Sweep, difference: Difference) -> Interval:
+    is_of_entry = difference.entry and "entry" in sweep.timeline.table_of(difference.metric)._results
+    return sweep.interval(difference.metric, 0.5, **({"entry": difference.entry} if is_of_entry else {}))
 
 
 def _summaries_of(sweeps: Iterable[Sweep], labels: list[str]) -> _core.Sides:

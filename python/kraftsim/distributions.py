@@ -8,7 +8,6 @@ from itertools import combinations, zip_longest
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core
-from .bounds import observed
 from .plots import SPELLED, TEXT, duration, pyplot, text_width
 from .tables import known_metric
 from .views import SweepView
@@ -55,9 +54,9 @@ class Box(NamedTuple):
         return self.left < other.right and other.left < self.right and self.low < other.high and other.low < self.high
 
 
-def plot_sweep(sweep: SweepView, metric: str, axes: Any, where: dict[str, Any]) -> Any:
+def plot_sweep(sweep: SweepView, metric: str, axes: Any, where: dict[str, Any], entry: str) -> Any:
     """See `Sweep.plot`."""
-    return plot_lines(*lines_of(sweep, metric, where), metric, axes, f"sweep.plot('{metric}', {example(sweep)})")
+    return plot_lines(*lines_of(sweep, metric, where, entry), metric, axes, f"sweep.plot('{metric}', {example(sweep)})")
 
 
 def plot_designs(designs: Mapping[str, SweepView], metric: str, axes: Any) -> Any:
@@ -123,7 +122,7 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
     return axes
 
 
-def lines_of(sweep: SweepView, metric: str, where: dict[str, Any]) -> tuple[list[Line], list[str]]:
+def lines_of(sweep: SweepView, metric: str, where: dict[str, Any], entry: str = "") -> tuple[list[Line], list[str]]:
     """One per side, and the columns of the grid in which these differ. Sides without a single value are left out:
     ZooKeeper has no pre-votes."""
     import numpy
@@ -136,8 +135,9 @@ def lines_of(sweep: SweepView, metric: str, where: dict[str, Any]) -> tuple[list
     values: dict[tuple[Any, ...], list[float]] = {}
     seeds: dict[tuple[Any, ...], set[int]] = {}
     bounds: dict[tuple[Any, ...], list[float]] = {}
-    samples = observed(table._results, metric)
-    for side, seed, sample in zip(zip(*(table[name] for name in sides)), table["seed"], samples):
+    runs = list(zip(zip(*(table[name] for name in sides)), table["seed"]))
+    for row, (_, sample) in sweep._counted_rows(metric, entry).items():
+        side, seed = runs[row]
         if all(side[sides.index(name)] == wanted for name, wanted in where.items()):
             values.setdefault(side, []).append(math.inf if sample is None or sample.open else sample.value / scale)
             if sample is not None and sample.open:

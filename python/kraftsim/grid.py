@@ -42,6 +42,17 @@ def to_xarray(sweep: SweepView) -> Any:
         with numpy.errstate(invalid="ignore"):
             return sums / counts
 
+    def columns(table: Any, metric: str) -> tuple[Any, Any]:
+        """The values and the lower bounds of a metric, with NaN in the rows that do not count."""
+        results = table._results
+        if "entry" not in results:
+            return numpy.asarray(results[metric], float), numpy.asarray(results.get(at_least_name(metric), []), float)
+        measured, bounds = numpy.full((2, table.rows), numpy.nan)
+        for row, (value, sample) in sweep._counted_rows(metric).items():
+            measured[row] = numpy.nan if value is None else value
+            bounds[row] = sample.value if sample and sample.open else numpy.nan
+        return measured, bounds
+
     variables = {}
     verdicts = numpy.full(shape, "", dtype=object)
     verdicts[rows(sweep.runs)] = list(sweep.runs["verdict"])
@@ -49,10 +60,9 @@ def to_xarray(sweep: SweepView) -> Any:
     for name, unit, _, what, _ in _core.metrics():
         table = sweep.timeline.table_of(name)
         results = table._results
-        column = numpy.asarray(results[name], dtype=float)
+        column, bounds = columns(table, name)
         variables[result_name(table.name, name, names)] = (names, means(table, column),
                                                            {"units": unit, "long_name": what})
-        bounds = numpy.asarray(results.get(at_least_name(name), []), dtype=float)
         if not numpy.isnan(bounds).all():
             lowest = means(table, numpy.where(numpy.isnan(bounds), column, bounds))
             variables[result_name(table.name, at_least_name(name), names)] = (

@@ -7,7 +7,8 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
-from .bounds import Observed, at_least_name, observed
+from .bounds import Observed, at_least_name
+from .entries import counted_rows
 from .scenarios import Scenario
 from .tables import Table, result_name
 from .views import SweepView
@@ -63,20 +64,21 @@ class Side:
             rows += [row[1:] for row in cells if row[0] == self.coordination]
         return rows
 
-    def samples(self, metric: str) -> tuple[list[int], list[Observed], bool]:
+    def samples(self, metric: str, entry: str) -> tuple[list[int], list[Observed], bool]:
         """The metric's values, the same with its lower bounds, and whether saved results have recorded it."""
         values: list[int] = []
         bounded: list[Observed] = []
         for table in self._tables:
-            names = {name: result_name(table.name, name, self._parameters) for name in (metric, at_least_name(metric))}
+            wanted = (metric, at_least_name(metric), "entry")
+            names = {name: result_name(table.name, name, self._parameters) for name in wanted}
             results = {name: table[column] for name, column in names.items() if column in table}
             if metric not in results:
                 continue
-            for mode, value, sample in zip(
-                table["coordination"], results[metric], observed(results, metric), strict=True
-            ):
-                values += [value] * (mode == self.coordination and value is not None)
-                bounded += [sample] if mode == self.coordination and sample is not None else []
+            runs = list(zip(table["coordination"], table["seed"], strict=True))
+            for row, (value, sample) in counted_rows(results, metric, runs, entry).items():
+                if runs[row][0] == self.coordination:
+                    values += [value] if value is not None else []
+                    bounded += [sample] if sample is not None else []
         return values, bounded, metric not in self._not_recorded
 
     def expect_values(self) -> None:

@@ -9,8 +9,9 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 from . import _core, deprecated, grid, overview, precision, sides
-from .bounds import Observed, at_least_name, observed, warn_of_lower_bounds
+from .bounds import Observed, at_least_name, warn_of_lower_bounds
 from .engine_choice import engine_for, one_mode
+from .entries import Counted, counted_rows
 from .interface import Concluded
 from .plan import Gap, Part, Plan, Stretch
 from .precision import Interval
@@ -101,13 +102,15 @@ class Sweep(Concluded):
     def samples(self, metric: str, **where: Any) -> Column:
         """Returns every value of a metric (see `kraftsim.metrics`).
 
-        `where` filters the runs as for `interval`; by default all metadata modes and grid points are pooled. Warns if
-        some values are only lower bounds. Raises KeyError for an unknown metric.
+        `where` filters the runs as for `interval`; by default all metadata modes, grid points and `clients` entries
+        are pooled. Warns if some values are only lower bounds. Raises KeyError for an unknown metric.
         """
         if not where:
             return self.timeline.samples(metric)
         table = self.timeline.table_of(metric)
-        rows = [row for run in self._by_run(table, range(table.rows), where).values() for row in run]
+        entry, where = self._entry_filter(table, where)
+        wanted = [row if not entry or table._results["entry"][row] == entry else None for row in range(table.rows)]
+        rows = [row for run in self._by_run(table, wanted, where).values() for row in run]
         chosen = {name: _core.column(name, column.unit, column.what, [column[row] for row in rows])
                   for name, column in table._results.items() if name in (metric, at_least_name(metric))}
         warn_of_lower_bounds(chosen, metric, stacklevel=2)
@@ -205,7 +208,8 @@ class Sweep(Concluded):
 
         `where` filters the runs by metadata mode (`coordination="kraft"`) or by grid column (`count=5`, `for_="8s"`).
         A trailing underscore also selects a parameter that is named like an argument (`quantile_=3`). By default all
-        runs are used.
+        runs are used. `entry="orders"` selects one `clients` entry for a metric that each entry has, such as
+        `produce_latency`. By default, the worst entry of each run counts.
 
         The interval accounts for correlation between values of the same run. A bound is None if there are too few runs.
         If unfinished outages could raise the quantile, the result's `lower_bound` is True and its `high` is None.
@@ -244,15 +248,33 @@ class Sweep(Concluded):
         """Returns the values of a metric for each run, keyed by grid values, metadata mode and seed. Runs without a
         value have an empty list.
         """
-        table = self.timeline.table_of(metric)
-        return self._by_run(table, table._results[metric], where)
+        runs = self._counted_by_run(metric, where)
+        return {key: [value for value, _ in rows if value is not None] for key, rows in runs.items()}
 
     def observed_by_run(self, metric: str, where: Mapping[str, Any] = {}) -> dict[tuple[Any, ...], list[Observed]]:
         """Like `by_run`, but includes unfinished intervals. Each item is a pair (value, open); if `open` is true, the
         value is a lower bound.
         """
+        runs = self._counted_by_run(metric, where)
+        return {key: [sample for _, sample in rows if sample is not None] for key, rows in runs.items()}
+
+    def _entry_filter(self, table: Table, where: Mapping[str, Any]) -> tuple[str, Mapping[str, Any]]:
+        """The `clients` entry that `where` selects, or an empty string, and the other filters."""
+        if "entry" not in where or "entry" not in table._results or "entry" in self.plan.points[0].labels:
+            return "", where
+        if (entry := str(where["entry"])) not in (there := list(dict.fromkeys(table._results["entry"]))):
+            raise ValueError(f"entry: expected {' or '.join(map(repr, there)) or 'none'}, got {where['entry']!r}")
+        return entry, {name: value for name, value in where.items() if name != "entry"}
+
+    def _counted_rows(self, metric: str, entry: str = "") -> dict[int, Counted]:
         table = self.timeline.table_of(metric)
-        return self._by_run(table, observed(table._results, metric), where)
+        runs = zip(*(table[name] for name in (*self.plan.points[0].labels, "coordination", "seed")))
+        return counted_rows(table._results, metric, runs, entry)
+
+    def _counted_by_run(self, metric: str, where: Mapping[str, Any]) -> dict[tuple[Any, ...], list[Counted]]:
+        table = self.timeline.table_of(metric)
+        entry, where = self._entry_filter(table, where)
+        return self._by_run(table, map(self._counted_rows(metric, entry).get, range(table.rows)), where)
 
     def _by_run(self, table: Table, values: Iterable[Any], where: Mapping[str, Any]) -> dict[tuple[Any, ...], list[Any]]:
         names = [*self.plan.points[0].labels, "coordination", "seed"]
@@ -285,7 +307,9 @@ class Sweep(Concluded):
         and ImportError if Matplotlib is not installed.
         """
         from .distributions import plot_sweep
-        return plot_sweep(self, metric or self._summaries.varying_metric, ax, self.plan.filters(where))
+        metric = metric or self._summaries.varying_metric
+        entry, others = self._entry_filter(self.timeline.table_of(metric), where)
+        return plot_sweep(self, metric, ax, self.plan.filters(others), entry)
 
     def heatmap(self, metric: str, quantile: float = 0.5, *, ax: Axes | None = None, **where: Any) -> Axes:
         """Plots a quantile of a metric over a two-parameter grid, with one panel per metadata mode.

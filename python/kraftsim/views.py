@@ -7,6 +7,7 @@ from typing import Any, Protocol
 
 from . import _core
 from .bounds import Observed
+from .entries import Counted
 from .plan import Part, Plan
 from .scenarios import Scenario
 from .tables import Table, Timeline
@@ -45,6 +46,7 @@ class SweepView(Protocol):
     @property
     def digest(self) -> str: ...
     def observed_by_run(self, metric: str, where: Mapping[str, Any] = ...) -> dict[tuple[Any, ...], list[Observed]]: ...
+    def _counted_rows(self, metric: str, entry: str = ...) -> dict[int, Counted]: ...
     def observed_by_side(self, metric: str) -> list[list[list[Observed]]]: ...
 
 

@@ -58,6 +58,11 @@ measure::Metrics differing_metrics(const Summary& a, const Summary& b) {
     bool differs = false;
     for_each_pair(a.values, b.values, [&](const RunValues& first, const RunValues& second) {
       differs = differs || first.of(metric) != second.of(metric);
+      for (const EntryMeans& each : first.entries) {
+        if (each.metric != &metric) continue;
+        const MetricMeans& other = second.of(metric, each.entry);
+        differs = differs || (other.observed && other != each.means);
+      }
     });
     if (differs && !metric.is_alias()) differing.push_back(&metric);
   }

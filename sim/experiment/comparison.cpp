@@ -1,6 +1,9 @@
 // Runs are paired by seed. What is worked out of them, sim/stats/paired.hpp decides.
 #include "sim/experiment/comparison.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <cmath>
 #include <iterator>
@@ -25,18 +28,38 @@ std::vector<const Metric*> with_stages(const std::vector<const Metric*>& metrics
   return all;
 }
 
+/// Of a metric that has one value per run.
+measure::Censored values_of_entry(const Summary& side, const Metric& metric, const std::string& entry) {
+  std::vector<measure::Sample> samples;
+  for (const RunValues& run : side.values) {
+    if (const auto& value = run.of(metric, entry).observed) samples.push_back({std::llround(value->mean), value->open});
+  }
+  return measure::Censored(samples);
+}
+
+MetricQuantiles quantiles_row(const std::vector<Summary>& sides, std::size_t side, const Metric& metric,
+                              const std::string& entry, const SampleLookup& lookup) {
+  MetricQuantiles row{.side = side, .metric = &metric, .missing = why_missing(sides[side], metric), .entry = entry};
+  if (!row.missing && !entry.empty() && std::ranges::count(entries_with(sides[side], metric), entry) == 0) {
+    row.missing = Missing::kNoSamples;
+  }
+  if (row.missing) return row;
+  const measure::Censored samples = !entry.empty() && metric.client == nullptr
+                                        ? values_of_entry(sides[side], metric, entry)
+                                    : lookup ? lookup(side, metric, entry)
+                                             : compared_on(*sides[side].side, metric, entry);
+  row.count = samples.count();
+  row.p50 = samples.quantile(500'000);
+  row.p99 = samples.quantile(990'000);
+  return row;
+}
+
 std::vector<MetricQuantiles> quantiles_of(const std::vector<Summary>& sides, const std::vector<const Metric*>& metrics,
                                           const SampleLookup& lookup) {
   std::vector<MetricQuantiles> rows;
   for (const Metric* metric : with_stages(metrics)) {
-    for (std::size_t i = 0; i < sides.size(); ++i) {
-      rows.push_back({.side = i, .metric = metric, .missing = why_missing(sides[i], *metric)});
-      MetricQuantiles& row = rows.back();
-      if (row.missing) continue;
-      const measure::Censored samples = lookup ? lookup(i, *metric) : compared_on(*sides[i].side, *metric);
-      row.count = samples.count();
-      row.p50 = samples.quantile(500'000);
-      row.p99 = samples.quantile(990'000);
+    for (const std::string& entry : compared_entries(sides.front(), sides, *metric)) {
+      for (std::size_t i = 0; i < sides.size(); ++i) rows.push_back(quantiles_row(sides, i, *metric, entry, lookup));
     }
   }
   return rows;
@@ -93,10 +116,11 @@ Outcomes outcomes_of(const Summary& side) {
 
 }  // namespace
 
-measure::Pairs pairs_of(const Summary& a, const Summary& b, const Metric& metric) {
+measure::Pairs pairs_of(const Summary& a, const Summary& b, const Metric& metric, std::string_view entry) {
   if (is_of_other_mode(metric, a.side->coordination) || is_of_other_mode(metric, b.side->coordination)) return {};
   if (&metric == measure::find_metric("operation_latency")) return latency_pairs(a, b, metric);
-  measure::Pairs pairs = pairs_by(a.values, b.values, [&](const RunValues& run) { return run.of(metric).compared; });
+  measure::Pairs pairs =
+      pairs_by(a.values, b.values, [&](const RunValues& run) { return run.of(metric, entry).compared; });
   pairs.more_is_better = metric.more_is_better;
   return pairs;
 }
@@ -115,6 +139,22 @@ std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double
   return true;
 }
 
+std::string LimitKept::entries_text() const {
+  return entries.empty() ? "" : fmt::format(" for clients:{}", fmt::join(entries, ", clients:"));
+}
+
+LimitKept check_limit(const Summary& baseline, const Summary& variant, const Limit& limit, double error) {
+  LimitKept kept{.limit = limit.text, .held = true};
+  for (const std::string& entry : compared_entries(baseline, {&variant, 1}, *limit.metric)) {
+    const measure::Pairs pairs = pairs_of(baseline, variant, *limit.metric, entry);
+    const std::optional<bool> is_held = held(limit, pairs, error);
+    if (is_held == true || (!is_held && kept.held == false)) continue;
+    if (is_held != kept.held) kept = {.limit = limit.text, .held = is_held, .why_undecided = why_undecided(pairs)};
+    if (!entry.empty()) kept.entries.push_back(entry);
+  }
+  return kept;
+}
+
 Comparison compare(const std::vector<Summary>& sides, const Question& question, std::vector<measure::Look> before,
                    bool last, const SampleLookup& samples) {
   ENSURE_GE(sides.size(), 2U);
@@ -125,14 +165,16 @@ Comparison compare(const std::vector<Summary>& sides, const Question& question, 
   comparison.quantiles = quantiles_of(sides, comparison.metrics, samples);
   std::vector<measure::Pairs> family;
   for (const Metric* metric : comparison.metrics) {
-    for (std::size_t i = 1; i < sides.size(); ++i) {
-      if (is_of_other_mode(*metric, baseline.coordination)) continue;
-      if (is_of_other_mode(*metric, sides[i].side->coordination)) continue;
-      measure::Pairs pairs = pairs_of(sides.front(), sides[i], *metric);
-      // Seeds are added in search of the first pair only if the metric was requested.
-      if (question.metrics.empty() && pairs.baseline.empty()) continue;
-      family.push_back(std::move(pairs));
-      comparison.versus.push_back({.side = i, .metric = metric, .judged = {}});
+    if (is_of_other_mode(*metric, baseline.coordination)) continue;
+    for (const std::string& entry : compared_entries(sides.front(), sides, *metric)) {
+      for (std::size_t i = 1; i < sides.size(); ++i) {
+        if (is_of_other_mode(*metric, sides[i].side->coordination)) continue;
+        measure::Pairs pairs = pairs_of(sides.front(), sides[i], *metric, entry);
+        // Seeds are added in search of the first pair only if the metric was requested.
+        if (question.metrics.empty() && pairs.baseline.empty()) continue;
+        family.push_back(std::move(pairs));
+        comparison.versus.push_back({.side = i, .metric = metric, .judged = {}, .entry = entry});
+      }
     }
   }
   measure::Judgement judgement =
@@ -151,20 +193,23 @@ Comparison compare(const std::vector<Summary>& sides, const Question& question, 
         scenario::contrast({baseline.scenario, baseline.coordination}, {side.scenario, side.coordination},
                            i < question.named.size() ? question.named[i] : std::vector<std::string>());
     for (const Limit& limit : question.limits) {
-      const measure::Pairs pairs = pairs_of(sides.front(), sides[i], *limit.metric);
-      comparison.limits.push_back({.side = i,
-                                   .limit = limit.text,
-                                   .held = held(limit, pairs, error_of(comparison)),
-                                   .why_undecided = why_undecided(pairs)});
+      comparison.limits.emplace_back(check_limit(sides.front(), sides[i], limit, error_of(comparison))).side = i;
     }
   }
   return comparison;
 }
 
-const Versus* find_versus(const Comparison& comparison, std::size_t side, const Metric& metric) {
-  const auto found = std::ranges::find_if(
-      comparison.versus, [&](const Versus& versus) { return versus.side == side && versus.metric == &metric; });
-  return found == comparison.versus.end() ? nullptr : &*found;
+const Versus* find_versus(const Comparison& comparison, std::size_t side, const Metric& metric,
+                          std::optional<std::string_view> entry) {
+  using enum measure::Finding;
+  for (const measure::Finding finding : {kWorse, kOpen, kAlike, kBetter}) {
+    const auto found = std::ranges::find_if(comparison.versus, [&](const Versus& each) {
+      return each.side == side && each.metric == &metric && each.judged.finding == finding &&
+             (!entry || each.entry == *entry);
+    });
+    if (found != comparison.versus.end()) return &*found;
+  }
+  return nullptr;
 }
 
 double error_of(const Comparison& comparison) { return measure::error_of_last(comparison.looks, 0.05); }
@@ -188,10 +233,10 @@ std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Compar
   return found;
 }
 
-measure::Censored compared_on(const Side& side, const Metric& metric) {
+measure::Censored compared_on(const Side& side, const Metric& metric, std::string_view entry) {
   std::vector<measure::Sample> all;
   for (const RunResult* run : side.runs) {
-    std::ranges::copy(compared_samples(run->measures, metric), std::back_inserter(all));
+    std::ranges::copy(compared_samples(run->measures, metric, entry), std::back_inserter(all));
   }
   return measure::Censored(all);
 }

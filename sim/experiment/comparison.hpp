@@ -53,6 +53,7 @@ struct Versus {
   std::size_t side = 0;
   const measure::Metric* metric = nullptr;
   measure::Judged judged;
+  std::string entry{};  // see compared_entries
 };
 
 struct LimitKept {
@@ -60,12 +61,20 @@ struct LimitKept {
   std::string limit;
   std::optional<bool> held;
   scenario::ReasonCode why_undecided{};  // only if `held` is none
+  std::vector<std::string> entries{};    // the `clients` entries that exceed it, or else that leave it undecided
+
+  /// " for clients:orders"; empty without entries.
+  [[nodiscard]] std::string entries_text() const;
 };
 
-[[nodiscard]] measure::Pairs pairs_of(const Summary& a, const Summary& b, const measure::Metric& metric);
+[[nodiscard]] measure::Pairs pairs_of(const Summary& a, const Summary& b, const measure::Metric& metric,
+                                      std::string_view entry = {});
 /// Whether the design is within the limit. The whole interval, which misses with `error`, decides; none: it is on both
 /// sides, there are too few pairs to say that a limit is kept, or lower bounds leave it undecided.
 [[nodiscard]] std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double error);
+
+/// It passes only if it does for each of compared_entries. The result's `side` is left to the caller.
+[[nodiscard]] LimitKept check_limit(const Summary& baseline, const Summary& variant, const Limit& limit, double error);
 
 /// The distribution of one metric over all runs of one side.
 struct MetricQuantiles {
@@ -75,14 +84,15 @@ struct MetricQuantiles {
   std::uint64_t count = 0;
   std::optional<measure::Sample> p50{};
   std::optional<measure::Sample> p99{};
+  std::string entry{};
 };
 
 struct Comparison {
   Question question;
   std::vector<const measure::Metric*> metrics;  // the requested or default ones, even if they cannot be compared
-  std::vector<MetricQuantiles> quantiles;       // of these and their stages: by metric, then by side
+  std::vector<MetricQuantiles> quantiles;       // of these and their stages: by metric, entry and side
   std::vector<Outcomes> outcomes;  // by side
-  std::vector<Versus> versus;      // by metric, then by side; the baseline has none
+  std::vector<Versus> versus;      // by metric, entry and side; the baseline has none
   std::vector<LimitKept> limits;
   std::vector<std::vector<scenario::Contrast>> also_different;  // by side
   std::vector<measure::Metrics> differing;                      // by side: all that differ from the baseline in any run
@@ -94,15 +104,15 @@ struct Comparison {
 inline constexpr std::uint64_t kMostComparedSeeds = 1000;
 
 /// Returns the samples of all runs of a side that it is compared by.
-using SampleLookup = std::function<measure::Censored(std::size_t side, const measure::Metric& metric)>;
+using SampleLookup = std::function<measure::Censored(std::size_t side, const measure::Metric& metric, const std::string& entry)>;
 
 /// At least two sides. `before`: the looks at fewer seeds of the same runs. `last`: see measure::judge.
 /// `samples` replaces Side::runs for a caller that has kept only Summary::values.
 [[nodiscard]] Comparison compare(const std::vector<Summary>& sides, const Question& question,
                                  std::vector<measure::Look> before = {}, bool last = true,
                                  const SampleLookup& samples = {});
-/// The finding for this side and metric; null if there is none.
-[[nodiscard]] const Versus* find_versus(const Comparison& comparison, std::size_t side, const measure::Metric& metric);
+/// The finding for this side and metric; null if there is none. Without `entry`, the worst of all entries.
+[[nodiscard]] const Versus* find_versus(const Comparison& comparison, std::size_t side, const measure::Metric& metric, std::optional<std::string_view> entry = {});
 /// With which an interval of these results may miss, so that those of all looks together miss in 5 %.
 [[nodiscard]] double error_of(const Comparison& comparison);
 
@@ -110,6 +120,6 @@ using SampleLookup = std::function<measure::Censored(std::size_t side, const mea
 [[nodiscard]] std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Comparison& comparison);
 
 /// The samples of all runs of a side that it is compared by.
-[[nodiscard]] measure::Censored compared_on(const Side& side, const measure::Metric& metric);
+[[nodiscard]] measure::Censored compared_on(const Side& side, const measure::Metric& metric, std::string_view entry = {});
 
 }  // namespace kraftsim::report

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/experiment/entries.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
 
 namespace kraftsim::report {
@@ -25,7 +26,12 @@ std::int64_t count_live_fencings(const measure::Measures& measures) {
   });
 }
 
-MetricMeans means_of(const measure::Metric& metric, const measure::Measures& measures) {
+MetricMeans plain_means_of(const measure::Metric& metric, const measure::Measures& measures, std::string_view entry) {
+  if (metric.client != nullptr) {
+    const RunSamples samples = samples_of(metric, measures, entry);
+    const auto observed = measure::run_value(samples.observed);
+    return {.observed = observed, .compared = observed, .recorded = mean_of(samples.all)};
+  }
   const std::optional<double> recorded = mean_of(metric.compared(measures));
   const bool compares_all = metric.per != "failover";
   if (compares_all && !metric.can_be_open()) {
@@ -40,10 +46,21 @@ MetricMeans means_of(const measure::Metric& metric, const measure::Measures& mea
           .recorded = recorded};
 }
 
+MetricMeans means_of(const measure::Metric& metric, const measure::Measures& measures, std::string_view entry = {}) {
+  MetricMeans means = plain_means_of(metric, measures, entry);
+  if (missing_input(metric, measures)) means.compared.reset();
+  if (means.compared && is_lower_bound(metric, measures)) means.compared->open = true;
+  return means;
+}
+
 }  // namespace
 
-const MetricMeans& RunValues::of(const measure::Metric& metric) const {
-  return metrics.at(static_cast<std::size_t>(&metric - measure::metrics().data()));
+const MetricMeans& RunValues::of(const measure::Metric& metric, std::string_view entry) const {
+  if (entry.empty()) return metrics.at(static_cast<std::size_t>(&metric - measure::metrics().data()));
+  static constexpr MetricMeans kNoMeans{};
+  const auto found = std::ranges::find_if(
+      entries, [&](const EntryMeans& each) { return each.metric == &metric && each.entry == entry; });
+  return found == entries.end() ? kNoMeans : found->means;
 }
 
 RunValues run_values(const scenario::RunResult& run) {
@@ -58,17 +75,21 @@ RunValues run_values(const scenario::RunResult& run) {
   values.ends_in_failover = !measures.failovers.empty() && !measures.failovers.back().at(cluster::Phase::kActive);
   values.live_brokers_fenced = count_live_fencings(measures);
   values.metrics.reserve(measure::metrics().size());
-  for (const measure::Metric& metric : measure::metrics()) {
-    MetricMeans& means = values.metrics.emplace_back(means_of(metric, measures));
-    if (missing_input(metric, measures)) means.compared.reset();
-    if (means.compared && is_lower_bound(metric, measures)) means.compared->open = true;
-  }
+  for (const measure::Metric& metric : measure::metrics()) values.metrics.push_back(means_of(metric, measures));
+  for_each_entry(measures, [&](const std::string& entry, const measure::Measures& narrowed) {
+    for (const measure::Metric& metric : measure::metrics()) {
+      if (metric.subject != measure::Subject::kClients) continue;
+      const MetricMeans means = means_of(metric, metric.client != nullptr ? measures : narrowed, entry);
+      if (means.observed) values.entries.push_back({&metric, entry, means});
+    }
+  });
   return values;
 }
 
-std::vector<measure::Sample> compared_samples(const measure::Measures& measures, const measure::Metric& metric) {
+std::vector<measure::Sample> compared_samples(const measure::Measures& measures, const measure::Metric& metric,
+                                              std::string_view entry) {
   if (missing_input(metric, measures)) return {};
-  if (metric.per != "failover") return metric.observed(measures);
+  if (metric.per != "failover") return samples_of(metric, measures, entry).observed;
   std::vector<measure::Sample> samples;
   for (std::size_t which = 0; which < measures.failovers.size(); ++which) {
     if (!is_compared(measures, measures.failovers[which])) continue;

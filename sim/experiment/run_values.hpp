@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/measure/catalogue/metrics.hpp"
@@ -24,6 +25,15 @@ struct MetricMeans {
   friend bool operator==(const MetricMeans&, const MetricMeans&) = default;
 };
 
+/// Those of one `clients` entry (entries.hpp).
+struct EntryMeans {
+  const measure::Metric* metric = nullptr;
+  std::string entry;
+  MetricMeans means;
+
+  friend bool operator==(const EntryMeans&, const EntryMeans&) = default;
+};
+
 struct RunValues {
   std::uint64_t seed = 0;
   std::optional<std::string> failure;  // the invariant or verdict and its detail, unless the run passed
@@ -32,15 +42,17 @@ struct RunValues {
   bool ends_in_failover = false;
   std::int64_t live_brokers_fenced = 0;  // they were paused, isolated or slow
   std::vector<MetricMeans> metrics;      // in the order of measure::metrics()
+  std::vector<EntryMeans> entries;       // only those that have a value, in the order of the workload
 
-  [[nodiscard]] const MetricMeans& of(const measure::Metric& metric) const;
+  /// Of one entry, or of the whole run if `entry` is empty.
+  [[nodiscard]] const MetricMeans& of(const measure::Metric& metric, std::string_view entry = {}) const;
 };
 
 [[nodiscard]] RunValues run_values(const scenario::RunResult& run);
 
 /// The samples of a run that variants are compared by: Metric::compared, with lower bounds.
 [[nodiscard]] std::vector<measure::Sample> compared_samples(const measure::Measures& measures,
-                                                            const measure::Metric& metric);
+                                                            const measure::Metric& metric, std::string_view entry = {});
 
 /// Calls `each(a, b)` for the two runs of every seed that both lists have. Both are sorted by seed.
 template <class Each> void for_each_pair(std::span<const RunValues> a, std::span<const RunValues> b, Each each) {

@@ -8,6 +8,7 @@
 #include <array>
 #include <cmath>
 #include <iterator>
+#include <limits>
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
@@ -86,6 +87,11 @@ std::string reproduce_line(const Side& side, std::uint64_t seed) {
   return reproduce_line(*side.scenario, run);
 }
 
+const Samples& Samples::of(std::string_view name) const {
+  const auto found = std::ranges::find(entries, name, &Samples::entry);
+  return found == entries.end() ? *this : *found;
+}
+
 const Samples& Summary::of(std::string_view metric) const {
   const auto found = std::ranges::find_if(metrics, [&](const Samples& s) { return s.metric->name == metric; });
   ENSURE(found != metrics.end(), "every metric is summarised");
@@ -156,21 +162,32 @@ std::vector<Happened> happened_on(const Side& side) {
   return happened;
 }
 
-Samples samples_on(const Side& side, const measure::Metric& metric) {
-  Samples samples{.metric = &metric, .all = {}, .observed = {}};
-  std::vector<std::int64_t> all;
-  std::vector<measure::Sample> observed;
+Samples samples_on(const Side& side, const measure::Metric& metric, const std::string& entry = {}) {
+  Samples samples{.metric = &metric, .all = {}, .observed = {}, .entry = entry};
+  RunSamples pooled;
   for (const scenario::RunResult* run : side.runs) {
     samples.recorded = samples.recorded && metric.recorded(run->measures);
-    const std::vector<std::int64_t> values = metric.samples(run->measures);
-    all.insert(all.end(), values.begin(), values.end());
-    if (!metric.can_be_open()) continue;
-    const std::vector<measure::Sample> of_run = metric.observed(run->measures);
-    observed.insert(observed.end(), of_run.begin(), of_run.end());
+    const RunSamples of_run =
+        metric.can_be_open() || metric.client != nullptr ? samples_of(metric, run->measures, entry) : RunSamples{metric.samples(run->measures)};
+    pooled.all.insert(pooled.all.end(), of_run.all.begin(), of_run.all.end());
+    pooled.observed.insert(pooled.observed.end(), of_run.observed.begin(), of_run.observed.end());
   }
-  samples.all = measure::Sorted(std::move(all));
-  samples.observed = metric.can_be_open() ? measure::Censored(observed) : measure::Censored(samples.all);
+  samples.all = measure::Sorted(std::move(pooled.all));
+  samples.observed = metric.can_be_open() ? measure::Censored(pooled.observed) : measure::Censored(samples.all);
   return samples;
+}
+
+Difference entry_difference(const Summary& a, const Summary& b, const measure::Metric& metric, const std::string& entry,
+                            double error) {
+  std::vector<double> differences;
+  std::uint64_t open = 0;
+  for_each_pair(a.values, b.values, [&](const RunValues& first, const RunValues& second) {
+    const MetricMeans& from = first.of(metric, entry);
+    const MetricMeans& to = second.of(metric, entry);
+    if (from.recorded && to.recorded) differences.push_back(*to.recorded - *from.recorded);
+    if ((from.compared && from.compared->open) || (to.compared && to.compared->open)) ++open;
+  });
+  return {.pairs = differences.size(), .mean = measure::estimate(differences, error), .ks = {}, .open = open, .entry = entry};
 }
 
 std::vector<scenario::ExpectationResult> expectations_on(const Side& side) {
@@ -206,7 +223,10 @@ Summary summarise(const Side& side) {
   summary.digest = digest_of(digests);
   summary.caveats = summarise_caveats(caveats);
   summary.unmet = unmet_markers(side, summary.markers);
-  for (const measure::Metric& metric : measure::metrics()) summary.metrics.push_back(samples_on(side, metric));
+  for (const measure::Metric& metric : measure::metrics()) {
+    Samples& samples = summary.metrics.emplace_back(samples_on(side, metric));
+    for (const std::string& entry : listed_entries(summary, metric)) samples.entries.push_back(samples_on(side, metric, entry));
+  }
   return summary;
 }
 
@@ -231,21 +251,46 @@ std::uint64_t digest_of(const std::vector<Summary>& sides) {
   return digest_of(digests);
 }
 
+std::vector<std::string> entries_with(const Summary& side, const measure::Metric& metric) {
+  std::vector<std::string> names;
+  for (const RunValues& run : side.values) {
+    for (const EntryMeans& each : run.entries) {
+      if (each.metric == &metric && std::ranges::count(names, each.entry) == 0) names.push_back(each.entry);
+    }
+  }
+  return names;
+}
+
+std::vector<std::string> listed_entries(const Summary& side, const measure::Metric& metric) {
+  std::vector<std::string> names = metric.client != nullptr ? entries_with(side, metric) : std::vector<std::string>();
+  if (names.size() == 1) names.clear();
+  return names;
+}
+
+std::vector<std::string> compared_entries(const Summary& baseline, std::span<const Summary> variants,
+                                          const measure::Metric& metric) {
+  std::vector<std::string> names = entries_with(baseline, metric);
+  const auto has_several = [&](const Summary& side) { return entries_with(side, metric).size() > 1; };
+  if (names.size() == 1 && std::ranges::none_of(variants, has_several)) names.clear();
+  if (names.empty() || metric.client == nullptr) names.emplace(names.begin());
+  return names;
+}
+
 Difference mean_difference(const Summary& a, const Summary& b, const measure::Metric& metric, double error) {
-  std::vector<double> differences;
-  std::uint64_t open = 0;
-  for_each_pair(a.values, b.values, [&](const RunValues& first, const RunValues& second) {
-    const MetricMeans& from = first.of(metric);
-    const MetricMeans& to = second.of(metric);
-    if (from.recorded && to.recorded) differences.push_back(*to.recorded - *from.recorded);
-    if ((from.compared && from.compared->open) || (to.compared && to.compared->open)) ++open;
+  std::vector<Difference> all;
+  for (const std::string& entry : compared_entries(a, {&b, 1}, metric)) {
+    all.push_back(entry_difference(a, b, metric, entry, error));
+  }
+  Difference worst = std::ranges::max(all, {}, [](const Difference& each) {
+    return each.mean ? each.mean->mean : std::numeric_limits<double>::infinity();  // it may be any
   });
-  return {.pairs = differences.size(), .mean = measure::estimate(differences, error), .ks = {}, .open = open};
+  worst.open = std::ranges::max(all, {}, &Difference::open).open;
+  return worst;
 }
 
 Difference difference(const Summary& a, const Summary& b, const measure::Metric& metric, double error) {
   Difference found = mean_difference(a, b, metric, error);
-  found.ks = measure::ks_distance(a[metric.name], b[metric.name]);
+  found.ks = measure::ks_distance(a.of(metric.name).of(found.entry).all, b.of(metric.name).of(found.entry).all);
   return found;
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/experiment/caveats.hpp"
+#include "sim/experiment/entries.hpp"
 #include "sim/experiment/fault_roles.hpp"
 #include "sim/experiment/run_values.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
@@ -71,6 +72,12 @@ struct Samples {
   measure::Sorted all;         // Metric::samples, which the released JSON keys and CSV columns describe
   measure::Censored observed;  // Metric::observed: with the waits that had not ended, as lower bounds
   bool recorded = true;        // false: saved results lack this metric
+  std::string entry{};         // empty: the whole run (entries.hpp)
+  /// Of a metric that has rows for each `clients` entry, if several have samples.
+  std::vector<Samples> entries{};
+
+  /// The samples of that entry if they are listed, and otherwise these.
+  [[nodiscard]] const Samples& of(std::string_view name) const;
 };
 
 /// A statistic of the observed samples that is only a lower bound.
@@ -118,11 +125,22 @@ struct Summary {
 /// The one digest of a sweep, however its runs were divided.
 [[nodiscard]] std::uint64_t digest_of(const std::vector<Summary>& sides);
 
+/// The entries for which some run of the side has a value of the metric.
+[[nodiscard]] std::vector<std::string> entries_with(const Summary& side, const measure::Metric& metric);
+/// Those that Samples::entries lists.
+[[nodiscard]] std::vector<std::string> listed_entries(const Summary& side, const measure::Metric& metric);
+/// What is compared in a metric: each entry of the baseline if any side has several, and the empty name for the whole
+/// run unless the metric exists only for each entry.
+[[nodiscard]] std::vector<std::string> compared_entries(const Summary& baseline, std::span<const Summary> variants,
+                                                        const measure::Metric& metric);
+
+/// Of the compared entry whose mean grows most.
 struct Difference {
   std::uint64_t pairs = 0;
   std::optional<measure::Estimate> mean;  // of b - a
   std::optional<double> ks;               // between the pooled samples
   std::uint64_t open = 0;                 // seeds in which a side has a lower bound: `mean` is then not exact
+  std::string entry{};
 };
 /// `error`: how often the interval may miss.
 [[nodiscard]] Difference difference(const Summary& a, const Summary& b, const measure::Metric& metric,

@@ -12,6 +12,7 @@
 #include "sim/explain/chain.hpp"
 #include "sim/measure/catalogue/events.hpp"
 #include "sim/measure/catalogue/queries.hpp"
+#include "sim/run/expect.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -223,9 +224,7 @@ std::optional<Limit> failed_limit(const Scenario& scenario, const RunResult& run
   const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
   if (run.invariant != "Expectation" || failed == run.expect.end()) return std::nullopt;
   std::vector<Expectation> checked = scenario.expect;
-  std::erase_if(checked, [&](const Expectation& each) {
-    return each.over_sweep || each.coordination.value_or(run.coordination) != run.coordination;
-  });
+  std::erase_if(checked, [&](const Expectation& each) { return !is_judged_per_run(each, run.coordination); });
   const auto index = static_cast<std::size_t>(failed - run.expect.begin());
   Limit limit{.expected = checked.at(index), .text = failed->text, .index = index};
   limit.is_too_low = limit.expected.above && failed->observed_ns <= limit.expected.above->count();

@@ -27,12 +27,13 @@ constexpr Duration kMargin = std::chrono::milliseconds(100);
 
 std::size_t expectations_per_run(const Document& document, const std::string& path) {
   const scenario::Scenario read = scenario::read_text(scenario::text_of(document), path);
-  return static_cast<std::size_t>(std::ranges::count(read.expect, false, &scenario::Expectation::over_sweep));
+  const auto is_judged = [&](const auto& each) { return is_judged_per_run(each, read.coordination.front()); };
+  return static_cast<std::size_t>(std::ranges::count_if(read.expect, is_judged));
 }
 
-/// Whether a run meets a limit depends on the timers too, so a pass needs the times between events.
+/// Whether a run meets a limit depends on the timers too, so a pass needs every fault at every step.
 Settings with_default_step(Settings settings, std::size_t expectations) {
-  if (expectations > 0 && !settings.step) settings.step = std::chrono::milliseconds(10);
+  if (expectations > 0 && !settings.step) settings.step = kDefaultStep;
   return settings;
 }
 
@@ -71,33 +72,13 @@ void put_rare_first(std::vector<Placement>& placements, const Catalog& catalog) 
 
 }  // namespace
 
-bool Branch::lasts_until_failure_ends(const measure::Metric& metric) const {
-  return metric.role != measure::Role::kRecovery &&
-         std::ranges::any_of(failure_ends, [&](const scenario::FailureEnd& end) { return end.is_open(metric); });
-}
-
 Variant::Variant(Document document, const std::string& path, const Settings& settings)
     : own_expectations_(expectations_per_run(document, path)),
       settle_(settings.settle),
       document_(prepared(std::move(document), settle_)),
       scenario_(scenario::read_text(scenario::text_of(document_), path)),
-      catalog_(scenario_, document_, path, with_default_step(settings, own_expectations_)) {
-  std::size_t index = 0;
-  for (const scenario::Expectation& expected : scenario_.expect) {
-    if (!is_judged_per_run(expected, spec().coordination)) continue;
-    if (is_limit(expected)) limits_.push_back({&expected, index});
-    ++index;
-  }
-}
-
-const Limit* Variant::slowest_limit(const std::function<bool(const scenario::Expectation&)>& matches) const {
-  const Limit* slowest = nullptr;
-  for (const Limit& limit : limits_) {
-    const bool is_slower = slowest == nullptr || time_to_exceed(*limit.expected) > time_to_exceed(*slowest->expected);
-    if (is_slower && matches(*limit.expected)) slowest = &limit;
-  }
-  return slowest;
-}
+      catalog_(scenario_, document_, path, with_default_step(settings, own_expectations_)),
+      rule_(scenario_, spec().coordination) {}
 
 /// A fault cannot be added to a run in which another one waits for a state of the migration.
 bool Variant::forks() const {
@@ -170,13 +151,14 @@ Duration Trunk::recovery_time() const {
   return settle(run, faults_, Duration{}).at;
 }
 
-const Limit* Trunk::await_limits(scenario::Run& run, Settled& settled) const {
+const scenario::RunLimit* Trunk::await_limits(scenario::Run& run, Settled& settled) const {
   constexpr Duration kFirstWait = std::chrono::seconds(1);
-  if (variant_->limits().empty() || !run.began()) return nullptr;
+  if (variant_->rule().limits().empty() || !run.began()) return nullptr;
   const Duration start = settled.at;
   while (!run.is_over()) {
     const scenario::FailureEnd now(run, variant_->scenario());
-    const Limit* const limit = variant_->slowest_limit([&](const auto& each) { return now.threatens(each); });
+    const scenario::RunLimit* const limit =
+        variant_->rule().slowest_limit([&](const auto& each) { return now.threatens(each); });
     if (limit == nullptr) break;
     const std::optional<Duration> wait = scenario::longer_failure(kFirstWait, std::max(kFirstWait, settled.at - start),
                                                                   time_to_exceed(*limit->expected), variant_->spec());
@@ -198,10 +180,10 @@ Branch Trunk::finish(scenario::Run run, std::vector<Placement> faults) const {
   const Duration duration = variant_->scenario().duration;
   const Duration planned = std::min(last_planned_operation(variant_->spec()) + kMargin, duration);
   Settled settled = settle(run, faults, is_checked_whole_ || faults.empty() ? duration : planned);
-  const Limit* const undecided = await_limits(run, settled);
+  const scenario::RunLimit* const undecided = await_limits(run, settled);
   if (run.began() && !run.is_over()) run.set_duration(settled.at);
   stepper_->finish(run);
-  Branch branch{std::move(faults), std::move(settled), run.result(), std::move(failure_ends), undecided};
+  Branch branch{{run.result(), std::move(failure_ends)}, std::move(faults), std::move(settled), undecided};
   const auto failed = std::ranges::find(branch.run.expect, std::optional(false), &scenario::ExpectationResult::held);
   const bool is_liveness = std::cmp_equal(failed - branch.run.expect.begin(), variant_->own_expectations());
   if (is_liveness) scenario::exempt_epoch_lockout(branch.run);

@@ -3,33 +3,21 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/explore/instants.hpp"
 #include "sim/explore/settling.hpp"
-#include "sim/run/failure_end.hpp"
+#include "sim/swarm/length_rule.hpp"
 
 namespace kraftsim::explore {
 
-/// An expectation of the given scenario on a metric or an alert, for a single run.
-struct Limit {
-  const scenario::Expectation* expected = nullptr;
-  std::size_t index = 0;  // into RunResult::expect
-};
-
-/// A finished run with some placed faults.
-struct Branch {
+/// A finished run with some placed faults. It has the ends of the extensible ones, in order.
+struct Branch : scenario::Attempt {
   std::vector<Placement> placements;
-  Settled settled;  // its time is the duration of the branch's scenario
-  scenario::RunResult run;
-  std::vector<scenario::FailureEnd> failure_ends{};  // of its extensible faults in order, as far as the run got
-  const Limit* undecided = nullptr;                  // by something that outlasts its faults and the wait after them
-
-  /// A recovery, such as a reassignment, can be in progress then without waiting for the fault, so it does not count.
-  [[nodiscard]] bool lasts_until_failure_ends(const measure::Metric& metric) const;
+  Settled settled;                                // its time is the duration of the branch's scenario
+  const scenario::RunLimit* undecided = nullptr;  // by something that outlasts its faults and the wait after them
 };
 
 /// Always has a liveness check: `liveness` in KRaft mode, and otherwise an expectation. It does not change, so threads
@@ -46,9 +34,7 @@ class Variant {
   [[nodiscard]] const Catalog& catalog() const { return catalog_; }
   /// The expectations for a single run that the given scenario has.
   [[nodiscard]] std::size_t own_expectations() const { return own_expectations_; }
-  [[nodiscard]] const std::vector<Limit>& limits() const { return limits_; }
-  /// Of the limits that match, the one that takes longest to exceed; null if none does.
-  [[nodiscard]] const Limit* slowest_limit(const std::function<bool(const scenario::Expectation&)>& matches) const;
+  [[nodiscard]] const scenario::LengthRule& rule() const { return rule_; }
   [[nodiscard]] Duration settle() const { return settle_; }
   /// Whether a run can be copied. Otherwise each branch is replayed from the start.
   [[nodiscard]] bool forks() const;
@@ -61,7 +47,7 @@ class Variant {
   scenario::Document document_;
   scenario::Scenario scenario_;
   Catalog catalog_;
-  std::vector<Limit> limits_;
+  scenario::LengthRule rule_;
 };
 
 /// Belongs to one thread. Its methods throw what Stepper throws.
@@ -88,7 +74,7 @@ class Trunk {
   [[nodiscard]] scenario::Run start(const std::vector<Placement>& faults) const;
   [[nodiscard]] Settled settle(scenario::Run& run, const std::vector<Placement>& faults, Duration earliest) const;
   /// Advances a settled run for as long as its state could still exceed a limit. Returns that limit if it gives up.
-  [[nodiscard]] const Limit* await_limits(scenario::Run& run, Settled& settled) const;
+  [[nodiscard]] const scenario::RunLimit* await_limits(scenario::Run& run, Settled& settled) const;
   [[nodiscard]] Branch finish(scenario::Run run, std::vector<Placement> faults) const;
 
   const Variant* variant_;

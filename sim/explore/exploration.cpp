@@ -13,6 +13,7 @@
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/explore/search.hpp"
 #include "sim/measure/catalogue/queries.hpp"
+#include "sim/run/sweep_expect.hpp"
 #include "sim/scenario/fault_aliases.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/mode_document.hpp"
@@ -103,8 +104,10 @@ std::string timing_note(const Catalog& catalog) {
     return fmt::format("Between events, any faults of nodes, links and disks were placed every {}.",
                        kraft::line(*step));
   }
-  return "Times between two events were not tried. A fault there finds the same state, but meets the timers at "
-         "another point, so its outage can be longer; --step adds such times.";
+  return fmt::format(
+      "Between events, faults that other nodes notice at once were placed every {}, and silent ones at the first and "
+      "the last instant.",
+      kraft::line(kDefaultStep));
 }
 
 std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Variant>>& variants, const Settings& settings,
@@ -118,7 +121,8 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
   std::vector<std::string> notes{
       timing_note(first.catalog()),
       fmt::format("Faults last {}, except for quick restarts and lost messages.", fmt::join(lengths, " and "))};
-  if (has_property || std::ranges::any_of(variants, [](const auto& variant) { return !variant->limits().empty(); })) {
+  if (has_property ||
+      std::ranges::any_of(variants, [](const auto& variant) { return !variant->rule().limits().empty(); })) {
     notes.back() += " Where a limit could depend on the end of a fault, that placement is repeated with longer faults.";
   }
   if (!first.scenario().faults.empty()) notes.back() += " The scenario's own faults are injected as well.";
@@ -129,9 +133,7 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
         "Only invariants and liveness are checked: the scenario has no expectation that applies to a "
         "single run, so an outage that ends does not fail a placement.");
   }
-  if (std::ranges::any_of(first.scenario().expect, &scenario::Expectation::over_sweep)) {
-    notes.emplace_back(R"(Expectations with "over": "sweep" are not evaluated.)");
-  }
+  if (auto note = scenario::unchecked_limits_note(first.scenario())) notes.push_back(std::move(*note));
   for (std::string& assumed : cluster::describe_assumptions(first.spec())) notes.push_back(std::move(assumed));
   return notes;
 }
@@ -223,6 +225,7 @@ Plan Exploration::empty_plan(const scenario::SeedList& seeds, const SearchOption
   plan.depth = settings_.depth;
   plan.allow_known_bugs = settings_.allow_known_bugs;
   plan.stop_at_first = settings_.stop_at_first;
+  if (options.property == nullptr) plan.limits_left_to_sweep = scenario::limits_left_to_sweep(scenario_);
   plan.notes = notes_on(variants_, settings_, options.property != nullptr);
   for (std::uint64_t i = 0; i < seeds.count(); ++i) {
     for (std::size_t mode = 0; mode < variants_.size(); ++mode)

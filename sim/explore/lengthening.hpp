@@ -1,4 +1,4 @@
-// Gives a placement its verdict, by the rule that the length of a fault never decides a pass (sim/run/failure_end.hpp).
+// Gives a placement its verdict, by repeating it for as long as sim/swarm/length_rule.hpp asks for longer faults.
 // Without a limit or a property, a placement is a single run.
 #pragma once
 

@@ -47,6 +47,7 @@ struct Plan {
   bool has_default_metrics = false;
   /// Each requested fault type that has reached no node that a limit concerns, with that limit.
   std::vector<std::string> untested_limits{};
+  std::vector<std::string> limits_left_to_sweep{};  // see sweep_expect.hpp
 
   /// Whether a report has a maximum of 0 for this metric. By default, it has that only for the outages.
   [[nodiscard]] bool reports_zero(const measure::Metric& metric) const {

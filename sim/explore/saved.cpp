@@ -48,6 +48,7 @@ Document saved_plan(const Plan& plan) {
   Document json = plan;
   if (plan.has_default_metrics) json["has_default_metrics"] = true;
   if (!plan.untested_limits.empty()) json["untested_limits"] = plan.untested_limits;
+  if (!plan.limits_left_to_sweep.empty()) json["limits_left_to_sweep"] = plan.limits_left_to_sweep;
   for (const external::EngineBuild& build : plan.engine_builds) {
     json["engine_builds"].push_back(
         {{"release", build.release}, {"local", build.is_local}, {"program", build.program}});
@@ -59,6 +60,7 @@ Plan parse_plan(const Document& json) {
   Plan plan = json.get<Plan>();
   plan.has_default_metrics = json.value("has_default_metrics", false);
   plan.untested_limits = json.value("untested_limits", std::vector<std::string>());
+  plan.limits_left_to_sweep = json.value("limits_left_to_sweep", std::vector<std::string>());
   for (const Document& build : json.value("engine_builds", Document::array())) {
     plan.engine_builds.push_back(
         {.release = build.at("release"), .program = build.at("program"), .is_local = build.at("local")});

@@ -138,16 +138,6 @@ class Counter {
     return in_mode(fmt::format("{}; {}; {}", invariant, bug, detail));
   }
 
-  [[nodiscard]] bool exceeds_limit_until_failure_ends() const {
-    const auto lasts = [&](const Limit& limit) {
-      const measure::Metric* const metric = measure::find_metric(limit.expected->metric);
-      const scenario::ExpectationResult& judged = run_.expect.at(limit.index);
-      return metric != nullptr && judged.held == false && !judged.lower_bound &&
-             branch_.lasts_until_failure_ends(*metric);
-    };
-    return run_.invariant == "Expectation" && std::ranges::any_of(tally_.variant->limits(), lasts);
-  }
-
   void count_failure() {
     const auto [entry, is_new] = result_.failures.try_emplace(cause());
     FailureGroup& group = entry->second;
@@ -155,7 +145,7 @@ class Counter {
       scenario::Document document = tally_.variant->document_of(branch_);
       if (run_.invariant == scenario::kPropertyFailure) document["replay"]["property"] = tally_.property->name;
       group.first = scenario::failure_of(std::move(document), run_);
-      if (exceeds_limit_until_failure_ends()) group.first.detail += "; it lasts until the failure ends";
+      group.first.detail = tally_.variant->rule().failure_detail(branch_);
       group.first_faults = faults();
     }
     if (branch_.placements.empty()) return;

@@ -93,13 +93,17 @@ std::string summary_sentence(const Narrative& narrative, const std::string& migr
     if (roll.outcome == RollResult::Outcome::kCompleted) continue;
     parts.push_back("the rolling restart " + outcome_text(roll, seen.naming()));
   }
+  const bool was_refused = measures.admin_changes_failed > 0;
+  if (was_refused) {
+    parts.push_back(plural(measures.admin_changes_failed, "action", "actions") + " of an operator did not succeed");
+  }
   const std::vector<std::string> outages = availability_effects(measures);
   std::string caveat;
   if (measures.cut_short) {
     caveat = fmt::format("the run ended early, after {}, so later effects are unknown",
                          about(std::max(Duration{}, measures.end.time_since_epoch())));
   } else if (!lost && !has_client_impact(measures)) {
-    caveat = absence_of_impact(seen, measures, outages.empty());
+    caveat = absence_of_impact(seen, measures, outages.empty() && !was_refused);
   }
   for (const std::string& outage : outages) {
     if (parts.size() + (caveat.empty() ? 0U : 1U) < kMostEffects) parts.push_back(outage);

@@ -44,7 +44,8 @@ TestCase limit_case(const std::vector<Summary>& sides, const LimitKept& kept) {
   const std::string result = !kept.held   ? scenario::InconclusiveReason{kept.why_undecided}.text()
                              : *kept.held ? "passed"
                                           : "exceeded";
-  return {shown_label(*sides[kept.side].side) + ": limit " + kept.limit, outcome_of(kept.held), result, result};
+  const std::string text = result + kept.entries_text();
+  return {shown_label(*sides[kept.side].side) + ": limit " + kept.limit, outcome_of(kept.held), text, text};
 }
 
 void add_cases(const Summary& summary, const scenario::PassRule& rule, bool needs_markers,

@@ -30,6 +30,16 @@ std::string expectation_text(const Expectation& expected) {
   return text;
 }
 
+std::optional<Expectation> final_bound(Expectation expected) {
+  if (expected.quantile_millionths != 1'000'000) expected.below.reset();
+  if (expected.quantile_millionths != 0) expected.above.reset();
+  return expected.most || expected.below || expected.above ? std::optional(std::move(expected)) : std::nullopt;
+}
+
+bool is_judged_per_run(const Expectation& expected, Coordination mode) {
+  return expected.coordination.value_or(mode) == mode && (!expected.over_sweep || final_bound(expected));
+}
+
 namespace {
 
 /// The latency of a record that failed. It exceeds every limit.
@@ -155,6 +165,44 @@ void discount_if_hidden(const Expectation& expected, const measure::Measures& me
   if (gap) leave_undecided(result, ReasonCode::kNotModelled, "not modelled: " + *gap);
 }
 
+/// A fault that is in effect at the end of the run, or that would be injected again.
+std::optional<std::string> lasting_fault(const Scenario& scenario, const RunResult& run) {
+  const measure::Measures& measures = run.measures;
+  if (measures.final_state && !measures.final_state->lasting_faults.empty()) {
+    return measures.faults.at(static_cast<std::size_t>(measures.final_state->lasting_faults.front())).fault;
+  }
+  if (run.liveness) return std::nullopt;  // its phase ends all repetitions
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+    const cluster::Fault& fault = scenario.faults[i];
+    const bool has_more =
+        fault.times == 0 || std::ranges::count(measures.faults, i, &measure::Struck::planned) < fault.times;
+    if (fault.every != engine::Quantiles() && has_more && fault.until > measures.end) return line(fault.action);
+  }
+  return std::nullopt;
+}
+
+/// No action begins after the end of the run, or in its liveness phase.
+bool ends_before_an_action(const cluster::Workload& workload, const RunResult& run) {
+  const Duration end = run.liveness && run.began ? run.liveness->began - *run.began : run.measures.end - Time{};
+  const auto is_too_late = [&](const auto& action) { return action.at > end; };
+  return std::ranges::any_of(workload.actions, is_too_late) ||
+         std::ranges::any_of(workload.quorum_changes, is_too_late);
+}
+
+/// A healthy final state is evidence only if the faults are over, and the operator's actions have taken effect.
+void discount_if_unproven(const Scenario& scenario, const Expectation& expected, const RunResult& run,
+                          ExpectationResult& result) {
+  if (expected.metric != measure::kDegradedMetric || result.held != true) return;
+  const std::string state = result.observed + ", but ";
+  if (const std::optional<std::string> fault = lasting_fault(scenario, run)) {
+    leave_undecided(result, ReasonCode::kFaultInEffect, state + "'" + *fault + "' has not ended");
+  } else if (run.measures.admin_changes_failed > 0) {
+    leave_undecided(result, ReasonCode::kActionNotDone, state + "an operator's action did not succeed");
+  } else if (ends_before_an_action(scenario.spec(run.coordination).workload, run)) {
+    leave_undecided(result, ReasonCode::kActionNotDone, state + "the run ended before an operator's action");
+  }
+}
+
 }  // namespace
 
 std::vector<measure::Sample> samples_for(const Expectation& expected, const measure::Measures& measures) {
@@ -202,12 +250,15 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
                         RunResult& result) {
   for (const Expectation& expected : scenario.expect) {
     if (!is_judged_per_run(expected, result.coordination)) continue;
-    ExpectationResult& judged = result.expect.emplace_back(judge(expected, recovery, watched, scenario.jmx, result));
+    const Expectation of_run = expected.over_sweep ? *final_bound(expected) : expected;
+    ExpectationResult& judged = result.expect.emplace_back(judge(of_run, recovery, watched, scenario.jmx, result));
     name_model_gap(expected, result.measures, judged);
     discount_if_hidden(expected, result.measures, judged);
     discount_if_incomplete(result.measures, judged);
+    discount_if_unproven(scenario, expected, result, judged);
     if (result.verdict == Verdict::kViolated) continue;
     if (!judged.held) {
+      if (expected.over_sweep && judged.why_undecided == ReasonCode::kNoSample) continue;  // another run may have one
       // The first reason stays, unless it is only the lack of a sample.
       const bool is_weightier = result.only_lacks_samples() && judged.why_undecided != ReasonCode::kNoSample;
       if (result.verdict == Verdict::kInconclusive && !is_weightier) continue;

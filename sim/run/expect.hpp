@@ -15,10 +15,11 @@ namespace kraftsim::scenario {
 
 /// "records_lost at most 0".
 [[nodiscard]] std::string expectation_text(const Expectation& expected);
-/// Whether each run in this mode evaluates the expectation.
-[[nodiscard]] inline bool is_judged_per_run(const Expectation& expected, Coordination mode) {
-  return !expected.over_sweep && expected.coordination.value_or(mode) == mode;
-}
+/// The bound of a limit over a sweep whose failure is final, because no further run can undo it. More runs can move a
+/// quantile either way, but they only raise a sum or a maximum, and only lower a minimum.
+[[nodiscard]] std::optional<Expectation> final_bound(Expectation expected);
+/// Whether each run in this mode evaluates the expectation, or its final bound.
+[[nodiscard]] bool is_judged_per_run(const Expectation& expected, Coordination mode);
 /// Whether the expectation limits a metric or an alert. The others require recovery.
 [[nodiscard]] inline bool is_limit(const Expectation& expected) {
   return expected.no_alert || !expected.metric.empty();

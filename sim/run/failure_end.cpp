@@ -90,6 +90,39 @@ void FailureEnd::reopen_outages(measure::Measures& whole) const {
   }
 }
 
+bool Attempt::lasts_until_failure_ends(const measure::Metric& metric) const {
+  return metric.role != measure::Role::kRecovery &&
+         std::ranges::any_of(failure_ends, [&](const FailureEnd& end) { return end.is_open(metric); });
+}
+
+std::pair<RunResult, std::map<std::size_t, FailureEnd>> run_with_failure_ends(const Scenario& scenario,
+                                                                              Coordination mode, std::uint64_t seed,
+                                                                              const RunOptions& options,
+                                                                              const std::set<std::size_t>& faults) {
+  constexpr std::uint64_t kStepsPerCheck = 512;
+  Run run(scenario, mode, seed, options);
+  std::map<std::size_t, FailureEnd> ends;
+  std::multimap<Time, std::size_t> due;  // a fault may wait for a condition, so its end is known once it is injected
+  std::size_t seen = 0;
+  for (std::uint64_t steps = 1; ends.size() < faults.size() && !run.is_over(); ++steps) {
+    if (!run.step_until(due.empty() ? kraft::kNever : due.begin()->first)) {
+      ends.try_emplace(due.extract(due.begin()).mapped(), run, scenario);
+    }
+    for (const measure::FaultsSeen& injected = run.recorder().inputs().faults; seen < injected.size(); ++seen) {
+      const measure::FaultSeen& fault = injected[seen];
+      if (!fault.planned || !fault.action || !faults.contains(*fault.planned)) continue;
+      due.emplace(fault.at + std::max(cluster::length(*fault.action) - Duration(1), Duration{}), *fault.planned);
+    }
+    const world::World& world = run.plane().world();
+    if (steps % kStepsPerCheck == 0 && options.keep_going && !options.keep_going(world.events(), world.now())) {
+      RunResult stopped = run.result();
+      stopped.set_inconclusive({ReasonCode::kInterrupted}, "interrupted after " + kraft::line(stopped.simulated));
+      return {std::move(stopped), std::move(ends)};
+    }
+  }
+  return {run.finish(options), std::move(ends)};
+}
+
 Duration time_to_exceed(const Expectation& limit) {
   constexpr Duration kLongestDefaultDeliveryTimeout = std::chrono::minutes(5);  // of librdkafka
   if (limit.most) return kLongestDefaultDeliveryTimeout;

@@ -1,4 +1,4 @@
-// The rule that the length of a generated failure never decides a pass, for `explore` and `assess`.
+// The rule that the length of a generated failure never decides a pass, for `explore`, `swarm` and `assess`.
 //
 // The run is measured just before the failure ends. A value that is still growing then lasts "until the failure ends",
 // and cannot meet a limit. The failure is repeated with a greater length, until the cluster ends the outage by itself
@@ -6,9 +6,15 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
+#include <utility>
+#include <vector>
 
 #include "sim/measure/catalogue/metrics.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
@@ -44,6 +50,21 @@ class FailureEnd {
   Duration jmx_period_;
   std::vector<measure::JmxSample> jmx_now_;  // the state may have changed since the last sample; these have time 0
 };
+
+/// A finished run, and what it had shown at the ends of the faults that can be lengthened, as far as it got.
+struct Attempt {
+  RunResult run;
+  std::vector<FailureEnd> failure_ends{};
+
+  /// A recovery, such as a reassignment, can be in progress then without waiting for the fault, so it does not count.
+  [[nodiscard]] bool lasts_until_failure_ends(const measure::Metric& metric) const;
+};
+
+/// The same run as `run` gives, measured just before each of `faults` ends. These are indexes into Scenario::faults, of
+/// faults that occur once and have a length. The result has the ends by that index.
+[[nodiscard]] std::pair<RunResult, std::map<std::size_t, FailureEnd>> run_with_failure_ends(
+    const Scenario& scenario, Coordination mode, std::uint64_t seed, const RunOptions& options,
+    const std::set<std::size_t>& faults);
 
 /// The time that an outage or a condition needs in order to exceed the limit, or a count in order to grow.
 [[nodiscard]] Duration time_to_exceed(const Expectation& limit);

@@ -67,6 +67,21 @@ Duration round_up_to_ten_seconds(Duration length) {
   return (length + kStep - Duration(1)) / kStep * kStep;
 }
 
+Duration detection_time(const cluster::ClusterSpec& spec) {
+  Duration longest{};
+  for (const cluster::NodeSpec& node : spec.coordinators) {
+    if (spec.coordination == Coordination::kZookeeper || cluster::is_of_ensemble(node.id)) continue;
+    longest = std::max(longest, keys::kQuorumFetchTimeout.duration(node.config) * 5 / 2);
+    if (!spec.brokers.empty()) longest = std::max(longest, keys::kBrokerSessionTimeout.duration(node.config) * 3 / 2);
+  }
+  if (spec.coordination == Coordination::kKraft) return longest;
+  longest = std::max<Duration>(longest, std::chrono::seconds(15));  // ZooKeeper's default syncLimit is 10 s
+  for (const cluster::NodeSpec& node : spec.brokers) {
+    longest = std::max(longest, keys::kZookeeperSessionTimeout.duration(node.config) * 3 / 2);
+  }
+  return longest;
+}
+
 Duration fencing_time(const cluster::ClusterSpec& spec) {
   const bool has_quorum = spec.coordination != Coordination::kZookeeper;
   const bool has_ensemble = spec.coordination != Coordination::kKraft;

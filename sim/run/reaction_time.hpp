@@ -15,4 +15,7 @@ namespace kraftsim::scenario {
 
 [[nodiscard]] kraft::Duration round_up_to_ten_seconds(kraft::Duration length);
 
+/// Long enough for the failure of any node to be detected, and for its successor to take over.
+[[nodiscard]] kraft::Duration detection_time(const cluster::ClusterSpec& spec);
+
 }  // namespace kraftsim::scenario

@@ -29,6 +29,8 @@ constexpr std::array kReasonRows{
     ReasonRow{ReasonCode::kNotModelled, "not_modelled", "the result depends on behaviour that is not modelled"},
     ReasonRow{ReasonCode::kIncompleteRun, "incomplete_run", "the run ended early, or before all of its faults"},
     ReasonRow{ReasonCode::kUntilFailureEnds, "until_failure_ends", "the outage lasts until the failure ends"},
+    ReasonRow{ReasonCode::kFaultInEffect, "fault_in_effect", "a fault had not ended when the run did"},
+    ReasonRow{ReasonCode::kActionNotDone, "action_not_done", "an operator's action failed or did not take place"},
     ReasonRow{ReasonCode::kPropertyOnLowerBound, "property_on_lower_bound",
               "the property read a value that is only a lower bound"},
     ReasonRow{ReasonCode::kRunsMissing, "runs_missing", ""},
@@ -39,6 +41,7 @@ constexpr std::array kReasonRows{
     ReasonRow{ReasonCode::kWindowNotCovered, "window_not_covered",
               "without a placed fault, its run ends before the window does"},
     ReasonRow{ReasonCode::kFaultNotPlaced, "fault_not_placed", "this fault type reached no node that a limit concerns"},
+    ReasonRow{ReasonCode::kNeedsSweep, "needs_sweep", "only a sweep can check this limit, and there is no other"},
     ReasonRow{ReasonCode::kRejectedSetting, "rejected_setting", "a real broker or client rejects a setting"},
     ReasonRow{ReasonCode::kLimitWithinInterval, "limit_within_interval", "the forecast's interval includes the limit"},
 };

@@ -30,6 +30,8 @@ enum class ReasonCode : std::uint8_t {
   kNotModelled,
   kIncompleteRun,
   kUntilFailureEnds,
+  kFaultInEffect,
+  kActionNotDone,
   // ---- of a user's property ----
   kPropertyOnLowerBound,
   // ---- of a search as a whole ----
@@ -40,6 +42,7 @@ enum class ReasonCode : std::uint8_t {
   kTooFewSeeds,
   kWindowNotCovered,
   kFaultNotPlaced,
+  kNeedsSweep,
   kRejectedSetting,
   kLimitWithinInterval,
 };

@@ -11,6 +11,7 @@
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "sim/external/machine/installation.hpp"
+#include "sim/run/sweep_expect.hpp"
 
 namespace kraftsim::search {
 namespace {
@@ -45,6 +46,7 @@ Header swarm_header(const scenario::SeedList& seeds, const scenario::SwarmOption
   if (faults != nullptr) {
     json["path"] = faults->path();
     json["untested_limits"] = faults->untested_limits();
+    if (property.empty()) json["limits_left_to_sweep"] = scenario::limits_left_to_sweep(faults->scenario());
   }
   return Header::of_this_build(Kind::kSwarm, json);
 }
@@ -60,6 +62,7 @@ scenario::SwarmParts empty_parts(const Header& header) {
     plan.at("allow_known_bugs").get_to(empty.allow_known_bugs);
     plan.at("of_file").get_to(empty.of_file);
     empty.untested_limits = json.value("untested_limits", std::vector<std::string>());
+    empty.limits_left_to_sweep = json.value("limits_left_to_sweep", std::vector<std::string>());
     parts.emplace(parse_saved_seeds(plan.at("seeds")), empty, plan.at("stop_at_first").get<bool>());
   });
   return parts.value();

@@ -100,7 +100,9 @@ std::vector<measure::SamplesByRun> SweepSearch::samples(const measure::Metric& m
       measure::SamplesByRun& runs = sides.emplace_back();
       for (const scenario::RunResult* run : side.runs) {
         if (run->seed > last_seed) break;
-        if (!runs.emplace_back(metric.observed(run->measures)).empty()) measured.push_back(side.coordination);
+        if (!runs.emplace_back(report::samples_of(metric, run->measures).observed).empty()) {
+          measured.push_back(side.coordination);
+        }
       }
     }
   }

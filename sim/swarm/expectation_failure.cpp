@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/measure/waves.hpp"
+#include "sim/run/expect.hpp"
 #include "sim/swarm/symptom.hpp"
 
 namespace kraftsim::scenario {
@@ -57,7 +58,7 @@ std::optional<ExpectationFailure> ExpectationFailure::of(const Scenario& scenari
   const auto failed = first_failed_expectation(run);
   std::size_t index = 0;
   for (const Expectation& expected : scenario.expect) {
-    if (expected.coordination.value_or(run.coordination) != run.coordination) continue;
+    if (!is_judged_per_run(expected, run.coordination)) continue;
     if (index == failed) return ExpectationFailure(expected, index, run);
     ++index;
   }

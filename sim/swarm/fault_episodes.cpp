@@ -65,16 +65,22 @@ class EpisodeWriter {
                 const FaultSearchSettings& settings)
       : dice_(seed, "swarm file"), spec_(spec), choices_(choices), settings_(settings) {}
 
-  GeneratedFaults write(Duration spread) && {
+  GeneratedFaults write(Duration spread, std::optional<Extension> extension) && {
     const bool rolls = choices_.rolls && (choices_.types.empty() || dice_.chance(1, 6));
     const std::int64_t episodes = choices_.types.empty() ? 1 : dice_.one_to(kMostEpisodes);
     for (std::int64_t i = 0; i < episodes; ++i) {
       begins_ += dice_.in_ms(seconds(2), std::max<Duration>(seconds(10), spread / episodes));
       // During a migration its operator restarts brokers, so they are rarely all in sync.
       waits_ = i > 0 && !spec_.brokers.empty() && spec_.coordination != cluster::Coordination::kMigration;
+      episode_ = static_cast<std::size_t>(i);
+      const bool is_extended = extension && extension->episode == episode_;
+      if (is_extended) extension_ = extension->by;
       // A roll comes last, because its duration is not known.
       const Duration length = rolls && i + 1 == episodes ? add_roll() : add_failures(failures(), Duration{});
       begins_ += length + (waits_ ? 2 : 1) * settings_.settle;
+      if (!is_extended) continue;
+      begins_ += 2 * extension_;  // the replicas have more to catch up with, too
+      break;
     }
     return {.faults = std::move(faults_), .duration = std::chrono::ceil<seconds>(begins_)};
   }
@@ -96,7 +102,11 @@ class EpisodeWriter {
       failed.push_back(&domain);
       offset += dice_.in_ms(Duration{}, within);
       within = fault_length(dice_, spec_);
-      add(offset, type.name, type.generate(dice_, targets_of(domain), within));
+      // The other fields stay as they are without an extension, such as the phases of a flaky link.
+      Document fields = type.generate(dice_, targets_of(domain), within);
+      if (extension_ > Duration{})
+        fields.at(fields.contains("for") ? "for" : "restart_after") = duration_value(within + extension_);
+      add(offset, type.name, std::move(fields), within + extension_);
       end = std::max(end, offset + within);
     }
     return end;
@@ -106,14 +116,15 @@ class EpisodeWriter {
     const bool only_brokers = !spec_.brokers.empty() && dice_.chance(1, 2);
     Document fields{{"node", only_brokers ? "brokers" : "*"}};
     if (dice_.chance(1, 2)) fields["order"] = dice_.chance(1, 2) ? "id" : "reverse";
-    add(Duration{}, kRollingRestartType, std::move(fields));
+    add(Duration{}, kRollingRestartType, std::move(fields), Duration{});
     const std::int64_t nodes =
         std::ssize(spec_.brokers) + (only_brokers || spec_.combined ? 0 : std::ssize(spec_.coordinators));
     return add_failures(failures() - 1, nodes * seconds(5)) + nodes * settings_.settle / 2;
   }
 
-  void add(Duration offset, std::string_view type, Document fields) {
-    Document fault{{"at", duration_value(waits_ ? begins_ : begins_ + offset)}};
+  void add(Duration offset, std::string_view type, Document fields, Duration length) {
+    const Duration at = waits_ ? begins_ : begins_ + offset;
+    Document fault{{"at", duration_value(at)}};
     fault[std::string(type)] = std::move(fields);
     if (waits_) {
       Document& when = fault["when"];
@@ -121,15 +132,18 @@ class EpisodeWriter {
       if (settings_.overlap > 1) when["delay"] = duration_value(kFirstFaultDelay + offset);
       if (settings_.keep_faults) when["on_timeout"] = "inject";  // they may leave a broker down
     }
-    faults_.push_back(std::move(fault));
+    faults_.push_back({.item = std::move(fault), .episode = episode_, .at = at, .length = length});
   }
 
   Dice dice_;
   const cluster::ClusterSpec& spec_;
   const FaultChoices& choices_;
   const FaultSearchSettings& settings_;
-  Document faults_ = Document::array();
-  Duration begins_{};   // of the present episode
+  std::vector<GeneratedFault> faults_;
+  // ---- of the present episode ----
+  std::size_t episode_ = 0;
+  Duration begins_{};
+  Duration extension_{};
   bool waits_ = false;  // it has a condition
 };
 
@@ -137,8 +151,9 @@ class EpisodeWriter {
 }  // namespace fault_episodes
 
 GeneratedFaults generate_episodes(std::uint64_t seed, const cluster::ClusterSpec& spec, const FaultChoices& choices,
-                                  const FaultSearchSettings& settings, kraft::Duration spread) {
-  return fault_episodes::EpisodeWriter(seed, spec, choices, settings).write(spread);
+                                  const FaultSearchSettings& settings, kraft::Duration spread,
+                                  std::optional<Extension> extension) {
+  return fault_episodes::EpisodeWriter(seed, spec, choices, settings).write(spread, extension);
 }
 
 }  // namespace kraftsim::scenario

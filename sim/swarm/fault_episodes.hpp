@@ -3,7 +3,9 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,14 +30,27 @@ struct FaultChoices {
   bool rolls = false;
 };
 
+/// Makes the faults of one episode last longer. The episodes before it stay the same, and those after it are left out.
+struct Extension {
+  std::size_t episode = 0;
+  kraft::Duration by{};
+};
+
+struct GeneratedFault {
+  Document item{};  // of a scenario's "faults"
+  std::size_t episode = 0;
+  kraft::Duration at{};
+  kraft::Duration length{};  // zero for a rolling restart
+};
+
 struct GeneratedFaults {
-  Document faults = Document::array();
+  std::vector<GeneratedFault> faults{};
   kraft::Duration duration{};  // that a run needs to see the cluster recover from the last
 };
 
 /// The episodes are spread over at least `spread`.
 [[nodiscard]] GeneratedFaults generate_episodes(std::uint64_t seed, const cluster::ClusterSpec& spec,
                                                 const FaultChoices& choices, const FaultSearchSettings& settings,
-                                                kraft::Duration spread);
+                                                kraft::Duration spread, std::optional<Extension> extension);
 
 }  // namespace kraftsim::scenario

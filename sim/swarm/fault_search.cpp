@@ -11,6 +11,7 @@
 #include "sim/cluster/faults/fault_words.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/run/expect.hpp"
+#include "sim/run/sweep_expect.hpp"
 #include "sim/scenario/fault_aliases.hpp"
 #include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
@@ -108,16 +109,20 @@ bool FaultSearch::accepts(const Mode& mode, std::string_view type, const Documen
   }
 }
 
-Document FaultSearch::generate(std::uint64_t seed) const {
-  const Mode& mode = modes_[(seed % modes_.size() + modes_.size() - 1) % modes_.size()];
-  GeneratedFaults generated =
-      generate_episodes(seed, scenario_.spec(mode.coordination), mode.choices, settings_, scenario_.duration);
+Coordination FaultSearch::mode_of(std::uint64_t seed) const {
+  return modes_[(seed % modes_.size() + modes_.size() - 1) % modes_.size()].coordination;
+}
+
+GeneratedScenario FaultSearch::generate(std::uint64_t seed, std::optional<Extension> extension) const {
+  const Mode& mode = *std::ranges::find(modes_, mode_of(seed), &Mode::coordination);
+  GeneratedFaults generated = generate_episodes(seed, scenario_.spec(mode.coordination), mode.choices, settings_,
+                                                scenario_.duration, extension);
   Document document = mode.base;
   document["description"] = fmt::format("{} with the random faults of swarm seed {}.", scenario_.name, seed);
   document["duration"] = duration_value(std::max(scenario_.duration, generated.duration));
-  for (Document& fault : generated.faults) document["faults"].push_back(std::move(fault));
+  for (const GeneratedFault& fault : generated.faults) document["faults"].push_back(fault.item);
   start_replay_section(document, seed);
-  return document;
+  return {std::move(document), std::move(generated.faults)};
 }
 
 OptionTable options_of(FaultSearchSettings& settings) {
@@ -143,17 +148,15 @@ std::vector<std::string> FaultSearch::notes() const {
                                           : " They replace the scenario's own faults.";
   }
   if (std::ranges::any_of(scenario_.expect, is_limit)) {
-    notes.back() +=
-        " Every fault ends, and can end an outage before it exceeds a limit; explore and assess rule that out.";
+    notes.back() += " Where a limit could depend on the end of a fault, its episode is repeated with longer faults.";
   }
-  const auto over_sweep = std::ranges::count(scenario_.expect, true, &Expectation::over_sweep);
-  if (over_sweep == std::ssize(scenario_.expect)) {
+  const auto is_judged = [](const Expectation& each) { return !each.over_sweep || final_bound(each); };
+  if (std::ranges::none_of(scenario_.expect, is_judged)) {
     notes.emplace_back(
         "Only invariants are checked: the scenario has no expectation that applies to a single run, so "
         "an outage does not fail a seed.");
-  } else if (over_sweep > 0) {
-    notes.emplace_back(R"(Expectations with "over": "sweep" are not evaluated.)");
   }
+  if (auto note = unchecked_limits_note(scenario_)) notes.push_back(std::move(*note));
   for (std::string& assumed : cluster::describe_assumptions(scenario_.clusters.front())) {
     notes.push_back(std::move(assumed));
   }

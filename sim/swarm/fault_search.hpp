@@ -21,13 +21,21 @@ namespace kraftsim::scenario {
 /// The options of `kraftsim swarm` and of `kraftsim.swarm` that need a scenario.
 [[nodiscard]] OptionTable options_of(FaultSearchSettings& settings);
 
+/// The scenario of one seed.
+struct GeneratedScenario {
+  Document document;
+  std::vector<GeneratedFault> faults;  // the last ones of the document
+};
+
 class FaultSearch {
  public:
   /// Throws ScenarioError for an invalid scenario, and OptionError for invalid settings.
   FaultSearch(std::string_view text, std::string path, const ReadOptions& options, FaultSearchSettings settings);
 
-  /// Consecutive seeds take turns among the scenario's metadata modes. Side files are relative to `path()`.
-  [[nodiscard]] Document generate(std::uint64_t seed) const;
+  /// Consecutive seeds take turns among the scenario's metadata modes.
+  [[nodiscard]] Coordination mode_of(std::uint64_t seed) const;
+  /// Side files are relative to `path()`.
+  [[nodiscard]] GeneratedScenario generate(std::uint64_t seed, std::optional<Extension> extension = {}) const;
 
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const Scenario& scenario() const { return scenario_; }

@@ -17,6 +17,7 @@
 #include "sim/scenario/replay_section.hpp"
 #include "sim/swarm/draw.hpp"
 #include "sim/swarm/fault_search.hpp"
+#include "sim/swarm/seed_runs.hpp"
 #include "sim/swarm/swarm_parts.hpp"
 
 namespace kraftsim::scenario {
@@ -48,8 +49,33 @@ void describe_engine(const Scenario& scenario, SwarmResult& result) {
   }
 }
 
-SwarmResult result_of(std::uint64_t seed, const Document& document, const RunResult& run, const SwarmOptions& options) {
+/// Each finding counts once for the seed, whichever of its runs have it.
+void add_findings(const SeedRun& one, SwarmResult& result) {
+  const auto& [document, run] = one;
+  for (const check::KnownBugHit& hit : run.known_bugs) {
+    result.known_bugs[hit.name] = {hit.summary, hit.affects_safety, 1, run.seed};
+  }
+  if (result.of_file) {  // generated clusters are not measured
+    if (const auto loss = data_loss(run.measures); loss && result.held > 0) {
+      const bool is_observed = result.passed_with_loss.contains(measure::DataLoss::kObserved);
+      if (!is_observed) result.passed_with_loss = {{*loss, 1}};
+    }
+    for (const measure::NotModelled& gap : run.measures.not_modelled) {
+      result.not_modelled.emplace(line(gap.mechanism), SwarmResult::Gap{.runs = 1, .text = gap.text});
+    }
+  }
+  result.events += run.events;
+  result.simulated += run.simulated;
+  for (const std::string& kind : kinds_of(document)) result.faults[kind] = 1;
+  for (std::size_t i = 0; i < check::kMarkers; ++i) {
+    if (run.markers[i] > 0) result.markers[i] = 1;
+  }
+}
+
+/// The last of the runs has the verdict.
+SwarmResult result_of(std::uint64_t seed, const std::vector<SeedRun>& runs, const SwarmOptions& options) {
   SwarmResult result = empty_swarm_result(options);
+  const auto& [document, run] = runs.back();
   switch (run.verdict) {
     case Verdict::kHeld: result.held = 1; break;
     case Verdict::kInconclusive: result.inconclusive[run.reason] = {.runs = 1, .seed = seed}; break;
@@ -58,24 +84,14 @@ SwarmResult result_of(std::uint64_t seed, const Document& document, const RunRes
       result.failures.push_back(failure_of(document, run));
       break;
   }
-  for (const check::KnownBugHit& hit : run.known_bugs) {
-    result.known_bugs[hit.name] = {hit.summary, hit.affects_safety, 1, seed};
-  }
-  if (result.of_file) {  // generated clusters are not measured
-    if (const auto loss = data_loss(run.measures); loss && result.held > 0) result.passed_with_loss[*loss] = 1;
-    for (const measure::NotModelled& gap : run.measures.not_modelled) {
-      result.not_modelled.emplace(line(gap.mechanism), SwarmResult::Gap{.runs = 1, .text = gap.text});
-    }
-  }
-  result.last = seed;
-  result.events = run.events;
-  result.simulated = run.simulated;
   kraft::Digest digest;
   digest.add(seed);
-  digest.add(run.digest);
+  for (const SeedRun& one : runs) {
+    add_findings(one, result);
+    digest.add(one.run.digest);
+  }
+  result.last = seed;
   result.digest = digest.value();
-  for (const std::string& kind : kinds_of(document)) result.faults[kind] = 1;
-  for (std::size_t i = 0; i < check::kMarkers; ++i) result.markers[i] = run.markers[i] > 0 ? 1 : 0;
   return result;
 }
 
@@ -134,6 +150,7 @@ Conclusion SwarmResult::conclusion(const PassRule& rule) const {
   for (const auto& [reason, alike] : inconclusive) evidence.doubts[reason] = alike.runs;
   for (const check::Marker marker : unmet()) evidence.doubts[{ReasonCode::kMarkerNotHit, line(marker)}];
   for (const std::string& limit : untested_limits) evidence.doubts[{ReasonCode::kFaultNotPlaced, limit}];
+  for (const std::string& limit : limits_left_to_sweep) evidence.doubts[{ReasonCode::kNeedsSweep, limit}];
   // Otherwise a swarm in which every run ends with an allowed bug, or with an exemption, would pass.
   const bool needs_a_pass = of_file || (allow_known_bugs && engine != SwarmEngine::kNative);
   if (needs_a_pass && held == 0 && fatal() == 0) evidence.doubts[{ReasonCode::kNoRunPassed}];
@@ -158,17 +175,20 @@ std::string known_bug_of(const RunResult& run) {
   return hit == run.known_bugs.end() ? std::string() : hit->name;
 }
 
-RunResult run_document(const Document& document, const std::string& path, const RunOptions& options) {
+Scenario read_document(const Document& document, const std::string& path) {
   std::optional<Scenario> read = read_tree(tree_of(document), path);
-  if (!read) read = read_text(text_of(document), path);  // throws the errors, with their positions in the text
-  const Scenario& scenario = *read;
+  return read ? std::move(*read) : read_text(text_of(document), path);  // throws the errors, with their positions
+}
+
+RunResult run_document(const Document& document, const std::string& path, const RunOptions& options) {
+  const Scenario scenario = read_document(document, path);
   RunOptions its_own = options;
   its_own.shuffle_ties = scenario.replay.shuffle_ties;
   return run(scenario, scenario.coordination.front(), scenario.replay.seed, its_own);
 }
 
 Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options) {
-  if (options.search != nullptr) return options.search->generate(seed);
+  if (options.search != nullptr) return options.search->generate(seed).document;
   return draw_scenario(seed, options.coordination, options.engine, options.release, options.upgrade_from);
 }
 
@@ -197,7 +217,6 @@ SwarmResult empty_swarm_result(const SwarmOptions& options) {
 std::optional<SwarmResult> run_swarm_seed(std::uint64_t seed, const SwarmOptions& options,
                                           const std::function<bool()>& keep_going) {
   const bool of_file = options.search != nullptr;
-  const Document document = swarm_scenario(seed, options);
   bool stopped = false;
   RunOptions run_options;
   std::map<std::string, bool> inputs;
@@ -208,13 +227,19 @@ std::optional<SwarmResult> run_swarm_seed(std::uint64_t seed, const SwarmOptions
     stopped = stopped || !keep_going();
     return !stopped;
   };
-  const std::string path = of_file ? options.search->path() : fmt::format("swarm seed {}", seed);
-  RunResult run = run_document(document, path, run_options);
+  std::vector<SeedRun> runs;
+  if (of_file) {
+    runs = run_seed_of_file(*options.search, seed, options.property, run_options);
+  } else {
+    auto& [document, run] = runs.emplace_back(SeedRun{swarm_scenario(seed, options), {}});
+    run = run_document(document, fmt::format("swarm seed {}", seed), run_options);
+    if (stopped) return std::nullopt;
+    check_timeline(run);
+    exempt_epoch_lockout(run);
+    if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->apply(document, run);
+  }
   if (stopped) return std::nullopt;
-  if (!of_file) check_timeline(run);
-  if (!of_file) exempt_epoch_lockout(run);
-  if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->apply(document, run);
-  SwarmResult result = result_of(seed, document, run, options);
+  SwarmResult result = result_of(seed, runs, options);
   result.inputs.insert(inputs.begin(), inputs.end());
   return result;
 }

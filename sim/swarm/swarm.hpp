@@ -77,6 +77,7 @@ struct SwarmResult {
   std::map<std::string, SwarmKnownBug> known_bugs{};  // by name
   bool of_file = false;                               // the cluster was given, and only its faults were generated
   std::vector<std::string> untested_limits{};         // those of FaultSearch
+  std::vector<std::string> limits_left_to_sweep{};    // see sweep_expect.hpp
   struct Gap {
     std::uint64_t runs = 0;
     std::string text{};  // in the first of them
@@ -112,7 +113,7 @@ struct SwarmOptions {
   std::vector<std::string> upgrade_from{};  // releases that the generated clusters start with; empty: no upgrades
 };
 
-/// The scenario that a swarm runs for this seed.
+/// The scenario that a swarm runs first for this seed.
 [[nodiscard]] Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options);
 
 /// The releases that its runs need, such as "4.4.0"; none if they are all native.
@@ -135,6 +136,8 @@ struct SwarmOptions {
 /// The name of the known safety bug that is the run's violation, or an empty string.
 [[nodiscard]] std::string known_bug_of(const RunResult& run);
 
+/// `path` is its name. Throws ScenarioError.
+[[nodiscard]] Scenario read_document(const Document& document, const std::string& path);
 /// A document with its own "replay", run as that says; `path` is its name. Throws ScenarioError or EngineError.
 [[nodiscard]] RunResult run_document(const Document& document, const std::string& path, const RunOptions& options);
 

@@ -23,6 +23,7 @@
 #include "sim/report/trace/mermaid.hpp"
 #include "sim/report/trace/openmetrics.hpp"
 #include "sim/report/trace/perfetto.hpp"
+#include "sim/run/sweep_expect.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -188,9 +189,7 @@ int run_main(const Arguments& arguments) {
                                           said_coordination(arguments), scenario.arguments);
   announce(arguments, command);
   warn(arguments, scenario);
-  if (std::ranges::any_of(scenario.expect, &scenario::Expectation::over_sweep)) {
-    announce(arguments, R"(note: expectations with "over": "sweep" are not evaluated; use kraftsim sweep)");
-  }
+  if (const auto note = scenario::unchecked_limits_note(scenario)) announce(arguments, "note: " + *note);
   const scenario::Replay& saved = scenario.replay;
   const bool is_another = saved.seed != seed || saved.shuffle_ties != flag(arguments, "shuffle-ties");
   if (!saved.invariant.empty() && is_another) {

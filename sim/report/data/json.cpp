@@ -279,17 +279,18 @@ Json metric_json(const Samples& samples, const Side& side, bool raw) {
   }
   if (raw) {
     Json lists = Json::array();
-    for (const RunResult* run : side.runs) lists.push_back(samples.metric->samples(run->measures));
+    for (const RunResult* run : side.runs) lists.push_back(samples_of(*samples.metric, run->measures, samples.entry).all);
     json["samples"] = std::move(lists);
   }
   if (raw && samples.observed.open() > 0) {
     for (const RunResult* run : side.runs) {
       Json& bounds = json["open_samples"].emplace_back(Json::array());
-      for (const measure::Sample& sample : samples.metric->observed(run->measures)) {
+      for (const measure::Sample& sample : samples_of(*samples.metric, run->measures, samples.entry).observed) {
         if (sample.open) bounds.push_back(sample.value);
       }
     }
   }
+  for (const Samples& each : samples.entries) json["entries"][each.entry] = metric_json(each, side, raw);
   return json;
 }
 
@@ -430,6 +431,7 @@ Json compared_quantiles_json(const MetricQuantiles& row, const std::string& desi
   };
   return {{"design", design},
           {"metric", row.metric->name},
+          {"entry", text_or_null(row.entry)},
           {"count", row.count},
           {"p50", value(row.p50, false)},
           {"p99", value(row.p99, false)},
@@ -445,7 +447,8 @@ Json difference_json(const Difference& difference) {
           {"low", mean ? mean_json(mean->low) : Json()},
           {"high", mean ? mean_json(mean->high) : Json()},
           {"ks", difference.ks ? Json(std::round(*difference.ks * 1e6) / 1e6) : Json()},
-          {"open", difference.open}};
+          {"open", difference.open},
+          {"entry", text_or_null(difference.entry)}};
 }
 
 }  // namespace
@@ -570,6 +573,7 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
     };
     findings.push_back({{"design", label(versus.side)},
                         {"metric", versus.metric->name},
+                        {"entry", text_or_null(versus.entry)},
                         {"finding", line(judged.finding)},
                         {"pairs", judged.pairs},
                         {"mean", rounded(&measure::Estimate::mean)},
@@ -583,7 +587,7 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
   Json limits = Json::array();
   for (const LimitKept& kept : comparison.limits) {
     const Json held = kept.held ? Json(*kept.held) : Json();
-    limits.push_back({{"design", label(kept.side)}, {"limit", kept.limit}, {"kept", held}});
+    limits.push_back({{"design", label(kept.side)}, {"limit", kept.limit}, {"kept", held}, {"entries", kept.entries}});
   }
   Json quantiles = Json::array();
   for (const MetricQuantiles& row : comparison.quantiles) {

@@ -317,8 +317,9 @@ Json metric() {
                  {"open", count()},
                  {"at_least", std::move(at_least)},
                  {"samples", list_of(list_of(integer()))},
-                 {"open_samples", list_of(list_of(integer()))}},
-                {"at_least", "samples", "open_samples"});
+                 {"open_samples", list_of(list_of(integer()))},
+                 {"entries", {{"type", "object"}, {"additionalProperties", ref("metric")}}}},
+                {"at_least", "samples", "open_samples", "entries"});
 }
 
 Json missing_reasons() {
@@ -397,6 +398,7 @@ Json comparison() {
         list_of(object({{"design", text()}, {"failover", count()}, {"none", count()}, {"unfinished", count()}}))},
        {"findings", list_of(object({{"design", text()},
                                     {"metric", {{"enum", metrics()}}},
+                                    {"entry", maybe(text())},
                                     {"finding", {{"enum", std::move(findings)}}},
                                     {"pairs", count()},
                                     {"mean", mean()},
@@ -406,7 +408,7 @@ Json comparison() {
                                     {"pairs_wanted", count()},
                                     {"baseline_open", count()},
                                     {"design_open", count()}}))},
-       {"limits", list_of(object({{"design", text()}, {"limit", text()}, {"kept", maybe(flag())}}))},
+       {"limits", list_of(object({{"design", text()}, {"limit", text()}, {"kept", maybe(flag())}, {"entries", list_of(text())}}))},
        {"also_different",
         list_of(object({{"design", text()}, {"what", text()}, {"baseline", text()}, {"here", text()}}))},
        {"to_be_weighed", list_of(text())},
@@ -418,6 +420,7 @@ Json comparison() {
        {"different_roles", different_roles_schema()},
        {"quantiles", list_of(object({{"design", text()},
                                      {"metric", text()},
+                                     {"entry", maybe(text())},
                                      {"count", count()},
                                      {"p50", value()},
                                      {"p99", value()},
@@ -435,7 +438,8 @@ Json sweep() {
                             {"low", mean()},
                             {"high", mean()},
                             {"ks", {{"type", Json::array({"number", "null"})}, {"minimum", 0}, {"maximum", 1}}},
-                            {"open", count()}});
+                            {"open", count()},
+                            {"entry", maybe(text())}});
   return object({{"kraftsim", ref("build")},
                  {"seeds", object({{"first", ref("seed")}, {"last", ref("seed")}})},
                  {"interrupted", flag()},

@@ -96,6 +96,7 @@ scenario::Conclusion conclusion(const Report& report) {
     evidence.doubts[{ReasonCode::kWindowNotCovered, fmt::format("seed {}", run->seed)}];
   }
   for (const std::string& limit : report.plan.untested_limits) evidence.doubts[{ReasonCode::kFaultNotPlaced, limit}];
+  for (const std::string& limit : report.plan.limits_left_to_sweep) evidence.doubts[{ReasonCode::kNeedsSweep, limit}];
   if (report.rule.ending == Ending::kComplete) {
     if (result.passed == 0) evidence.doubts[{ReasonCode::kNoRunPassed}];
     for (const auto& [expectation, runs] : result.decided) {

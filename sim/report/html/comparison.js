@@ -12,6 +12,8 @@ const FINDINGS = {
 const hasBounds = (row) => row.baseline_open + row.design_open > 0;
 const signed = (value, unit) => (value > 0 ? "+" : "") + amount(value, unit);
 
+const subjectOf = (metric, entry) => labelOf(metric) + (entry ? ` of clients:${entry}` : "");
+
 function differenceOf(row) {
   if (row.baseline_open && row.design_open) return "unknown: both are lower bounds";
   if (row.mean === null) return "too few samples";
@@ -40,13 +42,13 @@ function conclusionOf(design, rows, {baseline, matters, limits}, runs) {
   const item = (look, text, data) => element("li", {data}, badgeOf(look), element("span", {}, text));
   const items = Object.entries(FINDINGS).flatMap(([finding, look]) => {
     const found = rows.filter((row) => row.finding === finding);
-    const list = found.map((row) => `${labelOf(row.metric)} (${differenceOf(row)})`).join(", ");
+    const list = found.map((row) => `${subjectOf(row.metric, row.entry)} (${differenceOf(row)})`).join(", ");
     return found.length ? [item(look, finding === "alike" ? `Within ${margin}: ${list}` : list, {finding})] : [];
   });
-  for (const {limit, kept} of limits.filter((one) => one.design === design)) {
+  for (const {limit, kept, entries} of limits.filter((one) => one.design === design)) {
     const verdict = kept === null ? "inconclusive" : kept ? "held" : "violated";
     items.push(item(kept === false ? {...VERDICTS.violated, text: "Exceeded"} : VERDICTS[verdict],
-        `Limit ${limit}`, {limit: verdict}));
+        `Limit ${limit}` + entries.map((entry) => `, clients:${entry}`).join(""), {limit: verdict}));
   }
   const seeds = Math.max(0, ...rows.filter((row) => row.finding === "open" && row.pairs > 0 && !hasBounds(row))
       .map((row) => Math.ceil(row.pairs_wanted * runs / row.pairs)));
@@ -83,7 +85,7 @@ function findingsOf(rows, {baseline, looks}) {
                    differenceOf(row), intervalOf(row, reach),
                    row.wins === null ? "–" : `${Math.round(100 * row.wins)} %`];
     return element("tr", {data: {metric: metric.name, finding, tone: FINDINGS[finding].tone}},
-        element("th", {scope: "row", title: `${metric.name}: ${metric.what}`}, labelOf(metric),
+        element("th", {scope: "row", title: `${metric.name}: ${metric.what}`}, subjectOf(metric, row.entry),
             hasVariants ? element("small", {className: "faint"}, design) : null),
         ...cells.map((cell, i) => element("td", {data: {label: columns[i]}}, cell)));
   });
@@ -113,9 +115,9 @@ function quantilesOf({quantiles, outcomes}, metrics) {
     if (bound !== null) return `at least ${amount(bound, unit)}`;
     return row[quantile] === null ? "–" : amount(row[quantile], unit);
   };
-  const rows = [...new Set(quantiles.map(({metric}) => metric))].map((name) => {
+  const rows = quantiles.filter((_, i) => i % outcomes.length === 0).map(({metric: name, entry}) => {
     const metric = metrics.find((one) => one.name === name);
-    return [labelOf(metric), ...quantiles.filter((row) => row.metric === name)
+    return [subjectOf(metric, entry), ...quantiles.filter((row) => row.metric === name && row.entry === entry)
         .flatMap((row) => [cell(row, "p50", metric), cell(row, "p99", metric)])];
   });
   return element("section", {className: "card", id: "quantiles"},

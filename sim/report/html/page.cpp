@@ -111,7 +111,7 @@ Document compared_means(const std::vector<Summary>& sides, const Comparison& com
   };
   Document means = Document::array();
   for (const Versus& versus : comparison.versus) {
-    const measure::Pairs pairs = pairs_of(sides.front(), sides[versus.side], *versus.metric);
+    const measure::Pairs pairs = pairs_of(sides.front(), sides[versus.side], *versus.metric, versus.entry);
     means.push_back(Document::array({mean(pairs.baseline), mean(pairs.design)}));
   }
   return means;

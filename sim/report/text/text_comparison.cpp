@@ -77,12 +77,12 @@ std::string numbers_text(const Comparison& comparison, const std::vector<std::st
   for (const MetricQuantiles& row : comparison.quantiles) {
     const Metric& metric = *row.metric;
     if (!options.verbose && std::ranges::count(comparison.metrics, &metric) == 0) continue;
-    if (row.side == 0) table.row({std::string(metric.title)});
+    if (row.side == 0) table.row({of_entry(metric.title, row.entry)});
     std::vector<std::string> cells{"  " + names[row.side], sample_text(row.p50, metric.unit),
                                    sample_text(row.p99, metric.unit)};
     if (row.missing) {
       cells.push_back(missing_label(*row.missing));
-    } else if (const Versus* versus = find_versus(comparison, row.side, metric)) {
+    } else if (const Versus* versus = find_versus(comparison, row.side, metric, row.entry)) {
       const measure::Judged& judged = versus->judged;
       const bool has_wins = judged.better && !judged.has_lower_bounds();
       cells.push_back(difference_text(judged, metric.unit));
@@ -122,17 +122,20 @@ std::string answer_text(const std::vector<Summary>& sides, const Comparison& com
                                    std::ranges::count(comparison.differing[side], versus.metric) == 0);
   };
   const bool all_are_equal = std::ranges::all_of(comparison.versus, is_exactly_equal);
-  for (const Metric* metric : comparison.metrics) {
-    const Versus* versus = find_versus(comparison, side, *metric);
+  for (const MetricQuantiles& row : comparison.quantiles) {
+    const Metric* const metric = row.metric;
+    if (row.side != side || std::ranges::count(comparison.metrics, metric) == 0) continue;
+    const Versus* versus = find_versus(comparison, side, *metric, row.entry);
+    const std::string title = of_entry(metric->title, row.entry);
     if (versus == nullptr) {
       has_uncompared = true;
-      table.row({std::string(metric->title), "-", paint.doubtful("not compared")});
+      table.row({title, "-", paint.doubtful("not compared")});
       continue;
     }
     // Beside a difference, an unchanged metric that the user did not request is left to the table of all metrics.
     if (!all_are_equal && comparison.question.metrics.empty() && is_exactly_equal(*versus)) continue;
     const measure::Judged& judged = versus->judged;
-    table.row({std::string(metric->title), judged.difference ? mean_difference_text(judged, metric->unit) : "-",
+    table.row({title, judged.difference ? mean_difference_text(judged, metric->unit) : "-",
                finding_text(judged.finding, paint) +
                    (judged.finding == Finding::kAlike ? fmt::format(" (within {:g} %)", percent) : "")});
     if (judged.finding != Finding::kOpen || judged.pairs == 0 || judged.has_lower_bounds()) continue;
@@ -209,7 +212,7 @@ std::string limits_text(const Comparison& comparison, const std::vector<std::str
     const std::string undecided = "inconclusive (" + scenario::InconclusiveReason{kept.why_undecided}.text() + ")";
     const std::string verdict =
         !kept.held ? paint.doubtful(undecided) : *kept.held ? paint.good("passed") : paint.bad("exceeded");
-    text += fmt::format("Limit {} for {}: {}\n", kept.limit, names[kept.side], verdict);
+    text += fmt::format("Limit {} for {}: {}{}\n", kept.limit, names[kept.side], verdict, kept.entries_text());
   }
   return text;
 }
@@ -282,7 +285,7 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
   text += '\n' + heading("Metrics", paint) + numbers_text(comparison, names, options) + '\n';
   const auto has_unfinished_run = [&](const Versus& versus) {
     const auto is_open = [&](const RunValues& run) {
-      const auto& value = run.of(*versus.metric).compared;
+      const auto& value = run.of(*versus.metric, versus.entry).compared;
       return value && value->open;
     };
     return versus.judged.has_lower_bounds() && (std::ranges::any_of(sides.front().values, is_open) ||

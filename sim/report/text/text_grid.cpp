@@ -10,7 +10,25 @@
 namespace kraftsim::report {
 namespace {
 
-std::string grid_table(const std::vector<Summary>& sides, std::span<const measure::Metric* const> shown, bool by_name,
+/// A metric, of one `clients` entry if there are several.
+using GridColumn = std::pair<const measure::Metric*, std::string>;
+
+std::vector<GridColumn> grid_columns(const std::vector<Summary>& sides, const measure::Metrics& metrics) {
+  std::vector<GridColumn> columns;
+  for (const measure::Metric* metric : metrics) {
+    const std::size_t before = columns.size();
+    for (const Summary& summary : sides) {
+      for (const Samples& samples : summary.of(metric->name).entries) {
+        const GridColumn column(metric, samples.entry);
+        if (std::ranges::count(columns, column) == 0) columns.push_back(column);
+      }
+    }
+    if (columns.size() == before) columns.emplace_back(metric, "");
+  }
+  return columns;
+}
+
+std::string grid_table(const std::vector<Summary>& sides, std::span<const GridColumn> shown, bool by_name,
                        bool with_verdicts) {
   using enum Table::Align;
   const bool both = std::ranges::any_of(
@@ -20,8 +38,8 @@ std::string grid_table(const std::vector<Summary>& sides, std::span<const measur
   if (both) names.emplace_back();
   std::vector<Table::Align> columns(names.size(), kLeft);
   std::vector<std::string> heads(names.size());
-  for (const measure::Metric* metric : shown) {
-    heads.insert(heads.end(), {"|", std::string(by_name ? metric->name : metric->title), ""});
+  for (const auto& [metric, entry] : shown) {
+    heads.insert(heads.end(), {"|", of_entry(by_name ? metric->name : metric->title, entry), ""});
     names.insert(names.end(), {"|", "p50", "p99"});
     columns.insert(columns.end(), {kLeft, kRight, kRight});
   }
@@ -38,11 +56,14 @@ std::string grid_table(const std::vector<Summary>& sides, std::span<const measur
     cells.reserve(summary.side->point.size());
     for (const PointValue& value : summary.side->point) cells.push_back(value.value);
     if (both) cells.push_back(title(summary.side->coordination));
-    for (const measure::Metric* metric : shown) {
+    for (const GridColumn& column : shown) {
+      const measure::Metric* const metric = column.first;
+      const std::string& entry = column.second;
       const std::optional<Missing> missing = why_missing(summary, *metric);
+      const bool lacks_entry = !entry.empty() && std::ranges::count(entries_with(summary, *metric), entry) == 0;
       const auto quantile = [&](std::uint32_t millionths) -> std::string {
-        if (missing) return "-";
-        return sample_text(summary.of(metric->name).observed.quantile(millionths), metric->unit);
+        if (missing || lacks_entry) return "-";
+        return sample_text(summary.of(metric->name).of(entry).observed.quantile(millionths), metric->unit);
       };
       cells.insert(cells.end(), {"|", missing == Missing::kNotRecorded ? missing_label(*missing) : quantile(500'000),
                                  quantile(990'000)});
@@ -64,7 +85,7 @@ std::string grid_table(const std::vector<Summary>& sides, std::span<const measur
 std::string grid_text(const SweepFacts& facts, const std::vector<Summary>& sides, const Paint& paint) {
   constexpr std::size_t kColumnsPerTable = 3;
   const bool is_requested = !facts.metrics.empty();
-  const measure::Metrics columns = is_requested ? facts.metrics : default_metrics(sides);
+  const std::vector<GridColumn> columns = grid_columns(sides, is_requested ? facts.metrics : default_metrics(sides));
   std::string text = heading("Results by grid point", paint);
   for (std::size_t first = 0; first == 0 || first < columns.size(); first += kColumnsPerTable) {
     const auto some = std::span(columns).subspan(first, std::min(kColumnsPerTable, columns.size() - first));

@@ -326,9 +326,10 @@ std::string metrics_text(const SweepFacts& facts, const Summary& summary, const 
       quantile_row(table, std::string(metric.name), {}, metric.unit, missing_label(*missing));
       continue;
     }
-    quantile_row(table, std::string(metric.name), samples.observed, metric.unit,
-                 fmt::format("{} {}{}", count_text(samples.observed.count()), metric.per,
-                             metric.per == "batch" ? "es" : "s"));
+    for (const Samples& row : samples.entries.empty() ? std::span(&samples, 1) : std::span(samples.entries)) {
+      quantile_row(table, of_entry(metric.name, row.entry), row.observed, metric.unit,
+                   fmt::format("{} {}{}", count_text(row.observed.count()), metric.per, metric.per == "batch" ? "es" : "s"));
+    }
   }
   const char* const nothing =
       summary.side->runs.empty()
