@@ -48,17 +48,31 @@ class Forecast(Summed):
         """All estimates, which `pandas.DataFrame` accepts. Empty if too few episodes have run."""
         return [YearlyEstimate(**row) for row in self._result["estimates"]]
 
-    def estimate(self, metric: str, coordination: str | None = None, variant: str | None = None) -> YearlyEstimate:
-        """Returns one estimate. The mode is needed if there are several. Raises KeyError unless exactly one matches."""
+    def estimate(
+        self,
+        metric: str,
+        coordination: str | None = None,
+        variant: str | None = None,
+        *,
+        part: str | None = None,
+        clients: str | None = None,
+    ) -> YearlyEstimate:
+        """Returns one estimate. The mode is needed if there are several. Raises KeyError unless exactly one matches.
+
+        - part: only "background", "site_failures" or "other_failures", if the year has one of the first two.
+        - clients: only the producers of this entry, if several entries have producers.
+        """
+        rows = self._result["parts" if part else "clients" if clients else "estimates"]
         found = [
-            each
-            for each in self.estimates
-            if (each.metric, each.variant) == (metric, variant) and coordination in (None, each.coordination)
+            YearlyEstimate(*(row[key] for key in YearlyEstimate._fields))
+            for row in rows
+            if (row["metric"], row["variant"], row.get("part"), row.get("clients")) == (metric, variant, part, clients)
+            and coordination in (None, row["coordination"])
         ]
         if len(found) != 1:
             known = ", ".join(dict.fromkeys(each.metric for each in self.estimates))
             raise KeyError(
-                f"expected one estimate of {metric!r} for the mode and variant, got {len(found)}; metrics: {known}"
+                f"expected one estimate of {metric!r} for these arguments, got {len(found)}; metrics: {known}"
             )
         return found[0]
 

@@ -110,10 +110,13 @@ std::string storage_weakness(const Subject& subject) {
   return {};
 }
 
+std::string rack_weakness(const Subject& subject) {
+  const std::optional<std::string> rack = only_rack(subject.spec());
+  return rack ? fmt::format("all nodes are in rack {}, whose loss the cluster cannot survive", *rack) : "";
+}
+
 std::vector<std::string> weaknesses_of(const Subject& subject) {
-  std::vector<std::string> texts;
-  for (const scenario::Weakness& weakness : subject.deployment().weaknesses)
-    texts.push_back(weakness.text.empty() ? "deployment.weaknesses has an entry" : weakness.text);
+  std::vector<std::string> texts = doubts_of(subject.deployment(), subject.spec(), scenario::Alternatives::kSimulated);
   if (!subject.is_imported()) std::ranges::move(configuration_problems(subject), std::back_inserter(texts));
   if (std::string storage = storage_weakness(subject); !storage.empty()) texts.push_back(std::move(storage));
   const auto has_no_acks = [](const cluster::DataClients& clients) {
@@ -122,14 +125,7 @@ std::vector<std::string> weaknesses_of(const Subject& subject) {
   if (std::ranges::any_of(subject.spec().workload.data_clients, has_no_acks)) {
     texts.emplace_back("producers use acks=0, so any failure can lose records without notice");
   }
-  if (const std::optional<std::string> rack = only_rack(subject.spec())) {
-    texts.push_back(fmt::format("all nodes are in rack {}, whose loss the cluster cannot survive", *rack));
-  }
-  if (subject.deployment().voters_assumed) {
-    texts.push_back(
-        fmt::format("the input does not show how many {} there are: {} assumed, and fewer than 3 tolerate no failure",
-                    subject.uses_kraft() ? "controllers" : "ZooKeeper servers", subject.voters()));
-  }
+  if (std::string rack = rack_weakness(subject); !rack.empty()) texts.push_back(std::move(rack));
   return texts;
 }
 

@@ -11,6 +11,8 @@ namespace kraftsim::assess {
 
 /// Empty if the runs are enough to judge the cluster's ephemeral storage.
 [[nodiscard]] std::string storage_weakness(const Subject& subject);
+/// Empty unless all nodes share a rack.
+[[nodiscard]] std::string rack_weakness(const Subject& subject);
 /// As ModeAssessment::weaknesses.
 [[nodiscard]] std::vector<std::string> weaknesses_of(const Subject& subject);
 

@@ -5,7 +5,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <ranges>
 #include <utility>
@@ -32,12 +31,6 @@ scenario::Value tree_with_overrides(const Input& input) {
   return root;
 }
 
-bool sets_voter_count(const scenario::Override& override) {
-  return std::ranges::any_of(std::array{"/cluster/controllers", "/cluster/zookeeper"}, [&](const std::string& section) {
-    return override.pointer == section || override.pointer == section + "/count";
-  });
-}
-
 }  // namespace
 
 Subject::Subject(Input input) : input_(std::move(input)), root_(tree_with_overrides(input_)) {
@@ -50,8 +43,7 @@ Subject::Subject(Input input) : input_(std::move(input)), root_(tree_with_overri
   if (cluster::uses_external_engine(spec())) {
     throw NotAssessable("an assessment runs on the native engine only; add --set /engine=native");
   }
-  deployment_ = scenario::read_deployment_facts(stated());
-  if (std::ranges::any_of(input_.read.overrides, sets_voter_count)) deployment_.voters_assumed = false;
+  deployment_ = scenario::read_deployment_facts(stated(), input_.read.overrides);
   assume_topics();
   choose_workload();
   if (!spec().recovery) setup_.push_back({"/recovery", "{}"});
@@ -70,17 +62,14 @@ Subject Subject::changed(const Overrides& change) const {
 std::optional<Subject> Subject::alternative(const scenario::Alternative& other) const {
   Input input = input_;
   Overrides change;
-  bool is_settled = true;
   for (const std::string& text : other.set) {
     const std::size_t equals = text.find('=');
     if (equals == std::string::npos) {
       throw NotAssessable(fmt::format("deployment.alternatives: expected POINTER=VALUE, got '{}'", text));
     }
-    const scenario::Override& set =
-        change.emplace_back(scenario::Override{text.substr(0, equals), text.substr(equals + 1)});
-    is_settled = is_settled && std::ranges::count(input.read.overrides, set.pointer, &scenario::Override::pointer) > 0;
+    change.push_back({text.substr(0, equals), text.substr(equals + 1)});
   }
-  if (is_settled) return std::nullopt;
+  if (other.is_settled_by(input.read.overrides)) return std::nullopt;
   input.read.overrides.insert(input.read.overrides.begin(), change.begin(), change.end());
   try {
     if (std::ranges::count(change, "/coordination", &scenario::Override::pointer) > 0) {

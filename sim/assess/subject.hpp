@@ -40,6 +40,7 @@ class Subject {
   /// The other cluster, with the user's overrides. None if they settle the doubt, or do not fit that cluster.
   [[nodiscard]] std::optional<Subject> alternative(const scenario::Alternative& other) const;
 
+  [[nodiscard]] const scenario::ReadOptions& read_options() const { return input_.read; }
   [[nodiscard]] cluster::Coordination mode() const { return *input_.read.only; }
   [[nodiscard]] bool uses_kraft() const { return mode() == cluster::Coordination::kKraft; }
   [[nodiscard]] const cluster::ClusterSpec& spec() const { return prepared_.clusters.front(); }

@@ -103,6 +103,11 @@ scenario::Conclusion comparison_conclusion(const std::vector<Summary>& sides, co
     if (limit.held == false) ++of_limits.failed;
     if (!limit.held) of_limits.doubts[{limit.why_undecided, "limit " + limit.limit}];
   }
+  for (const Summary& side : sides) {
+    if (comparison.limits.empty()) break;
+    for (const std::string& doubt : side.side->scenario->doubts)
+      of_limits.doubts[{scenario::ReasonCode::kNotModelled, doubt}];
+  }
   scenario::Conclusion conclusion = conclude(of_limits, rule);
   for (const Summary& side : sides) conclusion.add(conclude(side.evidence(), rule));
   return conclusion;

@@ -19,12 +19,28 @@ using kraft::Time;
 using measure::Missed;
 using scenario::PendingScope;
 
-/// The outages of one kind, joined where they overlap. An open one ends at `end`.
-std::vector<Duration> outage_lengths(const measure::Measures& measures, Missed::What what, Time end) {
-  std::multimap<Time, Time> outages;
+using Outages = std::multimap<Time, Time>;  // their ends by their starts
+
+/// An open one ends at `end`.
+Outages outages_of(const measure::Measures& measures, Missed::What what, Time end) {
+  Outages outages;
   for (const Missed& outage : measures.missed) {
     if (outage.what == what) outages.emplace(outage.from, outage.to.value_or(std::max(end, outage.from)));
   }
+  return outages;
+}
+
+Outages stalls_of(const measure::Measures& measures, std::size_t client, Time end) {
+  Outages outages;
+  for (const measure::ClientStall& stall : measures.data.stalls) {
+    if (std::cmp_equal(stall.client, client))
+      outages.emplace(stall.from, stall.open ? std::max(end, stall.from) : stall.from + stall.length);
+  }
+  return outages;
+}
+
+/// Joined where they overlap.
+std::vector<Duration> lengths_of(const Outages& outages) {
   std::vector<Duration> lengths;
   Time reached = Time::min();
   for (const auto& [from, to] : outages) {
@@ -35,38 +51,43 @@ std::vector<Duration> outage_lengths(const measure::Measures& measures, Missed::
   return lengths;
 }
 
-double late_share(const cluster::ControlPlane& plane, Duration objective) {
-  using enum cluster::WriteOutcome;
+/// The records of some producers.
+struct Writes {
   double all = 0;
   double late = 0;
-  for (std::size_t client = 0; const cluster::WriteStatistics& writes : plane.write_statistics()) {
-    if (plane.data_clients()[client++].reads) continue;
+  Duration slowest{};
+
+  void add(const cluster::WriteStatistics& writes, Duration objective) {
+    using enum cluster::WriteOutcome;
     all += static_cast<double>(writes.blocked());
     late += static_cast<double>(writes.blocked());
     for (const cluster::WriteOutcome outcome : {kCompleted, kPending, kFailed}) {
       for (const auto& [key, bucket] : writes.latencies(outcome).buckets()) {
         all += static_cast<double>(bucket.records);
-        if (outcome != kCompleted || bucket.longest > objective) late += static_cast<double>(bucket.records);
+        if (outcome == kFailed || bucket.longest > objective) late += static_cast<double>(bucket.records);
+        slowest = std::max(slowest, bucket.longest);
       }
     }
   }
-  return all > 0 ? late / all : 0;
-}
+  [[nodiscard]] double late_share() const { return all > 0 ? late / all : 0; }
+};
 
 /// One run. Its arguments must outlive it.
 class Runner {
  public:
-  Runner(const Model& model, const Configuration& configuration, std::uint64_t seed, const KeepGoing& keep_going)
+  Runner(const Model& model, const Configuration& configuration, const scenario::Scenario& scenario, std::uint64_t seed,
+         const KeepGoing& keep_going)
       : model_(model),
         configuration_(configuration),
-        spec_(configuration.spec()),
+        spec_(scenario.clusters.front()),
         keep_going_(keep_going),
-        run_(configuration.scenario, spec_.coordination, seed, {}) {}
+        run_(scenario, spec_.coordination, seed, {}) {}
 
-  std::optional<Outcome> run(const std::vector<Failure>& failures) && {
+  /// It simulates at least the time `least`.
+  std::optional<Outcome> run(const std::vector<Failure>& failures, Duration least = {}) && {
     if (!advance_to(1s)) return std::nullopt;
     if (run_.is_over()) throw NoForecast("the cluster does not start: " + run_.result().detail);
-    if (failures.empty()) last_end_ += 1min;
+    last_end_ += least;
     for (const Failure& failure : failures) add(failure, /*counts_from_leader=*/failures.size() == 1);
     const Duration limit = last_end_ + patience();
     for (Duration at = last_end_ + 1s;;
@@ -77,7 +98,7 @@ class Runner {
       const std::vector<scenario::Pending> pending = run_.pending(PendingScope::kAll);
       if (!is_last && !pending.empty()) continue;
       outcome_.unrecovered = scenario::describe(pending, spec_.naming());
-      measure_outcome();
+      measure_outcome(/*has_failures=*/!failures.empty());
       return std::move(outcome_);
     }
   }
@@ -100,12 +121,12 @@ class Runner {
   }
 
   /// The position of the unit that is the active controller or the coordinators' leader; 0 if none is.
-  [[nodiscard]] std::size_t leading_unit(const std::vector<Target>& units) const {
+  [[nodiscard]] std::size_t leading_unit(const std::vector<Unit>& units) const {
     kraft::Rng unused(0);
     for (const Target::Kind role : {Target::Kind::kActiveController, Target::Kind::kLeader}) {
       for (const kraft::NodeId leader : run_.plane().resolve({.kind = role}, unused)) {
         for (const kraft::NodeId node : run_.plane().world().sharing(leader)) {
-          const auto found = std::ranges::find(units, cluster::target_of(node, spec_.coordination));
+          const auto found = std::ranges::find(units, Unit{cluster::target_of(node, spec_.coordination)});
           if (found != units.end()) return static_cast<std::size_t>(found - units.begin());
         }
       }
@@ -120,11 +141,11 @@ class Runner {
   }
 
   void add(const Failure& failure, bool counts_from_leader) {
-    const std::vector<Target>& units = configuration_.units[failure.source];
+    const std::vector<Unit>& units = configuration_.units[failure.source];
     if (failure.unit >= units.size()) return;
-    const Target& unit = units[(failure.unit + (counts_from_leader ? leading_unit(units) : 0)) % units.size()];
-    const cluster::FaultAction action = scenario::with_length(
-        scenario::with_targets(model_.sources[failure.source].rate.action, {unit}), failure.length);
+    const Unit& unit = units[(failure.unit + (counts_from_leader ? leading_unit(units) : 0)) % units.size()];
+    const cluster::FaultAction action =
+        scenario::with_length(scenario::with_targets(model_.sources[failure.source].rate.action, unit), failure.length);
     const Duration at = kEpisodeStart + failure.at;
     last_end_ = std::max(last_end_, at + failure.length);
     if (const auto* const roll = get_if<cluster::RollingRestartFault>(&action)) {
@@ -150,7 +171,7 @@ class Runner {
     if (!std::exchange(crash.wipe, true) && !crash.node.targets.empty()) inject(at, crash);
   }
 
-  void measure_outcome() {
+  void measure_outcome(bool has_failures) {
     const scenario::RunResult result = run_.result();
     const measure::Measures& measures = result.measures;
     const Settings& settings = model_.settings;
@@ -158,6 +179,11 @@ class Runner {
       outcome_.unrecovered = run_.durability_lost().has_value() ? "the quorum lost state that its safety depends on"
                                                                 : "the run ended early: " + result.detail;
     }
+    const auto fills = [](const cluster::DiskUsage& disk) {
+      return disk.full_after && *disk.full_after < scenario::kYear;
+    };
+    if (!has_failures && std::ranges::any_of(measures.disks, fills))
+      outcome_.unrecovered = "a metadata disk fills up within a year";
     const bool has_settled = outcome_.unrecovered.empty();
     const Time end =
         has_settled
@@ -169,7 +195,7 @@ class Runner {
                                          {kAcksAll, Missed::What::kAcksAll},
                                          {kWriting, Missed::What::kWriting}}) {
       growth[quantity] = measures.is_open(what) || run_.is_over() ? 1 : 0;
-      for (const Duration length : outage_lengths(measures, what, end)) {
+      for (const Duration length : lengths_of(outages_of(measures, what, end))) {
         values[quantity] += in_seconds(length);
         if (quantity == kAcksAll && length > settings.long_outage) ++values[kLongOutages];
       }
@@ -182,20 +208,45 @@ class Runner {
     }
     const double affected =
         last.total() > 0 ? static_cast<double>(last.total()) / static_cast<double>(availability.partitions) : 1;
-    growth[kLateWrites] = growth[kWriting] * affected;
-    values[kLeaderless] = in_seconds(measures.unavailable.partitions);
-    values[kLateWrites] = late_share(run_.plane(), settings.objective) * in_seconds(measures.end.time_since_epoch());
-    for (const Quantity quantity : {kLeaderless, kLateWrites}) {
-      values[quantity] = std::max(0.0, values[quantity] + growth[quantity] * in_seconds(end - measures.end));
-    }
+    values[kLeaderless] = std::max(
+        0.0, in_seconds(measures.unavailable.partitions) + growth[kLeaderless] * in_seconds(end - measures.end));
+    measure_clients(measures, end, affected);
     values[kPartitionsWithLoss] = static_cast<double>(availability.partitions_with_loss());
     values[kLoss] = values[kPartitionsWithLoss] > 0 || measures.data.lost > 0 || measures.metadata_lost > 0 ? 1 : 0;
-    if (has_settled || settings.repair_time) growth = {};
+    if (has_settled || settings.repair_time) {
+      growth = {};
+      for (Harm& client : outcome_.clients) client.growth = {};
+    }
     note_gaps(measures);
     outcome_.settled_after =
         in_seconds((has_settled || settings.repair_time ? end.time_since_epoch() : last_end_) - kEpisodeStart);
     outcome_.simulated = in_seconds(measures.end.time_since_epoch() - kEpisodeStart);
     outcome_.skipped = in_seconds(measures.skipped);
+  }
+
+  /// A stall that is open lasts until `end`, and delays the fraction `affected` of the writes.
+  void measure_clients(const measure::Measures& measures, Time end, double affected) {
+    const auto add_late_writes = [&](const Writes& writes, Harm& harm) {
+      harm.growth[kLateWrites] = harm.growth[kWriting] * affected;
+      harm.values[kLateWrites] = std::max(0.0, writes.late_share() * in_seconds(measures.end.time_since_epoch()) +
+                                                   harm.growth[kLateWrites] * in_seconds(end - measures.end));
+    };
+    Writes together;
+    for (std::size_t next = 0; const cluster::WriteStatistics& statistics : run_.plane().write_statistics()) {
+      const std::size_t client = next++;
+      if (run_.plane().data_clients()[client].reads) continue;
+      together.add(statistics, model_.settings.objective);
+      if (std::ranges::count(configuration_.clients, client) == 0) continue;
+      Harm& harm = outcome_.clients.emplace_back();
+      harm.growth[kWriting] = measures.data.impacts.at(client).open || run_.is_over() ? 1 : 0;
+      for (const Duration length : lengths_of(stalls_of(measures, client, end)))
+        harm.values[kWriting] += in_seconds(length);
+      Writes own;
+      own.add(statistics, model_.settings.objective);
+      add_late_writes(own, harm);
+    }
+    add_late_writes(together, outcome_);
+    outcome_.slowest_write = together.slowest;
   }
 
   void note_gaps(const measure::Measures& measures) {
@@ -224,9 +275,26 @@ class Runner {
 }  // namespace
 }  // namespace episode_run
 
+std::optional<Outcome> simulate_idle(const Model& model, const Configuration& configuration, std::uint64_t seed,
+                                     const KeepGoing& keep_going) {
+  return episode_run::Runner(model, configuration, configuration.scenario, seed, keep_going)
+      .run({}, std::chrono::minutes(1));
+}
+
 std::optional<Outcome> simulate(const Model& model, const Configuration& configuration,
                                 const std::vector<Failure>& failures, std::uint64_t seed, const KeepGoing& keep_going) {
-  return episode_run::Runner(model, configuration, seed, keep_going).run(failures);
+  using episode_run::Runner;
+  if (!failures.empty()) return Runner(model, configuration, configuration.scenario, seed, keep_going).run(failures);
+  std::optional<Outcome> outcome =
+      Runner(model, configuration, configuration.background, seed, keep_going).run({}, kBackgroundLength);
+  if (!outcome) return outcome;
+  // The run continues until the cluster has settled, so it is longer than the time that it stands for.
+  const double share = in_seconds(kBackgroundLength) / (outcome->settled_after + in_seconds(kEpisodeStart));
+  for (const Quantity quantity : {kController, kAcksAll, kWriting, kLeaderless, kLateWrites}) {
+    outcome->values[quantity] *= share;
+    for (Harm& client : outcome->clients) client.values[quantity] *= share;
+  }
+  return outcome;
 }
 
 }  // namespace kraftsim::forecast

@@ -19,36 +19,55 @@ using scenario::Verdict;
 constexpr double kNegligibleShare = 0.05;
 constexpr double kNegligiblePerYear = 0.01;
 
-/// Estimates the year of one configuration. Its arguments must outlive it.
+using Strata = std::vector<std::vector<std::uint64_t>>;  // the episodes with an outcome
+
+/// What an estimate covers.
+struct Scope {
+  std::size_t configuration = 0;
+  std::optional<Part> part{};           // none: the whole year
+  std::optional<std::size_t> client{};  // none: all producers
+};
+
+/// Estimates one scope. Its arguments must outlive it.
 class Estimator {
  public:
-  /// `strata` has the episodes with an outcome.
-  Estimator(const Plan& plan, const Outcomes& outcomes, const std::vector<std::vector<std::uint64_t>>& strata,
-            std::size_t configuration)
-      : plan_(plan), outcomes_(outcomes), strata_(strata), configuration_(configuration) {}
-
-  [[nodiscard]] Year year() const {
-    Year result;
-    for (const Stratum& stratum : plan_.strata)
-      result.bounded_hazard = std::max(result.bounded_hazard, stratum.hazards[configuration_]);
-    for (const auto& [episode, all] : outcomes_) {
+  Estimator(const Plan& plan, const Outcomes& outcomes, const Strata& strata, const Scope& scope)
+      : plan_(plan), outcomes_(outcomes), strata_(strata), configuration_(scope.configuration), scope_(scope) {
+    for (const auto& [episode, all] : outcomes) {
+      if (!covers(stratum_of(episode).part)) continue;
+      episodes_.push_back(episode);
+      highest_ = std::max(highest_, stratum_of(episode).hazards[configuration_]);
       if (outcome(episode).unrecovered.empty()) continue;
-      result.unrecovered += per_year(episode);
-      if (!result.unrecovered_example || per_year(episode) > per_year(*result.unrecovered_example))
-        result.unrecovered_example = episode;
+      unrecovered_ += per_year(episode);
+      if (!unrecovered_example_ || per_year(episode) > per_year(*unrecovered_example_)) unrecovered_example_ = episode;
     }
-    for (std::size_t i = 0; i < kQuantities.size(); ++i) {
-      YearlyEstimate& each = result.estimates[i] = estimate_of(static_cast<Quantity>(i), result.bounded_hazard);
-      if (result.unrecovered >= kNegligiblePerYear && !plan_.settings.repair_time) {
-        each.at_most.reset();
-        each.gap = "some episodes leave the cluster degraded, and there is no repair time";
-      }
+  }
+
+  /// Without its parts and clients.
+  [[nodiscard]] Year year() const {
+    Year result{.unrecovered = unrecovered_, .unrecovered_example = unrecovered_example_, .bounded_hazard = highest_};
+    for (std::size_t i = 0; i < kQuantities.size(); ++i) result.estimates[i] = estimate(static_cast<Quantity>(i));
+    return result;
+  }
+
+  [[nodiscard]] YearlyEstimate estimate(Quantity quantity) const {
+    YearlyEstimate result = estimate_of(quantity, highest_);
+    if (unrecovered_ >= kNegligiblePerYear && !plan_.settings.repair_time) {
+      result.at_most.reset();
+      result.gap = "some episodes leave the cluster degraded, and there is no repair time";
     }
     return result;
   }
 
  private:
+  [[nodiscard]] bool covers(Part part) const { return scope_.part.value_or(part) == part; }
+  [[nodiscard]] const Stratum& stratum_of(std::uint64_t episode) const {
+    return plan_.strata[plan_.episodes[episode].stratum];
+  }
   [[nodiscard]] const Outcome& outcome(std::uint64_t episode) const { return outcomes_.at(episode)[configuration_]; }
+  [[nodiscard]] const Harm& harm(std::uint64_t episode) const {
+    return scope_.client ? outcome(episode).clients.at(*scope_.client) : outcome(episode);
+  }
 
   /// How many episodes of a year this one stands for.
   [[nodiscard]] double per_year(std::uint64_t episode) const {
@@ -56,17 +75,18 @@ class Estimator {
     return plan_.strata[its.stratum].per_year * its.weight / static_cast<double>(strata_[its.stratum].size());
   }
 
-  /// Late writes count beyond those that are late anyway.
+  /// Late writes count beyond ConfigurationSummary::late_share.
   [[nodiscard]] double value(Quantity quantity, std::uint64_t episode) const {
     const Outcome& its = outcome(episode);
-    if (quantity != kLateWrites) return its.values[quantity];
+    if (quantity != kLateWrites) return harm(episode).values[quantity];
     const double usual = plan_.configurations[configuration_].late_share * (its.simulated + in_seconds(kEpisodeStart));
-    return std::max(0.0, its.values[quantity] - usual);
+    return std::max(0.0, harm(episode).values[quantity] - usual);
   }
 
   [[nodiscard]] StratifiedTotal total(const std::function<double(std::uint64_t)>& of_episode) const {
     StratifiedTotal sum;
     for (std::size_t i = 0; i < strata_.size(); ++i) {
+      if (!covers(plan_.strata[i].part)) continue;
       std::vector<double> samples;
       for (const std::uint64_t episode : strata_[i])
         samples.push_back(plan_.strata[i].per_year * plan_.episodes[episode].weight * of_episode(episode));
@@ -81,7 +101,8 @@ class Estimator {
     const bool is_time = quantity < kLongOutages;
     double most = 0;
     if (is_time && is_observed) return most;
-    for (const auto& [episode, all] : outcomes_) {
+    for (const std::uint64_t episode : episodes_) {
+      if (stratum_of(episode).part == Part::kBackground) continue;
       const Episode& its = plan_.episodes[episode];
       const bool is_near =
           quantity == kLongOutages && 2 * outcome(episode).values[kAcksAll] > in_seconds(plan_.settings.long_outage);
@@ -113,9 +134,11 @@ class Estimator {
     // An episode whose loss the model cannot rule out counts towards the upper bound.
     StratifiedTotal upper = total([&](std::uint64_t episode) {
       const Outcome& its = outcome(episode);
-      return value(quantity, episode) + its.growth[quantity] * year_ / 2 + (is_loss && its.gaps.contains(name) ? 1 : 0);
+      return value(quantity, episode) + harm(episode).growth[quantity] * year_ / 2 +
+             (is_loss && its.gaps.contains(name) ? 1 : 0);
     });
     upper.allow_for(unobserved(quantity, is_loss ? highest : std::min(highest, Hazard::kOutage), result.is_observed));
+    if (covers(Part::kBackground)) upper.allow_for(plan_.configurations[configuration_].unseen_background[quantity]);
     measure::Estimate interval = sum.non_negative();
     interval.high = std::max(interval.high, upper.non_negative().high);
     result.interval = in_unit(quantity, interval);
@@ -129,7 +152,7 @@ class Estimator {
       result.causes = causes_of(quantity, sum.mean());
       find_main_rate(quantity, sum.mean(), result);
     }
-    if (configuration_ > 0 && kQuantities[quantity].scale == Scale::kNanoseconds) {
+    if (configuration_ > 0 && !scope_.client && kQuantities[quantity].scale == Scale::kNanoseconds) {
       const auto difference = [&](std::uint64_t episode) {
         return value(quantity, episode) - outcomes_.at(episode).front().values[quantity];
       };
@@ -147,7 +170,7 @@ class Estimator {
   [[nodiscard]] std::pair<double, std::string> gap_of(Quantity quantity) const {
     std::pair<double, std::string> largest;
     double hidden = 0;
-    for (const auto& [episode, all] : outcomes_) {
+    for (const std::uint64_t episode : episodes_) {
       const Outcome& its = outcome(episode);
       const auto gap = its.gaps.find(std::string(kQuantities[quantity].name));
       if (gap == its.gaps.end()) continue;
@@ -162,11 +185,13 @@ class Estimator {
   [[nodiscard]] std::vector<Cause> causes_of(Quantity quantity, double mean) const {
     const auto share_of = [&](std::uint64_t episode) { return per_year(episode) * value(quantity, episode) / mean; };
     std::vector<Cause> causes;
-    for (const auto& [episode, all] : outcomes_) {
+    for (const std::uint64_t episode : episodes_) {
       if (share_of(episode) <= 0) continue;
       const std::string& name = plan_.episodes[episode].causes[configuration_];
-      auto cause = std::ranges::find(causes, name, &Cause::name);
-      if (cause == causes.end()) cause = causes.insert(cause, {.name = name, .example = episode});
+      const Part part = stratum_of(episode).part;
+      auto cause =
+          std::ranges::find_if(causes, [&](const Cause& each) { return each.name == name && each.part == part; });
+      if (cause == causes.end()) cause = causes.insert(cause, {.name = name, .example = episode, .part = part});
       cause->share += share_of(episode);
       if (share_of(episode) > share_of(cause->example)) cause->example = episode;
     }
@@ -179,6 +204,7 @@ class Estimator {
       const SourceSummary& its = plan_.sources[source];
       const auto derivative = [&](std::uint64_t number) {
         const Episode& episode = plan_.episodes[number];
+        if (episode.failures.empty()) return 0.0;
         const auto occurred = static_cast<double>(std::ranges::count(episode.failures, source, &Failure::source));
         return value(quantity, number) * (occurred - its.per_year / year_ * (episode.window + its.mean_window));
       };
@@ -197,21 +223,84 @@ class Estimator {
 
   const Plan& plan_;
   const Outcomes& outcomes_;
-  const std::vector<std::vector<std::uint64_t>>& strata_;
+  const Strata& strata_;
   std::size_t configuration_;
+  Scope scope_;
+  std::vector<std::uint64_t> episodes_;  // of the scope
+  Hazard highest_ = Hazard::kNone;
+  double unrecovered_ = 0;  // episodes per year
+  std::optional<std::uint64_t> unrecovered_example_;
   double year_ = in_seconds(scenario::kYear);
 };
 
-Verdict judge(const Limit& limit, const YearlyEstimate& estimate, const std::string& subject,
-              scenario::Evidence& evidence) {
-  if (estimate.interval.low > limit.most) {
-    ++evidence.failed;
-    return Verdict::kViolated;
+Year year_of(const Plan& plan, const Outcomes& outcomes, const Strata& strata, std::size_t configuration) {
+  const auto estimator = [&](std::optional<Part> part, std::optional<std::size_t> client) {
+    return Estimator(plan, outcomes, strata, {configuration, part, client});
+  };
+  Year year = estimator({}, {}).year();
+  std::optional<std::size_t> latest;  // the entry with the largest fraction of late writes
+  for (std::size_t client = 0; client < plan.configurations[configuration].clients.size(); ++client) {
+    YearlyEstimates& own = year.clients.emplace_back();
+    for (const Quantity quantity : kClientQuantities) own[quantity] = estimator({}, client).estimate(quantity);
+    if (latest && own[kLateWrites].interval.mean <= year.estimates[kLateWrites].interval.mean) continue;
+    latest = client;
+    year.estimates[kLateWrites] = own[kLateWrites];
   }
-  if (estimate.at_most && *estimate.at_most <= limit.most) return Verdict::kHeld;
-  evidence.doubts[{estimate.interval.high > limit.most ? ReasonCode::kLimitWithinInterval : ReasonCode::kNotModelled,
-                   subject}] = 0;
-  return Verdict::kInconclusive;
+  if (std::ranges::count(plan.strata, Part::kOtherFailures, &Stratum::part) == std::ssize(plan.strata)) return year;
+  for (const Stratum& stratum : plan.strata) {
+    if (year.parts.contains(stratum.part)) continue;
+    YearlyEstimates& own = year.parts[stratum.part] = estimator(stratum.part, {}).year().estimates;
+    if (latest) own[kLateWrites] = estimator(stratum.part, latest).estimate(kLateWrites);
+  }
+  return year;
+}
+
+Verdict verdict_of(const Limit& limit, const YearlyEstimate& estimate) {
+  if (estimate.interval.low > limit.most) return Verdict::kViolated;
+  return estimate.at_most && *estimate.at_most <= limit.most ? Verdict::kHeld : Verdict::kInconclusive;
+}
+
+/// Adds the results of a limit on one configuration, and returns the worst verdict.
+Verdict check_limit(const std::string& text, const Plan& plan, std::size_t configuration, Forecast& forecast,
+                    scenario::Doubts& doubts) {
+  const Limit limit = parse_limit(text);
+  const Year& year = forecast.years[configuration];
+  Verdict worst = Verdict::kHeld;
+  const auto check = [&](const YearlyEstimate& estimate, const std::string& clients) {
+    const Verdict verdict = verdict_of(limit, estimate);
+    forecast.limits.push_back({text, configuration, limit, verdict, clients, estimate});
+    worst = worse_of(worst, verdict);
+    if (verdict != Verdict::kInconclusive) return;
+    doubts[{estimate.interval.high > limit.most ? ReasonCode::kLimitWithinInterval : ReasonCode::kNotModelled, text}] =
+        0;
+  };
+  if (year.clients.empty() || std::ranges::count(kClientQuantities, limit.quantity) == 0) {
+    check(year.estimates[limit.quantity], "");
+    return worst;
+  }
+  for (std::size_t i = 0; i < year.clients.size(); ++i)
+    check(year.clients[i][limit.quantity], plan.configurations[configuration].clients[i]);
+  return worst;
+}
+
+/// As in an assessment, a configuration neither passes nor fails if one of its alternatives gets another verdict.
+void check_limits(const std::vector<std::string>& limits, const Plan& plan, Forecast& forecast,
+                  scenario::Evidence& evidence) {
+  std::vector<Verdict> verdicts;  // of the configurations that are not alternatives
+  for (std::size_t i = 0; i < forecast.years.size(); ++i) {
+    const ConfigurationSummary& its = plan.configurations[i];
+    Verdict verdict = Verdict::kHeld;
+    for (const std::string& text : limits)
+      verdict = worse_of(verdict, check_limit(text, plan, i, forecast, evidence.doubts));
+    if (its.alternative.empty() || verdicts.empty()) {
+      verdicts.push_back(verdict);
+    } else if (verdict != verdicts.back()) {
+      verdicts.back() = Verdict::kInconclusive;
+      evidence.doubts[{ReasonCode::kNotModelled, its.alternative + ", and the verdict differs with " + its.variant}] =
+          0;
+    }
+  }
+  evidence.failed += static_cast<std::uint64_t>(std::ranges::count(verdicts, Verdict::kViolated));
 }
 
 }  // namespace
@@ -219,21 +308,17 @@ Verdict judge(const Limit& limit, const YearlyEstimate& estimate, const std::str
 
 Forecast estimate(const Plan& plan, const Outcomes& outcomes, const std::vector<std::string>& limits,
                   const scenario::PassRule& rule) {
-  std::vector<std::vector<std::uint64_t>> strata(plan.strata.size());
+  yearly::Strata strata(plan.strata.size());
   for (const auto& [episode, all] : outcomes) strata[plan.episodes[episode].stratum].push_back(episode);
   const bool has_estimates = std::ranges::all_of(strata, [](const auto& episodes) { return episodes.size() >= 2; });
   Forecast forecast;
   scenario::Evidence evidence{.passed = outcomes.size()};
   for (std::size_t i = 0; has_estimates && i < plan.configurations.size(); ++i) {
-    const Year& year = forecast.years.emplace_back(yearly::Estimator(plan, outcomes, strata, i).year());
-    for (const std::string& defect : plan.configurations[i].defects)
-      evidence.doubts[{scenario::ReasonCode::kNotModelled, defect}] = 0;
-    if (outcomes.size() < plan.episodes.size()) continue;
-    for (const std::string& text : limits) {
-      const Limit limit = parse_limit(text);
-      forecast.limits.push_back({text, i, limit, yearly::judge(limit, year.estimates[limit.quantity], text, evidence)});
-    }
+    forecast.years.push_back(yearly::year_of(plan, outcomes, strata, i));
+    for (const std::string& doubt : plan.configurations[i].doubts)
+      evidence.doubts[{scenario::ReasonCode::kNotModelled, doubt}] = 0;
   }
+  if (outcomes.size() == plan.episodes.size()) yearly::check_limits(limits, plan, forecast, evidence);
   forecast.conclusion = conclude(evidence, rule);
   return forecast;
 }
@@ -244,7 +329,13 @@ Document example_scenario(const Plan& plan, const Outcomes& outcomes, std::uint6
   Document document = scenario::parse_document(plan.configurations[configuration].scenario);
   document.erase("failure_rates");
   document["description"] = "An episode of a forecast: " + plan.episodes[episode].causes[configuration] + ".";
-  const Duration last_start = plan.episodes[episode].failures.back().at + std::chrono::milliseconds(1);
+  const std::vector<Failure>& failures = plan.episodes[episode].failures;
+  if (failures.empty()) {
+    document["skip_settled"] = false;
+    if (const std::string& pauses = plan.configurations[configuration].pauses; !pauses.empty())
+      document["pauses"] = scenario::parse_document(pauses);
+  }
+  const Duration last_start = (failures.empty() ? Duration{} : failures.back().at) + std::chrono::milliseconds(1);
   document["duration"] =
       scenario::duration_value(kEpisodeStart + std::max(last_start, from_seconds(outcome.simulated)));
   for (const std::string& fault : outcome.faults) document["faults"].push_back(scenario::parse_document(fault));

@@ -13,6 +13,7 @@ struct Cause {
   std::string name;
   double share = 0;           // of the estimate
   std::uint64_t example = 0;  // the episode that adds most
+  Part part{};
 };
 
 /// Of one quantity in one configuration, in the unit of its Scale.
@@ -27,10 +28,14 @@ struct YearlyEstimate {
   std::optional<measure::Estimate> difference{};  // from the first configuration; only of times
 };
 
-/// The year of one configuration.
+using YearlyEstimates = std::array<YearlyEstimate, kQuantities.size()>;
+
+/// The year of one configuration. Its late writes are those of the clients entry that has the largest fraction.
 struct Year {
-  std::array<YearlyEstimate, kQuantities.size()> estimates{};
-  double unrecovered = 0;  // episodes per year
+  YearlyEstimates estimates{};
+  std::map<Part, YearlyEstimates> parts{};  // empty if there is only kOtherFailures
+  std::vector<YearlyEstimates> clients{};   // as ConfigurationSummary::clients; only of kClientQuantities
+  double unrecovered = 0;                   // episodes per year
   std::optional<std::uint64_t> unrecovered_example{};
   Hazard bounded_hazard{};  // the bound on losses assumes that lesser hazards lose nothing, unless one did
 };
@@ -41,6 +46,8 @@ struct LimitResult {
   std::size_t configuration = 0;
   Limit limit{};
   scenario::Verdict verdict{};
+  std::string clients{};  // the entry that it applies to, if there are several
+  YearlyEstimate estimate{};
 };
 
 /// `years` is by configuration, and is empty until every stratum has two outcomes.

@@ -43,13 +43,12 @@ ExposureFinder::ExposureFinder(const Model& model, const Configuration& configur
   });
   for (std::size_t source = 0; source < model.sources.size(); ++source) {
     std::vector<Reach>& reaches = reaches_.emplace_back();
-    for (const cluster::Target& unit : configuration.units[source])
-      reaches.push_back(reach_of(model.sources[source], unit, spec));
+    for (const Unit& unit : configuration.units[source]) reaches.push_back(reach_of(model.sources[source], unit, spec));
   }
 }
 
 /// The last domain stands for a node that only the run determines, such as the present one of a rolling restart.
-ExposureFinder::Reach ExposureFinder::reach_of(const Source& source, const cluster::Target& unit,
+ExposureFinder::Reach ExposureFinder::reach_of(const Source& source, const Unit& unit,
                                                const cluster::ClusterSpec& spec) const {
   const cluster::FaultAction& action = source.rate.action;
   const auto* const crash = get_if<cluster::CrashFault>(&action);
@@ -59,7 +58,7 @@ ExposureFinder::Reach ExposureFinder::reach_of(const Source& source, const clust
     (cluster::is_broker(node) ? reach.brokers : reach.voters)
         .set(source.is_roll() ? Domains().size() - 1 : domains_.at(node));
   };
-  for (const cluster::Target& target : scenario::first_targets(scenario::with_targets(action, {unit}))) {
+  for (const cluster::Target& target : scenario::first_targets(scenario::with_targets(action, unit))) {
     const auto nodes = fixed_nodes(target, spec);
     if (!nodes) reach.voters |= reach.brokers.set(Domains().size() - 1);
     for (const kraft::NodeId node : nodes.value_or(std::vector<kraft::NodeId>())) {

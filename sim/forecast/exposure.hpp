@@ -38,8 +38,7 @@ class ExposureFinder {
     void add(const Reach& other);
   };
 
-  [[nodiscard]] Reach reach_of(const Source& source, const cluster::Target& unit,
-                               const cluster::ClusterSpec& spec) const;
+  [[nodiscard]] Reach reach_of(const Source& source, const Unit& unit, const cluster::ClusterSpec& spec) const;
   [[nodiscard]] Hazard hazard_of(const Reach& reach) const;
 
   const std::vector<Pilot>* pilots_;

@@ -21,27 +21,69 @@ using cluster::Coordination;
 using cluster::Target;
 using Each = FailureRate::Each;
 
+constexpr double kLeastPerYear = 1e-15;  // the weights of overlaps at lower rates would underflow
+
 /// With `is_of_nodes`, a combined process counts only as a broker.
-std::vector<Target> units_of(Each each, bool is_of_nodes, const cluster::ClusterSpec& spec) {
-  std::vector<Target> units;
-  if (each == Each::kCluster) return {Target{}};
+std::vector<Unit> nodes_of(Each each, bool is_of_nodes, const cluster::ClusterSpec& spec) {
+  std::vector<Unit> units;
   if (each == (spec.coordination == Coordination::kKraft ? Each::kZookeeper : Each::kControllers)) return {};
+  for (const cluster::NodeSpec& node : each == Each::kBrokers ? spec.brokers : spec.coordinators) {
+    if (each == Each::kBrokers || !is_of_nodes || !partner_of(spec, node.id))
+      units.push_back({cluster::target_of(node.id, spec.coordination)});
+  }
+  return units;
+}
+
+/// With `assumes_racks`, a process without a rack has one of its own.
+std::vector<Unit> racks_of(const cluster::ClusterSpec& spec, bool assumes_racks) {
+  std::vector<Unit> units;
+  std::set<kraft::NodeId> placed;
   for (const auto* const nodes : {&spec.brokers, &spec.coordinators}) {
     for (const cluster::NodeSpec& node : *nodes) {
-      const bool is_broker = cluster::is_broker(node.id);
-      if (each == Each::kRacks) {
-        const Target rack{.kind = Target::Kind::kRack, .name = node.rack.value_or("")};
-        if (node.rack && std::ranges::count(units, rack) == 0) units.push_back(rack);
-      } else if (is_broker == (each == Each::kBrokers) && (is_broker || !is_of_nodes || !partner_of(spec, node.id))) {
-        units.push_back(cluster::target_of(node.id, spec.coordination));
-      }
+      if (!node.rack) continue;
+      const Unit rack{{.kind = Target::Kind::kRack, .name = *node.rack}};
+      if (std::ranges::count(units, rack) == 0) units.push_back(rack);
+      placed.insert({node.id, partner_of(spec, node.id).value_or(node.id)});
+    }
+  }
+  for (const auto* const nodes : {&spec.brokers, &spec.coordinators}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      if (!assumes_racks || !placed.insert(node.id).second) continue;
+      units.push_back({cluster::target_of(node.id, spec.coordination)});
+      placed.insert(partner_of(spec, node.id).value_or(node.id));
     }
   }
   return units;
 }
 
+/// The combinations of `count` racks, repeated so that every configuration has equally many units.
+std::vector<Unit> combinations(const std::vector<Unit>& racks, std::size_t count) {
+  constexpr std::size_t kUnits = 2520;  // a multiple of the usual numbers of combinations
+  std::vector<Unit> units(racks.empty() ? 0 : kUnits);
+  std::vector<int> is_chosen(racks.size());
+  std::fill_n(is_chosen.begin(), std::min(count, racks.size()), 1);
+  for (Unit& unit : units) {
+    for (std::size_t i = 0; i < racks.size(); ++i) {
+      if (is_chosen[i] != 0) unit.push_back(racks[i].front());
+    }
+    std::ranges::prev_permutation(is_chosen);
+  }
+  return units;
+}
+
 bool is_same_rate(const FailureRate& a, const FailureRate& b) {
-  return a.each == b.each && a.per_year == b.per_year && a.action == b.action;
+  return a.each == b.each && a.racks == b.racks && a.per_year == b.per_year && a.action == b.action;
+}
+
+/// The producers' entries, if there are several. The one that the forecast adds is the last, and does not count.
+void list_clients(const assess::Subject& subject, Configuration& configuration) {
+  const std::vector<cluster::DataClients>& all = subject.spec().workload.data_clients;
+  if (std::ranges::count(all, false, &cluster::DataClients::reads) < 2) return;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (!all[i].reads) configuration.clients.push_back(i);
+  }
+  if (subject.adds_clients()) configuration.clients.pop_back();
+  for (const std::size_t i : configuration.clients) configuration.summary.clients.push_back(all[i].name);
 }
 
 /// Builds one model. The input must outlive it.
@@ -56,6 +98,10 @@ class Reader {
       read_.overrides.push_back({"/failure_rates", default_rates()});
       model_.settings.repair_time = model_.settings.repair_time.value_or(kDefaultRepairTime);
       assume("The scenario has no failure_rates, so the defaults apply. Replace them with your own.");
+      assume(
+          "They put all nodes in one data centre, and a node without a rack in a rack of its own. Of the events of "
+          "their source, they omit PDU failures that spare some nodes, rack moves, rewiring, and failures of "
+          "routers and DNS.");
     }
     add_variant({});
     for (const std::string& text : model_.settings.variants) {
@@ -65,7 +111,8 @@ class Reader {
     }
     for (const FailureRate& rate : rates_) add_rate(rate);
     if (model_.sources.empty())
-      throw NoForecast("failure_rates: expected a rate above 0 for a part of this cluster, got none");
+      throw NoForecast(fmt::format(
+          "failure_rates: expected a rate of at least {}/year for a part of this cluster, got none", kLeastPerYear));
     if (input_.import) assume("The cluster is imported; 'kraftsim import' lists what that assumes.");
     return std::move(model_);
   }
@@ -80,14 +127,16 @@ class Reader {
     std::ranges::copy(variant.settings, std::back_inserter(options.overrides));
     const scenario::Scenario given = scenario::read_text(input_.text, input_.path, options);
     std::vector<FailureRate> rates = given.failure_rates;
-    if (const std::vector<cluster::PauseSpec>& recording = given.clusters.front().pauses; !recording.empty()) {
+    const cluster::ClusterSpec& first = given.clusters.front();
+    if (processes_ == 0) processes_ = first.brokers.size() + first.coordinators.size();
+    const DividedPauses pauses = divide_pauses(first.pauses, processes_);
+    if (!first.pauses.empty()) {
       if (uses_defaults_)
         std::erase_if(rates, [](const auto& rate) { return holds_alternative<cluster::PauseFault>(rate.action); });
-      if (const std::optional<FailureRate> pauses = rate_of_pauses(recording)) rates.push_back(*pauses);
       options.overrides.push_back({"/pauses", R"({"after": [], "for": []})"});
-      assume(fmt::format("Recorded GC pauses below {} are ignored, and the others occur independently.",
-                         kraft::line(kShortestPause)));
     }
+    if (pauses.rare) rates.push_back(*pauses.rare);
+    if (!pauses.frequent.empty()) assume("Frequent recorded pauses count, but do not make a failure worse.");
     if (!given.faults.empty() || !given.expect.empty())
       assume("The scenario's own faults and expectations are ignored.");
     if (model_.configurations.empty()) rates_ = rates;
@@ -102,27 +151,52 @@ class Reader {
       if (mode == Coordination::kMigration)
         throw NoForecast(R"(expected coordination "kraft" or "zookeeper", got "migration")");
       options.only = mode;
-      add_configuration(variant.name, options);
+      const assess::Subject subject(
+          {.text = input_.text, .path = input_.path, .read = options, .samples_libraries = false});
+      add_configuration(subject, {.variant = variant.name, .pauses = pauses.frequent});
+      add_alternatives(subject);
     }
   }
 
-  void add_configuration(const std::string& variant, scenario::ReadOptions options) {
-    const assess::Subject subject(
-        {.text = input_.text, .path = input_.path, .read = options, .samples_libraries = false});
+  /// Of the configuration that was added last.
+  void add_alternatives(const assess::Subject& subject) {
+    const std::size_t own = model_.configurations.size() - 1;
+    for (const scenario::Alternative& each : subject.deployment().alternatives) {
+      const std::optional<assess::Subject> other = subject.alternative(each);
+      if (!other) continue;
+      ConfigurationSummary& summary = model_.configurations[own].summary;
+      try {
+        add_configuration(*other, {.variant = (summary.variant.empty() ? "" : summary.variant + ", ") + each.other,
+                                   .pauses = summary.pauses,
+                                   .alternative = each.doubt});
+      } catch (const NoForecast& error) {
+        summary.doubts.push_back(fmt::format("{}; with {}: {}", each.doubt, each.other, error.what()));
+      }
+    }
+  }
+
+  void add_configuration(const assess::Subject& subject, ConfigurationSummary summary) {
     const cluster::ClusterSpec& spec = subject.spec();
     if (spec.brokers.empty()) throw NoForecast("expected a cluster with brokers, got none");
     if (!spec.rejected_setting.empty()) throw NoForecast(spec.rejected_setting);
-    const assess::Overrides setup =
+    assess::Overrides setup =
         subject.run_overrides({{"/faults", "[]"}, {"/timer_phase", "random"}}, std::chrono::hours(1));
+    scenario::ReadOptions options = subject.read_options();
     std::ranges::copy(setup, std::back_inserter(options.overrides));
-    Configuration& added = model_.configurations.emplace_back(Configuration{
-        .summary = {.coordination = line(subject.mode()),
-                    .variant = variant,
-                    .scenario = scenario::mode_document(input_.text, input_.path, options, subject.mode()).dump(),
-                    .defects = assess::defects_of(subject)},
-        .scenario = subject.read(setup),
-        .ephemeral = subject.ephemeral()});
-    added.scenario.duration = 10 * scenario::kYear;  // an episode ends by its state
+    summary.coordination = line(subject.mode());
+    summary.scenario = scenario::mode_document(input_.text, input_.path, options, subject.mode()).dump();
+    summary.doubts = doubts_of(subject);
+    scenario::Scenario of_failures = subject.read(setup);
+    setup.push_back({"/skip_settled", "false"});
+    if (!summary.pauses.empty()) setup.push_back({"/pauses", summary.pauses});
+    Configuration& added = model_.configurations.emplace_back(Configuration{.summary = std::move(summary),
+                                                                            .scenario = std::move(of_failures),
+                                                                            .background = subject.read(setup),
+                                                                            .ephemeral = subject.ephemeral()});
+    list_clients(subject, added);
+    for (const std::string& condition : subject.deployment().conditions)
+      assume("It is assumed that " + condition + ".");
+    added.scenario.duration = added.background.duration = 10 * scenario::kYear;  // an episode ends by its state
     if (subject.assumes_topic()) {
       assume(fmt::format("One topic with {} partitions and {} replicas is assumed.", spec.topics.front().partitions,
                          spec.topics.front().replication));
@@ -138,12 +212,33 @@ class Reader {
       assume("No time is skipped, because of " + *obstacle + ".");
   }
 
+  /// Those of `assess`, except that a rate for the loss of a rack makes its risk a part of the estimates.
+  [[nodiscard]] std::vector<std::string> doubts_of(const assess::Subject& subject) const {
+    std::vector<std::string> doubts = assess::weaknesses_of(subject);
+    const auto loses_racks = [](const FailureRate& rate) {
+      return (rate.each == Each::kRacks || rate.each == Each::kSite) && rate.per_year >= kLeastPerYear &&
+             effects(rate.action).ends_processes;
+    };
+    if (std::ranges::any_of(rates_, loses_racks)) std::erase(doubts, assess::rack_weakness(subject));
+    return doubts;
+  }
+
+  [[nodiscard]] std::vector<Unit> units_of(const FailureRate& rate, bool is_of_nodes,
+                                           const cluster::ClusterSpec& spec) const {
+    if (rate.each == Each::kCluster) return {Unit{Target{}}};
+    if (rate.each == Each::kRacks) return racks_of(spec, uses_defaults_);
+    if (rate.each != Each::kSite) return nodes_of(rate.each, is_of_nodes, spec);
+    if (rate.racks > 0) return combinations(racks_of(spec, /*assumes_racks=*/false), rate.racks);
+    return {Unit{{.kind = Target::Kind::kAllBrokers}, {.kind = Target::Kind::kAllCoordinators}}};
+  }
+
   void add_rate(const FailureRate& rate) {
     model_.rates.push_back(describe(rate));
-    if (rate.per_year == 0) return;
+    if (rate.per_year < kLeastPerYear) return;
     const bool is_of_nodes = rate.each == Each::kNodes;
     for (const Each each : is_of_nodes ? std::vector{Each::kBrokers, Each::kCoordinators} : std::vector{rate.each}) {
-      const std::string_view role = FailureRate::kEachNames.at(static_cast<std::size_t>(each));
+      const std::string role = rate.racks > 0 ? fmt::format("{} racks", rate.racks)
+                                              : std::string(FailureRate::kEachNames.at(static_cast<std::size_t>(each)));
       Source source{.rate = rate, .name = name_of(rate)};
       if (is_of_nodes || (rate.name.empty() && each != Each::kCluster)) {
         const bool is_combined = is_of_nodes && each == Each::kBrokers && model_.configurations.front().spec().combined;
@@ -151,17 +246,17 @@ class Reader {
       }
       source.rate.each = each;
       for (const Configuration& configuration : model_.configurations) {
-        const std::size_t units = units_of(each, is_of_nodes, configuration.spec()).size();
+        const std::size_t units = units_of(source.rate, is_of_nodes, configuration.spec()).size();
         source.units = std::max(source.units, units);
         if (units == 0 && !is_of_nodes)
           assume(fmt::format("'{}' does not apply to a cluster without {}.", source.name, role));
       }
-      if (source.units == 0 && each == Each::kRacks && !uses_defaults_) {
+      if (source.units == 0 && (each == Each::kRacks || each == Each::kSite)) {
         throw NoForecast(fmt::format("failure_rates: expected a cluster with racks for '{}', got none", source.name));
       }
       if (source.units == 0) continue;
       for (Configuration& configuration : model_.configurations)
-        configuration.units.push_back(units_of(each, is_of_nodes, configuration.spec()));
+        configuration.units.push_back(units_of(source.rate, is_of_nodes, configuration.spec()));
       model_.sources.push_back(std::move(source));
     }
   }
@@ -170,6 +265,7 @@ class Reader {
   scenario::ReadOptions read_;
   Model model_;
   std::vector<FailureRate> rates_;
+  std::size_t processes_ = 0;  // of the first configuration, so that all divide their pauses alike
   bool uses_defaults_ = false;
 };
 

@@ -10,6 +10,9 @@
 
 namespace kraftsim::forecast {
 
+/// The nodes that one occurrence affects.
+using Unit = std::vector<cluster::Target>;
+
 /// The failures of one rate on the units of one role. `rate.each` is never kNodes.
 struct Source {
   FailureRate rate;
@@ -17,17 +20,21 @@ struct Source {
   std::size_t units = 0;  // of the configuration that has most; at least 1
 
   [[nodiscard]] double per_second() const {
-    return rate.per_year * static_cast<double>(units) / in_seconds(scenario::kYear);
+    const std::size_t with_rate = rate.each == FailureRate::Each::kSite ? 1 : units;
+    return rate.per_year * static_cast<double>(with_rate) / in_seconds(scenario::kYear);
   }
+  [[nodiscard]] bool is_of_whole_site() const { return rate.each == FailureRate::Each::kSite && rate.racks == 0; }
   [[nodiscard]] bool is_roll() const { return holds_alternative<cluster::RollingRestartFault>(rate.action); }
 };
 
 /// A cluster in one metadata mode, prepared as for `assess`.
 struct Configuration {
   ConfigurationSummary summary;
-  scenario::Scenario scenario;  // without faults
+  scenario::Scenario scenario;    // without faults and pauses
+  scenario::Scenario background;  // the same with its frequent pauses, and without skipped time
   std::set<kraft::NodeId> ephemeral;
-  std::vector<std::vector<cluster::Target>> units{};  // by source
+  std::vector<std::size_t> clients{};      // of `summary.clients`, as positions in Workload::data_clients
+  std::vector<std::vector<Unit>> units{};  // by source
 
   [[nodiscard]] const cluster::ClusterSpec& spec() const { return scenario.clusters.front(); }
 };

@@ -41,15 +41,14 @@ std::optional<Pilots> run_pilots(const Model& model, int jobs, const KeepGoing& 
   const auto seed = static_cast<std::uint64_t>(model.settings.seed);
   Pilots pilots;
   for (const Configuration& configuration : model.configurations) {
-    const std::optional<Outcome> idle = simulate(model, configuration, {}, seed, keep_going);
+    const std::optional<Outcome> idle = simulate_idle(model, configuration, seed, keep_going);
     if (!idle) return std::nullopt;
-    if (!idle->unrecovered.empty() || idle->values[kController] + idle->values[kAcksAll] + idle->values[kWriting] > 0) {
+    if (!idle->unrecovered.empty()) {
       throw NoForecast("expected a cluster that is healthy without failures, got one (" +
-                       configuration.summary.label() + ") in which " +
-                       (idle->unrecovered.empty() ? "outages occur by themselves" : idle->unrecovered) +
+                       configuration.summary.label() + ") in which " + idle->unrecovered +
                        "; 'kraftsim assess' shows why");
     }
-    pilots.late_shares.push_back(idle->values[kLateWrites] / (idle->simulated + in_seconds(kEpisodeStart)));
+    pilots.idle.push_back(*idle);
     pilots.by_configuration.emplace_back(model.sources.size());
   }
   scenario::Workers workers(model.configurations.size() * model.sources.size(), keep_going);
@@ -70,7 +69,8 @@ std::optional<Pilots> run_pilots(const Model& model, int jobs, const KeepGoing& 
       return outcomes;
     };
     pilot.outcomes = run(0);
-    const bool has_leader = model.sources[source].rate.each != FailureRate::Each::kRacks &&
+    const FailureRate::Each each = model.sources[source].rate.each;
+    const bool has_leader = each != FailureRate::Each::kRacks && each != FailureRate::Each::kSite &&
                             pilot.value(kController, pilot.lengths[1], 1) > 0;
     if (has_leader && its.units[source].size() > 1) pilot.of_followers = run(1);
   });

@@ -22,7 +22,7 @@ struct Pilot {
 /// The pilot runs of a model.
 struct Pilots {
   std::vector<std::vector<Pilot>> by_configuration;  // and then by source
-  std::vector<double> late_shares;                   // without any failure, by configuration
+  std::vector<Outcome> idle;                         // by configuration
 
   /// The seconds in which another failure belongs to the same episode.
   [[nodiscard]] double window(std::size_t source, double length) const;

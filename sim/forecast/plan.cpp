@@ -8,6 +8,8 @@ namespace kraftsim::forecast {
 namespace saved_form {
 namespace {
 
+constexpr bool kOptional = true;  // release 0.6.0 did not save the member
+
 template <class Object, class Type>
 concept Is = std::same_as<std::remove_const_t<Object>, Type>;
 
@@ -30,6 +32,7 @@ void members(Is<Stratum> auto& stratum, auto each) {
   each("per_year", stratum.per_year);
   each("size_variance", stratum.size_variance);
   each("hazards", stratum.hazards);
+  each("part", stratum.part, kOptional);
 }
 
 void members(Is<SourceSummary> auto& source, auto each) {
@@ -43,7 +46,11 @@ void members(Is<ConfigurationSummary> auto& configuration, auto each) {
   each("variant", configuration.variant);
   each("scenario", configuration.scenario);
   each("late_share", configuration.late_share);
-  each("defects", configuration.defects);
+  each("defects", configuration.doubts);
+  each("pauses", configuration.pauses, kOptional);
+  each("alternative", configuration.alternative, kOptional);
+  each("clients", configuration.clients, kOptional);
+  each("unseen_background", configuration.unseen_background, kOptional);
 }
 
 void members(Is<Plan> auto& plan, auto each) {
@@ -60,9 +67,15 @@ void members(Is<Plan> auto& plan, auto each) {
   each("episodes", plan.episodes);
 }
 
+void members(Is<Harm> auto& harm, auto each) {
+  each("values", harm.values);
+  each("growth", harm.growth);
+}
+
 void members(Is<Outcome> auto& outcome, auto each) {
   each("values", outcome.values);
   each("growth", outcome.growth);
+  each("clients", outcome.clients, kOptional);
   each("unrecovered", outcome.unrecovered);
   each("gaps", outcome.gaps);
   each("settled_after", outcome.settled_after);
@@ -79,7 +92,8 @@ concept IsList = std::same_as<T, std::vector<typename T::value_type>>;
 template <class T> Document write(const T& value) {
   Document json;
   if constexpr (HasMembers<T>) {
-    members(value, [&](const char* name, const auto& member) { json[name] = write(member); });
+    members(value,
+            [&](const char* name, const auto& member, bool /*is_optional*/ = false) { json[name] = write(member); });
   } else if constexpr (IsList<T>) {
     json = Document::array();
     for (const auto& item : value) json.push_back(write(item));
@@ -95,7 +109,9 @@ template <class T> Document write(const T& value) {
 
 template <class T> void read(const Document& json, T& value) {
   if constexpr (HasMembers<T>) {
-    members(value, [&](const char* name, auto& member) { read(json.at(name), member); });
+    members(value, [&](const char* name, auto& member, bool is_optional = false) {
+      if (!is_optional || json.contains(name)) read(json.at(name), member);
+    });
   } else if constexpr (IsList<T>) {
     for (const Document& item : json) read(item, value.emplace_back());
   } else if constexpr (Is<T, Duration> || Is<T, std::optional<Duration>>) {
@@ -115,7 +131,8 @@ Plan parse_plan(const Document& json) {
   saved_form::read(json, plan);
   const std::size_t count = plan.configurations.size();
   const auto is_whole = [&](const Episode& episode) {
-    return episode.causes.size() == count && plan.strata.at(episode.stratum).hazards.size() == count &&
+    const Stratum& stratum = plan.strata.at(episode.stratum);
+    return episode.causes.size() == count && stratum.hazards.size() == count && stratum.part <= Part::kBackground &&
            std::ranges::all_of(episode.failures,
                                [&](const Failure& each) { return each.source < plan.sources.size(); });
   };

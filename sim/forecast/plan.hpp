@@ -19,7 +19,7 @@ struct Failure {
   Duration length{};
 };
 
-/// Its failures are in order of time, from 0.
+/// Its failures are in order of time, from 0. One without failures samples the background.
 struct Episode {
   std::vector<Failure> failures{};
   double window = 0;  // in seconds: it stands for a time of this length without further failures
@@ -31,11 +31,15 @@ struct Episode {
 /// How near failures come to a loss, going by the nodes that they affect. The values are ordered.
 enum class Hazard : std::uint8_t { kNone, kOutage, kAllReplicas, kLoss };
 
+/// The episodes that a report shows on a row of their own.
+enum class Part : std::uint8_t { kOtherFailures, kSiteFailures, kBackground };
+
 /// Similar episodes, of which at least two are simulated.
 struct Stratum {
   double per_year = 0;
   double size_variance = 0;       // relative, of that estimate
   std::vector<Hazard> hazards{};  // by configuration
+  Part part = Part::kOtherFailures;
 };
 
 /// The failures of one rate on the units of one role.
@@ -45,13 +49,17 @@ struct SourceSummary {
   double mean_window = 0;  // in seconds
 };
 
-/// The scenario or a variant of it, in one metadata mode.
+/// The scenario or a variant of it, in one metadata mode. Its alternatives follow it in a list.
 struct ConfigurationSummary {
   std::string coordination{};
-  std::string variant{};               // empty for the scenario itself
-  std::string scenario{};              // its text, without faults
-  double late_share = 0;               // of the writes, without any failure
-  std::vector<std::string> defects{};  // that no run shows, and that prevent a pass
+  std::string variant{};   // empty for the scenario itself
+  std::string scenario{};  // its text, without faults and pauses
+  std::string pauses{};    // the value of "pauses" in the episodes without a failure; may be empty
+  double late_share = 0;   // of the writes without any failure; only release 0.6.0 saved it in place of such episodes
+  std::vector<std::string> doubts{};   // that no run shows, and that prevent a pass
+  std::string alternative{};           // what the input leaves open, if this is another cluster that it may describe
+  std::vector<std::string> clients{};  // the entries that are evaluated separately; empty with only one
+  Values unseen_background{};          // the most that one event which its episodes have missed adds to a year
 
   [[nodiscard]] std::string label() const { return variant.empty() ? coordination : coordination + ", " + variant; }
 };
@@ -72,10 +80,16 @@ struct Plan {
   }
 };
 
-/// What one episode did to one configuration.
-struct Outcome {
+/// Of a configuration, or of one of its clients entries.
+struct Harm {
   Values values{};
-  Values growth{};                            // per second, until the cluster is repaired
+  Values growth{};  // per second, until the cluster is repaired
+};
+
+/// What one episode did to one configuration.
+struct Outcome : Harm {
+  std::vector<Harm> clients{};                // as ConfigurationSummary::clients; only of kClientQuantities
+  Duration slowest_write{};                   // it is not saved
   std::string unrecovered{};                  // what was still degraded at the end; empty if it settled
   std::map<std::string, std::string> gaps{};  // by the name of a quantity: what the model lacks, which may add to it
   double settled_after = 0;                   // in seconds from the first failure, as are the next two

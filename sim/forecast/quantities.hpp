@@ -47,6 +47,8 @@ inline constexpr std::array kQuantities{
     QuantityRow{"partitions_with_loss", "partitions with a loss", Scale::kCount, measure::Subject::kRecords},
 };
 static_assert(kQuantities.size() == kPartitionsWithLoss + 1);
+/// These are estimated for each clients entry.
+inline constexpr std::array kClientQuantities{kWriting, kLateWrites};
 
 /// Of an episode. Times are in seconds, kLateWrites is the seconds' worth of writes that are late, and kLoss is 0 or 1.
 using Values = std::array<double, kQuantities.size()>;

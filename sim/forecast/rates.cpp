@@ -3,37 +3,15 @@
 
 #include <algorithm>
 
+#include "sim/measure/waves.hpp"
+#include "sim/support/duration_text.hpp"
+
 namespace kraftsim::forecast {
+namespace {
 
-std::string default_rates() {
-  return R"([
-{"name": "crash", "each": "nodes", "rate": "2/year", "source": "Dean 2009; length assumed",
- "crash": {"restart_after": {"uniform": ["30s", "10m"]}}},
-{"name": "machine failure", "each": "nodes", "rate": "0.56/year", "source": "Dean 2008; length assumed",
- "crash": {"machine": true, "restart_after": {"uniform": ["5m", "1h"]}}},
-{"name": "disk loss", "each": "nodes", "rate": "0.03/year", "source": "Dean 2009; length assumed",
- "crash": {"wipe": true, "restart_after": {"uniform": ["1h", "8h"]}}},
-{"name": "rack failure", "each": "racks", "rate": "0.44/year", "source": "Dean 2008; power loss assumed",
- "crash": {"machine": true, "restart_after": {"uniform": ["1h", "6h"]}}},
-{"name": "packet loss", "each": "nodes", "rate": "0.11/year", "source": "Dean 2008; length assumed",
- "bad_link": {"both": true, "loss": 0.5, "for": {"uniform": ["1m", "5m"]}}},
-{"name": "isolation", "each": "nodes", "rate": "0.09/year", "source": "Dean 2008; extent assumed",
- "partition": {"for": "30m"}},
-{"name": "GC pause", "each": "nodes", "rate": "1/month", "source": "assumed",
- "pause": {"for": {"p50": "1s", "p99": "15s"}}},
-{"name": "rolling restart", "rate": "1/month", "source": "assumed", "rolling_restart": {"node": "*"}}])";
-}
-
-std::optional<FailureRate> rate_of_pauses(const std::vector<cluster::PauseSpec>& recording) {
+/// `lengths` are ascending, and occurred in the time `recorded`.
+FailureRate rate_of_pauses(const std::vector<Duration>& lengths, Duration recorded) {
   constexpr std::size_t kMillion = 1'000'000;
-  Duration recorded{};
-  std::vector<Duration> lengths;
-  for (const cluster::PauseSpec& pause : recording) {
-    recorded += pause.after + pause.length;
-    if (pause.length >= kShortestPause) lengths.push_back(pause.length);
-  }
-  if (lengths.empty()) return std::nullopt;
-  std::ranges::sort(lengths);
   std::vector<engine::Quantiles::Point> steps;
   const std::size_t count = std::min(lengths.size(), kMillion / 4);
   for (std::size_t i = 0; i < count; ++i) {
@@ -47,6 +25,61 @@ std::optional<FailureRate> rate_of_pauses(const std::vector<cluster::PauseSpec>&
       .each = FailureRate::Each::kNodes,
       .per_year = static_cast<double>(lengths.size()) * in_seconds(scenario::kYear) / in_seconds(recorded),
       .action = cluster::PauseFault{.length = engine::Quantiles::from_points(std::move(steps))}};
+}
+
+}  // namespace
+
+std::string default_rates() {
+  return R"([
+{"name": "crash", "each": "nodes", "rate": "2/year", "source": "Dean 2009; length assumed",
+ "crash": {"restart_after": {"uniform": ["30s", "10m"]}}},
+{"name": "machine failure", "each": "nodes", "rate": "0.56/year", "source": "Dean 2008; length assumed",
+ "crash": {"machine": true, "restart_after": {"uniform": ["5m", "1h"]}}},
+{"name": "disk loss", "each": "nodes", "rate": "0.03/year", "source": "Dean 2009; length assumed",
+ "crash": {"wipe": true, "restart_after": {"uniform": ["1h", "8h"]}}},
+{"name": "rack failure", "each": "racks", "rate": "0.44/year", "source": "Dean 2008; power loss assumed",
+ "crash": {"machine": true, "restart_after": {"uniform": ["1h", "6h"]}}},
+{"name": "overheating", "each": "site", "rate": "0.5/year", "source": "Dean 2008; clean stop assumed",
+ "stop": {"restart_after": {"uniform": ["24h", "48h"]}}},
+{"name": "PDU failure", "each": "site", "rate": "0.07/year", "source": "Dean 2008; extent assumed",
+ "crash": {"machine": true, "restart_after": "6h"}},
+{"name": "packet loss", "each": "nodes", "rate": "0.11/year", "source": "Dean 2008; length assumed",
+ "bad_link": {"both": true, "loss": 0.5, "for": {"uniform": ["1m", "5m"]}}},
+{"name": "isolation", "each": "nodes", "rate": "0.09/year", "source": "Dean 2008; extent assumed",
+ "partition": {"for": "30m"}},
+{"name": "GC pause", "each": "nodes", "rate": "1/month", "source": "assumed",
+ "pause": {"for": {"p50": "1s", "p99": "15s"}}},
+{"name": "rolling restart", "rate": "1/month", "source": "assumed", "rolling_restart": {"node": "*"}}])";
+}
+
+DividedPauses divide_pauses(const std::vector<cluster::PauseSpec>& recording, std::size_t processes) {
+  constexpr Duration kShortestInterval = std::chrono::minutes(10);  // between the rare pauses of all processes
+  Duration recorded{};
+  std::vector<Duration> rare;
+  for (const cluster::PauseSpec& pause : recording) {
+    recorded += pause.after + pause.length;
+    if (pause.length >= measure::kNoticed) rare.push_back(pause.length);
+  }
+  std::ranges::sort(rare);
+  const std::int64_t most = recorded / kShortestInterval / static_cast<std::int64_t>(processes);
+  if (std::ssize(rare) > most) rare.erase(rare.begin(), std::ranges::upper_bound(rare, *(rare.rbegin() + most)));
+
+  std::vector<cluster::PauseSpec> frequent;
+  Duration omitted{};
+  for (const cluster::PauseSpec& pause : recording) {
+    if (!rare.empty() && pause.length >= rare.front()) {
+      omitted += pause.after + pause.length;
+    } else {
+      frequent.push_back({.after = pause.after + std::exchange(omitted, {}), .length = pause.length});
+    }
+  }
+  Document text;
+  for (const cluster::PauseSpec& pause : frequent) {
+    text["after"].push_back(scenario::duration_value(pause.after + std::exchange(omitted, {})));
+    text["for"].push_back(scenario::duration_value(pause.length));
+  }
+  return {.rare = rare.empty() ? std::nullopt : std::optional(rate_of_pauses(rare, recorded)),
+          .frequent = frequent.empty() ? "" : text.dump()};
 }
 
 std::string name_of(const FailureRate& rate) {
@@ -63,6 +96,7 @@ Document describe(const FailureRate& rate) {
   const engine::Quantiles length = cluster::span_of(rate.action).length;
   return {{"name", name_of(rate)},
           {"each", FailureRate::kEachNames.at(static_cast<std::size_t>(rate.each))},
+          {"racks", rate.racks > 0 ? Document(rate.racks) : Document()},
           {"per_year", rate.per_year},
           {"fault", card(rate.action).name},
           {"shortest_ns", length.quantile(0).count()},

@@ -14,10 +14,13 @@ using scenario::FailureRate;
 [[nodiscard]] std::string default_rates();
 inline constexpr Duration kDefaultRepairTime = std::chrono::hours(1);  // it applies only with them
 
-/// A recorded pause that is shorter stalls no client.
-inline constexpr Duration kShortestPause = std::chrono::milliseconds(200);
-/// The other pauses of a recording as a rate; none if it has no others.
-[[nodiscard]] std::optional<FailureRate> rate_of_pauses(const std::vector<cluster::PauseSpec>& recording);
+/// A recording of pauses, divided by how a forecast simulates them.
+struct DividedPauses {
+  std::optional<FailureRate> rare{};  // long, and too rare for the runs without a failure
+  std::string frequent{};             // the others, as the value of "pauses"; empty if there are none
+};
+/// `processes` replay the recording.
+[[nodiscard]] DividedPauses divide_pauses(const std::vector<cluster::PauseSpec>& recording, std::size_t processes);
 
 [[nodiscard]] std::string name_of(const FailureRate& rate);
 /// An item of the report's "rates".

@@ -9,6 +9,7 @@
 #include <cmath>
 
 #include "core/base/rng.hpp"
+#include "sim/forecast/background.hpp"
 #include "sim/forecast/exposure.hpp"
 #include "sim/forecast/schedules.hpp"
 
@@ -22,8 +23,9 @@ constexpr std::uint64_t kMostFailures = 5'000'000;  // in all schedules together
 constexpr std::size_t kFewestEpisodes = 4;          // of a stratum
 
 /// What the runs are spent on, and in which proportion. The losses are by the number of erased domains.
-enum Aim : std::uint8_t { kWrites, kStalls, kQuorum, kLong, kFirstLoss };
-constexpr std::array kAimShares{0.35, 0.1, 0.25, 0.1, 0.03, 0.08, 0.06, 0.03};
+/// Failures of the site have an aim of their own, because their length would leave few runs to any other.
+enum Aim : std::uint8_t { kWrites, kStalls, kQuorum, kLong, kSite, kFirstLoss };
+constexpr std::array kAimShares{0.35, 0.1, 0.25, 0.1, 0.1, 0.03, 0.08, 0.06, 0.03};
 using Predictions = std::array<double, kAimShares.size()>;
 
 /// A drawn schedule.
@@ -36,9 +38,10 @@ struct Candidate {
 /// Schedules with the same key form a stratum. An empty `shape` stands for all that are too unimportant for their own.
 struct Key {
   std::vector<Hazard> hazards;
-  std::optional<std::size_t> source;  // of a single failure
+  std::optional<std::size_t> source;  // of a single failure, or of the failure of the site
   bool is_of_leader = false;
   std::vector<int> shape;
+  Part part = Part::kOtherFailures;
   friend auto operator<=>(const Key&, const Key&) = default;
 };
 
@@ -80,16 +83,31 @@ class Sampler {
       std::ranges::copy(
           candidates,
           std::back_inserter(
-              joined[episodes_for(candidates) >= 2 ? key : Key{key.hazards, key.source, key.is_of_leader, {}}]));
+              joined[episodes_for(candidates) >= 2 ? key
+                                                   : Key{key.hazards, key.source, key.is_of_leader, {}, key.part}]));
     }
     for (const auto& [key, candidates] : joined)
       add_stratum(key, candidates, std::max(kFewestEpisodes, episodes_for(candidates)));
+    add_background();
     for (auto& [turn, episode] : chosen_) plan_.episodes.push_back(std::move(episode));
   }
 
  private:
+  /// The source of the episode's first failure of the whole site.
+  [[nodiscard]] std::optional<std::size_t> site_source(const Episode& episode) const {
+    for (const Failure& failure : episode.failures) {
+      if (model_.sources[failure.source].is_of_whole_site()) return failure.source;
+    }
+    return std::nullopt;
+  }
+
   [[nodiscard]] Predictions predict(std::size_t configuration, const Episode& episode, const Exposure& exposure) const {
     constexpr double kUnforeseen = 0.1;  // seconds for each failure
+    if (site_source(episode)) {
+      Predictions of_site{};
+      of_site[kSite] = 1;
+      return of_site;
+    }
     Predictions predicted{exposure.without_writes, exposure.without_writes, exposure.without_quorum};
     const double long_outage = in_seconds(model_.settings.long_outage);
     predicted[kLong] = exposure.without_writes > long_outage ? 1 : 0;
@@ -157,6 +175,7 @@ class Sampler {
             candidate.importance += kAimShares[aim] * episode.weight * predicted[aim] / totals_[i][aim];
         }
       }
+      if (const auto source = site_source(episode)) key = {key.hazards, source, false, {}, Part::kSiteFailures};
       if (candidate.importance > 0) strata[key].push_back(candidate);
     }
     return strata;
@@ -195,10 +214,46 @@ class Sampler {
       episode.weight = rounded(candidate.weight / weight / probability(candidate));
       episode.window = rounded(episode.window);
       for (const ExposureFinder& finder : finders_) episode.causes.push_back(cause_of(episode, finder.find(episode)));
-      chosen_.emplace(i < 2 ? 0 : static_cast<double>(i) / static_cast<double>(episodes), std::move(episode));
+      choose(std::move(episode), i, episodes);
     }
-    plan_.strata.push_back(
-        {.per_year = rounded(weight), .size_variance = rounded(size_variance), .hazards = key.hazards});
+    plan_.strata.push_back({.per_year = rounded(weight),
+                            .size_variance = rounded(size_variance),
+                            .hazards = key.hazards,
+                            .part = key.part});
+  }
+
+  void choose(Episode episode, std::size_t position, std::size_t of_stratum) {
+    chosen_.emplace(position < 2 ? 0 : static_cast<double>(position) / static_cast<double>(of_stratum),
+                    std::move(episode));
+  }
+
+  /// Adds the stratum without failures, unless no configuration can suffer in it.
+  void add_background() {
+    constexpr std::int64_t kFewest = 18;
+    const std::int64_t episodes = std::max(kFewest, model_.settings.episodes / 10);
+    const std::size_t count = model_.configurations.size();
+    bool is_possible = false;
+    bool has_pauses = false;
+    for (std::size_t i = 0; i < count; ++i) {
+      Values& unseen = plan_.configurations[i].unseen_background;
+      unseen =
+          unseen_background(model_.configurations[i], model_.settings, pilots_.idle[i], episodes * kBackgroundLength);
+      std::ranges::transform(unseen, unseen.begin(), rounded);
+      is_possible = is_possible || unseen != Values{} || pilots_.idle[i].values != Values{};
+      has_pauses = has_pauses || !plan_.configurations[i].pauses.empty();
+    }
+    if (!is_possible) return;
+    for (std::int64_t i = 0; i < episodes; ++i) {
+      choose({.window = in_seconds(kBackgroundLength),
+              .stratum = plan_.strata.size(),
+              .causes = std::vector<std::string>(count, "no failure")},
+             static_cast<std::size_t>(i), static_cast<std::size_t>(episodes));
+    }
+    // The episodes with failures include the background of their own time, unless it has pauses.
+    const double share = has_pauses ? 1 : std::exp(-schedules_.load());
+    plan_.strata.push_back({.per_year = rounded(share * in_seconds(scenario::kYear) / in_seconds(kBackgroundLength)),
+                            .hazards = std::vector(count, Hazard::kNone),
+                            .part = Part::kBackground});
   }
 
   const Model& model_;
@@ -223,9 +278,7 @@ std::optional<Plan> make_plan(const Model& model, int jobs, const KeepGoing& kee
             .settings = model.settings,
             .rates = model.rates,
             .assumptions = model.assumptions};
-  for (std::size_t i = 0; i < model.configurations.size(); ++i) {
-    plan.configurations.emplace_back(model.configurations[i].summary).late_share = pilots->late_shares[i];
-  }
+  for (const Configuration& configuration : model.configurations) plan.configurations.push_back(configuration.summary);
   episode_sampling::Sampler(model, *pilots, plan).sample();
   return plan;
 }

@@ -15,6 +15,8 @@ class Schedules {
   /// The same number gives the same episode.
   [[nodiscard]] Episode draw(std::uint64_t number) const;
   [[nodiscard]] const std::vector<SourceSummary>& sources() const { return sources_; }
+  /// The mean number of failures in progress.
+  [[nodiscard]] double load() const { return load_; }
 
  private:
   const Model& model_;
@@ -23,7 +25,7 @@ class Schedules {
   std::vector<double> rates_;               // likewise, per second
   std::vector<SourceSummary> sources_;
   double total_rate_ = 0;
-  double load_ = 0;  // the mean number of failures in progress
+  double load_ = 0;
 };
 
 }  // namespace kraftsim::forecast

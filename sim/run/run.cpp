@@ -8,6 +8,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "core/base/check.hpp"
 #include "sim/check/card.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
@@ -543,6 +546,12 @@ RunResult Run::result() const {
   const Verdict verdict = result.verdict;
   judge_expectations(*scenario_, recovery, watched, result);
   if (result.verdict != verdict) result.violated_at = world.now();  // by an expectation, which sees the whole run
+  // The invariants concern the protocol, but a limit or a demand for liveness concerns the real cluster.
+  const bool has_limits = !scenario_->expect.empty() || scenario_->liveness;
+  if (has_limits && !scenario_->doubts.empty() && (result.verdict == Verdict::kHeld || result.only_lacks_samples())) {
+    result.set_inconclusive({ReasonCode::kNotModelled, scenario_->doubts.front()},
+                            fmt::format("not simulated: {}", fmt::join(scenario_->doubts, "; ")));
+  }
   if (result.invariant == "Expectation" && !recovery && spec_->coordination == Coordination::kZookeeper) {
     result.epoch_lockout = epoch_lockout(static_cast<const zookeeper::ZookeeperCluster&>(*plane_));
     if (result.epoch_lockout) result.detail += "; " + *result.epoch_lockout;

@@ -1,5 +1,5 @@
-// FailureRate: an entry of "failure_rates", which says how often a fault occurs on each node, each rack or the cluster.
-// Occurrences are independent of each other, as in a Poisson process.
+// FailureRate: an entry of "failure_rates", which says how often a fault occurs on each node or rack, in the
+// site or in the cluster. Occurrences are independent of each other, as in a Poisson process.
 #pragma once
 
 #include <array>
@@ -16,15 +16,16 @@ inline constexpr kraft::Duration kYear = std::chrono::days(365);
 
 /// The fault ends by itself. It lacks its first target, unless the rate is for the whole cluster.
 struct FailureRate {
-  enum class Each : std::uint8_t { kBrokers, kCoordinators, kControllers, kZookeeper, kNodes, kRacks, kCluster };
-  static constexpr std::array<std::string_view, 7> kEachNames{"brokers", "coordinators", "controllers", "zookeeper",
-                                                              "nodes",   "racks",        "cluster"};
+  enum class Each : std::uint8_t { kBrokers, kCoordinators, kControllers, kZookeeper, kNodes, kRacks, kSite, kCluster };
+  static constexpr std::array<std::string_view, 8> kEachNames{"brokers", "coordinators", "controllers", "zookeeper",
+                                                              "nodes",   "racks",        "site",        "cluster"};
 
   std::string name;
   std::string source;
   Each each{};
   double per_year = 0;  // on one unit
   cluster::FaultAction action;
+  std::size_t racks = 0;  // of a site: so many fail together; 0: all of its nodes do
 };
 
 /// "4/year" as occurrences per year; none unless it is a number of at least 0 with a known unit.

@@ -164,7 +164,11 @@ class FaultBuilder {
                      .source = view.text("source"),
                      .each = static_cast<FailureRate::Each>(each),
                      .per_year = per_year.value_or(0),
-                     .action = *kind};
+                     .action = *kind,
+                     .racks = view.has("racks") ? static_cast<std::size_t>(view.count("racks")) : 0};
+    if (rate.racks > 0 && rate.each != FailureRate::Each::kSite) {
+      view.wrong(problems_, "racks", fmt::format(R"(expected "each": "site" with it, got '{}')", view.text("each")));
+    }
     const ObjectView object = view.object(card(*kind).name);
     Reads reads(object, surroundings_, problems_);
     cluster::go_over(rate.action, reads);

@@ -93,7 +93,10 @@ std::vector<ObjectType> failure_rate_objects() {
       {.name = "each", .kind = Kind::kChoice,
        .choices = {FailureRate::kEachNames.begin(), FailureRate::kEachNames.end()}, .fallback = "cluster",
        .what = "Each of these has the rate, and is the target of its own occurrences. `coordinators` are the "
-               "controllers or the ZooKeeper servers. With `cluster`, the fault names its target."},
+               "controllers or the ZooKeeper servers. With `site`, all nodes fail together. With `cluster`, the fault "
+               "names its target."},
+      {.name = "racks", .kind = Kind::kInteger, .min = 1, .max = 1000,
+       .what = "With `site`, only this many racks fail together. They are chosen at random for each occurrence."},
       {.name = "rate", .kind = Kind::kText, .required = true,
        .what = "The mean number of occurrences per year, month, week, day or hour, such as `4/year`."},
       {.name = "source", .kind = Kind::kText, .what = "Where the rate comes from, for the report."},

@@ -17,6 +17,7 @@
 #include "sim/scenario/checkpoint.hpp"
 #include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/action_reader.hpp"
+#include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/scenario/rejected_settings.hpp"
 #include "sim/scenario/warnings/config_warnings.hpp"
 #include "sim/scenario/engine_checks.hpp"
@@ -104,6 +105,10 @@ Scenario assemble(const Value& root, const Value* surroundings, const std::strin
   if (options.side_files) check_action_topics(view, scenario, problems);
   for (cluster::ClusterSpec& spec : scenario.clusters) cluster::sample_every_class(spec);
   if (!problems.any()) find_rejected_settings(scenario);
+  if (!problems.any() && view.has("deployment")) {
+    scenario.doubts = doubts_of(read_deployment_facts(view, options.overrides), scenario.clusters.front(),
+                                Alternatives::kNotSimulated);
+  }
   if (scenario.name.empty()) scenario.name = path == kStandardInput ? "stdin" : file.stem().string();
   scenario.path = path;
   return scenario;

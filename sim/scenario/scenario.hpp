@@ -93,6 +93,7 @@ struct Scenario {
   std::vector<Diagnostic> warnings;    // of settings that contradict each other (warnings.hpp)
   std::vector<FailureRate> failure_rates;  // for a forecast
   bool skip_settled = false;
+  std::vector<std::string> doubts;  // about the real cluster that it was imported from (deployment_facts.hpp)
 
   [[nodiscard]] const cluster::ClusterSpec& spec(Coordination coordination) const;
 };

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/records/record.hpp"
 #include "sim/ops/migration/plan_context.hpp"
@@ -103,7 +104,12 @@ class Planner : PlanContext {
 }  // namespace
 
 PlannedMigration plan_migration(const ClusterToMigrate& cluster, const PlanOptions& options) {
-  return Planner(cluster, options).plan();
+  PlannedMigration plan = Planner(cluster, options).plan();
+  if (!cluster.doubts.empty()) {
+    plan.checks.push_back({.what = "The cluster has no problem that a simulation cannot show.",
+                           .how = fmt::format("Check these: {}.", fmt::join(cluster.doubts, "; "))});
+  }
+  return plan;
 }
 
 }  // namespace kraftsim::tools

@@ -34,6 +34,7 @@ struct ClusterToMigrate {
   Deployment::Manager manager = Deployment::Manager::kNone;
   std::set<std::string> topic_descriptions{};  // the files with output of kafka-topics --describe
   std::int64_t described_out_of_sync = 0;      // their partitions that have no leader or an incomplete ISR
+  std::vector<std::string> doubts{};           // as Scenario::doubts
 };
 /// What files tell beside the shape, of the paths that `import` takes. Throws FileError, also if it runs with KRaft.
 [[nodiscard]] ClusterToMigrate read_cluster_to_migrate(const std::vector<std::filesystem::path>& paths);

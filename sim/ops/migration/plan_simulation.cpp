@@ -76,9 +76,10 @@ MigrationInput read_migration_input(std::vector<std::string> paths) {
     given.text = imported.scenario;
     given.path = "imported.json";
   }
-  cluster.spec =
-      scenario::read_text(given.text, given.path, {.overrides = {}, .only = scenario::Coordination::kZookeeper})
-          .clusters.front();
+  const scenario::Scenario read =
+      scenario::read_text(given.text, given.path, {.overrides = {}, .only = scenario::Coordination::kZookeeper});
+  cluster.spec = read.clusters.front();
+  cluster.doubts = read.doubts;
   return given;
 }
 
@@ -108,7 +109,8 @@ std::uint64_t simulate_plan(PlannedMigration& plan, const MigrationInput& input,
                      {"/cluster/controllers/kraft_version", options.static_quorum ? "0" : "1"},
                      {"/faults", "[]"},
                      {"/workload", R"([{"clients": {"producers": 1}}])"},
-                     {"/expect", "[]"}},
+                     {"/expect", "[]"},
+                     {"/deployment", "{}"}},  // the plan lists its doubts
        .only = scenario::Coordination::kMigration});
   scenario::SweepResult result = scenario::sweep(scenario, simulation.seeds.ranges(), simulation.jobs,
                                                  {.keep_going = simulation.keep_going}, simulation.on_run);

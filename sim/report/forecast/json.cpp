@@ -21,8 +21,23 @@ Document example_file(const Report& report, std::size_t configuration, std::opti
   return found == report.examples.end() ? Document() : Document(found->second.file);
 }
 
-void add_year(const Report& report, std::size_t configuration, Document& all) {
+Document estimate_keys(std::size_t quantity, const forecast::YearlyEstimate& estimate,
+                       Document keys = Document::object()) {
   constexpr std::array kUnits{"ns", "ppm", "count", "probability"};  // by Scale
+  const forecast::QuantityRow& row = forecast::kQuantities[quantity];
+  keys.update(Document{{"metric", row.name},
+                       {"unit", kUnits.at(static_cast<std::size_t>(row.scale))},
+                       {"value", estimate.is_observed ? Document(estimate.interval.mean) : Document()},
+                       {"low", estimate.interval.low},
+                       {"high", estimate.interval.high},
+                       {"may_be_higher", text_or_null(estimate.gap)},
+                       {"main_rate", text_or_null(estimate.main_rate)},
+                       {"elasticity", estimate.elasticity}});
+  return keys;
+}
+
+void add_year(const Report& report, std::size_t configuration, Document& all) {
+  constexpr std::array kParts{"other_failures", "site_failures", "background"};  // by Part
   const forecast::Year& year = report.result.years[configuration];
   const auto add = [&](const char* list, const Document& keys) {
     all[list].push_back(row_of(report, configuration, keys));
@@ -30,14 +45,9 @@ void add_year(const Report& report, std::size_t configuration, Document& all) {
   for (std::size_t quantity = 0; quantity < year.estimates.size(); ++quantity) {
     const forecast::YearlyEstimate& estimate = year.estimates[quantity];
     const forecast::QuantityRow& row = forecast::kQuantities[quantity];
-    add("estimates", {{"metric", row.name},
-                      {"unit", kUnits.at(static_cast<std::size_t>(row.scale))},
-                      {"value", estimate.is_observed ? Document(estimate.interval.mean) : Document()},
-                      {"low", estimate.interval.low},
-                      {"high", estimate.interval.high},
-                      {"may_be_higher", text_or_null(estimate.gap)},
-                      {"main_rate", text_or_null(estimate.main_rate)},
-                      {"elasticity", estimate.elasticity}});
+    add("estimates", estimate_keys(quantity, estimate));
+    for (const auto& [part, own] : year.parts)
+      add("parts", estimate_keys(quantity, own[quantity], {{"part", kParts.at(static_cast<std::size_t>(part))}}));
     if (const auto& by = estimate.difference)
       add("differences", {{"metric", row.name}, {"value", by->mean}, {"low", by->low}, {"high", by->high}});
     for (const forecast::Cause& cause : estimate.causes) {
@@ -46,6 +56,11 @@ void add_year(const Report& report, std::size_t configuration, Document& all) {
                      {"share", cause.share},
                      {"example", example_file(report, configuration, cause.example)}});
     }
+  }
+  for (std::size_t i = 0; i < year.clients.size(); ++i) {
+    const std::string& name = report.plan->configurations[configuration].clients[i];
+    for (const forecast::Quantity quantity : forecast::kClientQuantities)
+      add("clients", estimate_keys(quantity, year.clients[i][quantity], {{"clients", name}}));
   }
   add("unrecovered",
       {{"per_year", year.unrecovered}, {"example", example_file(report, configuration, year.unrecovered_example)}});
@@ -66,12 +81,13 @@ std::string json(const Build& build, const Report& report) {
                {"repair_time_ns", settings.repair_time ? Document(settings.repair_time->count()) : Document()},
                {"wall_ns", report.wall_ns}};
   add_conclusion_keys(report.result.conclusion, all);
-  for (const char* const list : {"estimates", "differences", "limits", "causes", "unrecovered"})
+  for (const char* const list : {"estimates", "parts", "clients", "differences", "limits", "causes", "unrecovered"})
     all[list] = Document::array();
   for (std::size_t i = 0; i < report.result.years.size(); ++i) add_year(report, i, all);
   for (const forecast::LimitResult& limit : report.result.limits) {
     all["limits"].push_back(row_of(report, limit.configuration,
                                    {{"metric", forecast::kQuantities[limit.limit.quantity].name},
+                                    {"clients", text_or_null(limit.clients)},
                                     {"most", limit.limit.most},
                                     {"verdict", line(limit.verdict)}}));
   }

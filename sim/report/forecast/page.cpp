@@ -29,14 +29,20 @@ std::string bars_html(const Report& report) {
   for (std::size_t quantity = 0; quantity < forecast::kQuantities.size(); ++quantity) {
     double largest = std::numeric_limits<double>::min();
     for (const forecast::Year& year : years) largest = std::max(largest, year.estimates[quantity].interval.high);
-    for (std::size_t i = 0; i < years.size(); ++i) {
-      const forecast::YearlyEstimate& estimate = years[i].estimates[quantity];
+    const auto add_bar = [&](const std::string& title, const std::string& label,
+                             const forecast::YearlyEstimate& estimate) {
       const auto [mean, low, high] = estimate.interval;
       html += fmt::format(R"(<tr><th>{}</th><td>{}</td><td><svg aria-hidden="true"><rect width="{:.1f}%" height="16"/>)"
                           R"(<line x1="{:.1f}%" x2="{:.1f}%" y1="8" y2="8"/></svg></td><td>{}</td></tr>)",
-                          i == 0 ? title_of(quantity, report.plan->settings) : "",
-                          markup_text(report.plan->configurations[i].label()), 100 * mean / largest,
-                          100 * low / largest, 100 * high / largest, estimate_text(quantity, estimate));
+                          title, markup_text(label), 100 * mean / largest, 100 * low / largest, 100 * high / largest,
+                          estimate_text(quantity, estimate));
+    };
+    for (std::size_t i = 0; i < years.size(); ++i) {
+      const std::string label = report.plan->configurations[i].label();
+      add_bar(i == 0 ? title_of(quantity, report.plan->settings) : "", label, years[i].estimates[quantity]);
+      for (const Detail& detail : details_of(report, quantity)) {
+        if (detail.estimates[i] != nullptr) add_bar("", label + ": " + detail.title, *detail.estimates[i]);
+      }
     }
   }
   return html + "</table>";

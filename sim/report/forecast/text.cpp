@@ -31,6 +31,11 @@ std::string estimates_text(const Report& report) {
       rows.push_back({title_of(quantity, report.plan->settings)});
       for (std::size_t i = first; i < end; ++i)
         rows.back().push_back(estimate_text(quantity, report.result.years[i].estimates[quantity]));
+      for (const Detail& detail : details_of(report, quantity)) {
+        rows.push_back({"  " + detail.title});
+        for (std::size_t i = first; i < end; ++i)
+          rows.back().push_back(detail.estimates[i] != nullptr ? estimate_text(quantity, *detail.estimates[i]) : "-");
+      }
     }
     all += '\n' + rows_text(std::move(rows));
   }
@@ -68,7 +73,7 @@ std::string junit_xml(const Report& report) {
     junit::Outcome outcome =
         limit.verdict == scenario::Verdict::kHeld ? junit::Outcome::kPassed : junit::Outcome::kError;
     if (limit.verdict == scenario::Verdict::kViolated) outcome = junit::Outcome::kFailure;
-    cases.push_back({.name = report.plan->configurations[limit.configuration].label() + ": " + limit.text,
+    cases.push_back({.name = limit_subject(report, limit) + ": " + limit.text,
                      .outcome = outcome,
                      .message = limit_text(report, limit)});
   }

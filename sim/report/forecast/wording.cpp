@@ -48,13 +48,58 @@ std::string example_name(const Report& report, std::size_t configuration, std::u
   return file.substr(file.rfind('/') + 1);
 }
 
+std::string part_title(forecast::Part part) {
+  constexpr std::array kTitles{"other failures", "site failures", "without a failure"};
+  return kTitles.at(static_cast<std::size_t>(part));
+}
+
+/// The causes that the report names, with their shares of their part of the year.
+std::vector<forecast::Cause> main_causes(std::size_t quantity, const forecast::YearlyEstimate& estimate) {
+  constexpr std::size_t kMost = 3;
+  std::map<forecast::Part, double> totals;
+  for (const forecast::Cause& cause : estimate.causes) totals[cause.part] += cause.share;
+  std::vector<forecast::Cause> causes;
+  for (const auto& [part, total] : totals) {
+    const std::size_t end = causes.size() + (kQuantities[quantity].has_causes ? kMost : 0);
+    for (const forecast::Cause& cause : estimate.causes) {
+      if (cause.part == part && cause.share >= 0.02 * total && causes.size() < end)
+        causes.emplace_back(cause).share /= total;
+    }
+  }
+  return causes;
+}
+
 }  // namespace
 
-std::span<const forecast::Cause> main_causes(std::size_t quantity, const forecast::YearlyEstimate& estimate) {
-  const auto large =
-      std::ranges::count_if(estimate.causes, [](const forecast::Cause& cause) { return cause.share >= 0.02; });
-  return std::span(estimate.causes)
-      .first(kQuantities[quantity].has_causes ? std::min<std::size_t>(3, static_cast<std::size_t>(large)) : 0);
+std::vector<Detail> details_of(const Report& report, std::size_t quantity) {
+  const std::vector<forecast::Year>& years = report.result.years;
+  std::vector<Detail> details;
+  const auto add = [&](const std::string& title, std::size_t configuration, const forecast::YearlyEstimates& own) {
+    auto detail = std::ranges::find(details, title, &Detail::title);
+    if (detail == details.end())
+      detail = details.insert(detail, {title, std::vector<const forecast::YearlyEstimate*>(years.size())});
+    detail->estimates[configuration] = &own[quantity];
+  };
+  for (const auto& of_first : years.front().parts) {
+    const forecast::Part part = of_first.first;
+    // A part that was never observed is shown only if it widens an interval.
+    const auto matters = [&](const forecast::Year& year) {
+      const forecast::YearlyEstimate& own = year.parts.at(part)[quantity];
+      return own.is_observed || kVaguestRatio * own.interval.high > year.estimates[quantity].interval.high;
+    };
+    if (part == forecast::Part::kOtherFailures || std::ranges::none_of(years, matters)) continue;
+    for (std::size_t i = 0; i < years.size(); ++i) add(part_title(part), i, years[i].parts.at(part));
+  }
+  if (!details.empty() && years.front().parts.contains(forecast::Part::kOtherFailures)) {
+    for (std::size_t i = 0; i < years.size(); ++i)
+      add(part_title(forecast::Part::kOtherFailures), i, years[i].parts.at(forecast::Part::kOtherFailures));
+  }
+  if (std::ranges::count(forecast::kClientQuantities, quantity) == 0) return details;
+  for (std::size_t i = 0; i < years.size(); ++i) {
+    for (std::size_t client = 0; client < years[i].clients.size(); ++client)
+      add("clients:" + report.plan->configurations[i].clients[client], i, years[i].clients[client]);
+  }
+  return details;
 }
 
 Report report_of(const forecast::Plan& plan, const forecast::Outcomes& outcomes, forecast::Forecast result) {
@@ -96,12 +141,23 @@ std::string estimate_text(std::size_t quantity, const forecast::YearlyEstimate& 
                      amount_text(scale, is_complement ? low : high), doubt);
 }
 
+std::string limit_subject(const Report& report, const forecast::LimitResult& limit) {
+  return report.plan->configurations[limit.configuration].label() +
+         (limit.clients.empty() ? "" : ", clients:" + limit.clients);
+}
+
 std::string limit_text(const Report& report, const forecast::LimitResult& limit) {
   const char* verdict = limit.verdict == scenario::Verdict::kHeld ? "passed" : "undecided";
   if (limit.verdict == scenario::Verdict::kViolated) verdict = "FAILED";
-  const std::size_t quantity = limit.limit.quantity;
-  return fmt::format("Limit {} ({}): {} with {}", limit.text, report.plan->configurations[limit.configuration].label(),
-                     verdict, estimate_text(quantity, report.result.years[limit.configuration].estimates[quantity]));
+  std::string value = estimate_text(limit.limit.quantity, limit.estimate);
+  if (kQuantities[limit.limit.quantity].scale == Scale::kPartsPerMillion) {  // in the unit of the limit
+    const auto [mean, low, high] = limit.estimate.interval;
+    value = (limit.estimate.is_observed
+                 ? fmt::format("{} ppm ({} to {})", number_text(mean), number_text(low), number_text(high))
+                 : "below " + number_text(high) + " ppm (never observed)") +
+            (limit.estimate.gap.empty() ? "" : " *");
+  }
+  return fmt::format("Limit {} ({}): {} with {}", limit.text, limit_subject(report, limit), verdict, value);
 }
 
 std::string headline(const Report& report) {
@@ -127,9 +183,12 @@ Rows cause_rows(const Report& report, std::size_t configuration) {
   Rows rows{{"of", "share", "cause", "example"}};
   for (const auto& [quantity, name] :
        {std::pair{forecast::kController, "controller"}, {forecast::kAcksAll, "writes"}, {forecast::kLoss, "loss"}}) {
-    std::string label = name;
-    for (const forecast::Cause& cause : main_causes(quantity, report.result.years[configuration].estimates[quantity])) {
-      rows.push_back({std::exchange(label, ""), fmt::format("{:.0f}%", 100 * cause.share), cause.name,
+    const forecast::Year& year = report.result.years[configuration];
+    std::optional<forecast::Part> last;
+    for (const forecast::Cause& cause : main_causes(quantity, year.estimates[quantity])) {
+      const std::string label = year.parts.empty() ? name : fmt::format("{}, {}", name, part_title(cause.part));
+      rows.push_back({std::exchange(last, cause.part) == cause.part ? "" : label,
+                      fmt::format("{:.0f}%", 100 * cause.share), cause.name,
                       example_name(report, configuration, cause.example)});
     }
   }
@@ -142,9 +201,10 @@ Rows rate_rows(const Report& report) {
     const auto shortest = rate.at("shortest_ns").get<double>();
     const auto longest = rate.at("longest_ns").get<double>();
     const std::string length = time_text(shortest) + (longest > shortest ? " to " + time_text(longest) : "");
+    const scenario::Document racks = rate.value("racks", scenario::Document());
     rows.push_back({rate.at("name").get<std::string>(), fmt::format("{:.6g}", rate.at("per_year").get<double>()),
-                    rate.at("each").get<std::string>(), longest > 0 ? length : "-",
-                    rate.at("source").get<std::string>()});
+                    rate.at("each").get<std::string>() + (racks.is_null() ? "" : ", " + racks.dump() + " racks"),
+                    longest > 0 ? length : "-", rate.at("source").get<std::string>()});
   }
   return rows;
 }
@@ -182,13 +242,18 @@ std::vector<std::string> remarks(const Report& report, std::size_t configuration
     texts.emplace_back("The episodes are too few for a useful bound on a loss. It falls with more --episodes.");
   }
   std::set<std::string> gaps;
-  for (std::size_t quantity = 0; quantity < kQuantities.size(); ++quantity) {
-    const forecast::YearlyEstimate& estimate = year.estimates[quantity];
-    if (estimate.gap.empty() || !gaps.insert(estimate.gap).second) continue;
+  const auto add_gap = [&](std::size_t quantity, const forecast::YearlyEstimate& estimate, const std::string& detail) {
+    if (estimate.gap.empty() || !gaps.insert(estimate.gap).second) return;
     const std::string worst =
         estimate.at_most ? "as bad as " + amount_text(kQuantities[quantity].scale, *estimate.at_most) : "worse";
-    texts.push_back(fmt::format("* '{}' may be {}; {}{}", title_of(quantity, report.plan->settings), worst,
+    texts.push_back(fmt::format("* '{}'{} may be {}; {}{}", title_of(quantity, report.plan->settings), detail, worst,
                                 estimate.gap, estimate.gap.ends_with('.') ? "" : "."));
+  };
+  for (std::size_t quantity = 0; quantity < kQuantities.size(); ++quantity) {
+    add_gap(quantity, year.estimates[quantity], "");
+    for (const Detail& detail : details_of(report, quantity)) {
+      if (const auto* const own = detail.estimates[configuration]) add_gap(quantity, *own, " (" + detail.title + ")");
+    }
   }
   return texts;
 }

@@ -2,20 +2,24 @@
 // The first row of a table is its heading.
 #pragma once
 
-#include <span>
-
 #include "sim/report/forecast/report.hpp"
 
 namespace kraftsim::report::year {
 
 using Rows = std::vector<std::vector<std::string>>;
 
-/// The causes that the report names.
-[[nodiscard]] std::span<const forecast::Cause> main_causes(std::size_t quantity,
-                                                           const forecast::YearlyEstimate& estimate);
+/// A row below a total: a part of the year, or a clients entry.
+struct Detail {
+  std::string title;
+  std::vector<const forecast::YearlyEstimate*> estimates;  // by configuration; null if it has no such entry
+};
+
+[[nodiscard]] std::vector<Detail> details_of(const Report& report, std::size_t quantity);
 [[nodiscard]] std::string title_of(std::size_t quantity, const forecast::Settings& settings);
 /// "12 min (10 min to 15 min)".
 [[nodiscard]] std::string estimate_text(std::size_t quantity, const forecast::YearlyEstimate& estimate);
+/// "kraft, clients:orders".
+[[nodiscard]] std::string limit_subject(const Report& report, const forecast::LimitResult& limit);
 [[nodiscard]] std::string limit_text(const Report& report, const forecast::LimitResult& limit);
 [[nodiscard]] std::string headline(const Report& report);
 [[nodiscard]] Rows cause_rows(const Report& report, std::size_t configuration);

@@ -1,12 +1,31 @@
 // The keys of a scenario's `deployment`, and their reader.
 #include "sim/scenario/deployment/deployment_facts.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "sim/cluster/spec.hpp"
 #include "sim/scenario/object_view.hpp"
+#include "sim/scenario/reader.hpp"
 
 namespace kraftsim::scenario {
+namespace {
+
+bool sets_voter_count(const Override& override) {
+  return std::ranges::any_of(std::array{"/cluster/controllers", "/cluster/zookeeper"}, [&](const std::string& section) {
+    return override.pointer == section || override.pointer == section + "/count";
+  });
+}
+
+}  // namespace
+
+bool Alternative::is_settled_by(std::span<const Override> overrides) const {
+  return std::ranges::all_of(set, [&](const std::string& text) {
+    return std::ranges::count(overrides, text.substr(0, text.find('=')), &Override::pointer) > 0;
+  });
+}
 
 std::vector<ObjectType> deployment_objects() {
   const ObjectType weakness{
@@ -34,7 +53,7 @@ std::vector<ObjectType> deployment_objects() {
                                          {.name = "title", .required = true, .what = "What an assessment calls it."}}};
   const ObjectType deployment{
       .name = "deployment",
-      .what = "Facts about the real cluster that only `kraftsim assess` uses.",
+      .what = "Facts about the real cluster that the rest of the scenario does not show.",
       .fields = {
           {.name = "format",
            .kind = Kind::kChoice,
@@ -83,18 +102,20 @@ std::vector<ObjectType> deployment_objects() {
            .kind = Kind::kObject,
            .shape = Shape::kList,
            .of = "weakness",
-           .what = "An assessment does not pass while this list has an entry."},
+           .what = "No assessment, forecast, limit or search for failures passes while this list has an entry."},
           {.name = "alternatives",
            .kind = Kind::kObject,
            .shape = Shape::kList,
            .of = "alternative",
-           .what = "An assessment is inconclusive if one of these gets another verdict. Remove an entry that you can "
-                   "rule out."},
+           .what =
+               "An assessment or a forecast is inconclusive if one of these gets another verdict. The other commands "
+               "do not simulate them, so their limits and searches do not pass. Remove an entry that you can rule "
+               "out."},
       }};
   return {deployment, weakness, alternative, topic_part};
 }
 
-DeploymentFacts read_deployment_facts(const ObjectView& scenario) {
+DeploymentFacts read_deployment_facts(const ObjectView& scenario, std::span<const Override> overrides) {
   const ObjectView view = scenario.object("deployment");
   const auto format = std::ranges::find(kDeploymentFormats, view.text("format")) - kDeploymentFormats.begin();
   std::vector<Weakness> weaknesses;
@@ -103,13 +124,14 @@ DeploymentFacts read_deployment_facts(const ObjectView& scenario) {
   std::vector<Alternative> alternatives;
   for (const ObjectView& each : view.objects("alternatives"))
     alternatives.push_back({each.text("doubt"), each.text("assumed"), each.text("other"), each.texts("set")});
+  std::erase_if(alternatives, [&](const Alternative& each) { return each.is_settled_by(overrides); });
   std::map<std::string, std::string> titles;
   for (const ObjectView& each : view.objects("topic_parts")) titles[each.text("name")] = each.text("title");
   return {.format = static_cast<DeploymentFormat>(format),
           .settings_place = view.text("settings_place"),
           .variable_prefix = view.text("variable_prefix"),
           .fixed_settings = view.texts("fixed_settings"),
-          .voters_assumed = view.boolean("voters_assumed"),
+          .voters_assumed = view.boolean("voters_assumed") && std::ranges::none_of(overrides, sets_voter_count),
           .gate_assumed = view.boolean("gate_assumed"),
           .wait_assumed = view.boolean("wait_assumed"),
           .assumptions = view.texts("assumptions"),
@@ -117,6 +139,26 @@ DeploymentFacts read_deployment_facts(const ObjectView& scenario) {
           .weaknesses = std::move(weaknesses),
           .alternatives = std::move(alternatives),
           .topic_titles = std::move(titles)};
+}
+
+std::vector<std::string> doubts_of(const DeploymentFacts& facts, const cluster::ClusterSpec& spec,
+                                   Alternatives alternatives) {
+  std::vector<std::string> texts;
+  texts.reserve(facts.weaknesses.size());
+  for (const Weakness& weakness : facts.weaknesses)
+    texts.push_back(weakness.text.empty() ? "deployment.weaknesses has an entry" : weakness.text);
+  if (facts.voters_assumed) {
+    texts.push_back(
+        fmt::format("the input does not show how many {} there are: {} assumed, and fewer than 3 tolerate no failure",
+                    spec.coordination == cluster::Coordination::kKraft ? "controllers" : "ZooKeeper servers",
+                    std::ssize(spec.coordinators) - spec.observers));
+  }
+  if (alternatives == Alternatives::kSimulated) return texts;
+  for (const Alternative& each : facts.alternatives) {
+    texts.push_back(fmt::format("{}; the result is for {}, and may differ with {} (deployment.alternatives)",
+                                each.doubt, each.assumed, each.other));
+  }
+  return texts;
 }
 
 }  // namespace kraftsim::scenario

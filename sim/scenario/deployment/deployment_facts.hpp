@@ -1,19 +1,25 @@
 // DeploymentFacts: what a scenario records about the real cluster from which it was imported.
-// A run ignores them. An assessment takes its rolling restart, its doubts and the wording of its suggestions from them.
+// Every command takes its doubts from them. An assessment also takes its rolling restart and its wording.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/scenario/fields.hpp"
 
+namespace kraftsim::cluster {
+struct ClusterSpec;
+}
+
 namespace kraftsim::scenario {
 
 class ObjectView;
+struct Override;
 
 enum class DeploymentFormat : std::uint8_t {
   kScenario,
@@ -41,6 +47,9 @@ struct Alternative {
   std::string assumed{};           // "Kafka 4.1"
   std::string other{};             // "Kafka 3.3"
   std::vector<std::string> set{};  // "POINTER=VALUE": the overrides that turn the scenario into the other cluster
+
+  /// Whether the user's overrides set every value in which the clusters differ.
+  [[nodiscard]] bool is_settled_by(std::span<const Override> overrides) const;
 };
 
 struct DeploymentFacts {
@@ -65,7 +74,13 @@ struct DeploymentFacts {
 };
 
 [[nodiscard]] std::vector<ObjectType> deployment_objects();
-/// Of a valid scenario.
-[[nodiscard]] DeploymentFacts read_deployment_facts(const ObjectView& scenario);
+/// Of a valid scenario with its overrides applied. It lacks the doubts that these settle.
+[[nodiscard]] DeploymentFacts read_deployment_facts(const ObjectView& scenario, std::span<const Override> overrides);
+
+/// Whether a command repeats its work for each alternative.
+enum class Alternatives : std::uint8_t { kSimulated, kNotSimulated };
+/// Why runs of `spec` cannot show that the real cluster passes; empty if they can.
+[[nodiscard]] std::vector<std::string> doubts_of(const DeploymentFacts& facts, const cluster::ClusterSpec& spec,
+                                                 Alternatives alternatives);
 
 }  // namespace kraftsim::scenario
