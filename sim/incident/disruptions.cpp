@@ -89,6 +89,7 @@ class DisruptionFinder {
   }
 
   [[nodiscard]] bool is_starting_at_end(Node node) const {
+    if (!findings_.incarnations.contains(node)) return false;
     const Incarnation& last = findings_.incarnations.at(node).back();
     return last.start != nullptr && last.ready == nullptr && last.exit == nullptr;
   }
@@ -302,7 +303,7 @@ class DisruptionFinder {
     }
   }
 
-  /// Of peers without a fault, such as one that never started or that advertises a wrong address.
+  /// Of peers without a fault at the time, such as one that never started or that advertises a wrong address.
   void add_unreachable_peers() {
     constexpr Millis kLongestBackoff = 65 * kSecond;
     constexpr Millis kShortest = 10 * kSecond;
@@ -312,13 +313,17 @@ class DisruptionFinder {
       const Node peer = series.first->peer();
       const Millis last = series.last->at;
       const InferredFault* const fault = last_fault(peer, last + kSecond);
-      if (fault != nullptr && fault->until.value_or(kNever) + 2 * kMinute > series.first->at) continue;
-      const auto is_start = [&](const Event& each) { return each.node == peer && is(each, kListening); };
-      if (first_event(logs_, last - kMinute, last + kLongestBackoff, is_start) != nullptr &&
-          last < series.first->at + 2 * kMinute)
-        continue;
       const Millis backoff = node.is_zookeeper ? kLongestBackoff : kShortest;
       const bool lasts = last + backoff >= logs_.nodes.at(node).activity.back().to && !is_out_at_end(node);
+      const auto is_start = [&](const Event& each) { return each.node == peer && is(each, kListening); };
+      const bool follows_fault = fault != nullptr && fault->until.value_or(kNever) + 2 * kMinute > series.first->at;
+      const bool follows_start = first_event(logs_, last - kMinute, last + kLongestBackoff, is_start) != nullptr &&
+                                 last < series.first->at + 2 * kMinute;
+      // A fault or a start explains the failures, unless they go on to the end although the peer is listening.
+      const bool outlasts = lasts && last + backoff >= logs_.to && !is_starting_at_end(peer) &&
+                            (fault == nullptr || fault->until.value_or(kNever) + kShortest <= last) &&
+                            first_event(logs_, last - kShortest, kNever, is_start) == nullptr;
+      if ((follows_fault || follows_start) && !outlasts) continue;
       if (last < series.first->at + (lasts ? kShortest : 3 * kShortest)) continue;
       add(kUnreachablePeer,
           fmt::format("{} unable to connect to {}", name(node),

@@ -1,5 +1,5 @@
 // Only an error that is known to be a symptom can be a consequence. Any other stays unexplained during a fault too,
-// because it may be the cause. A warning or a symptom matters only if it persists.
+// because it may be the cause. A warning or a symptom matters only if it persists, or lasts to the last line.
 #include "sim/incident/error_groups.hpp"
 
 #include <array>
@@ -94,6 +94,54 @@ void mark_isolated(const Logs& logs, std::vector<ClassifiedRun>& runs) {
   }
 }
 
+/// When the last fault, disruption or start ended.
+Millis last_recovery(const Findings& findings, const std::vector<Disruption>& disruptions) {
+  Millis last = 0;
+  for (const InferredFault& fault : findings.faults)
+    last = std::max(last, fault.listening.value_or(fault.until.value_or(kNever)));
+  for (const Disruption& each : disruptions) last = std::max(last, each.is_lasting ? kNever : each.to);
+  for (const auto& [node, incarnations] : findings.incarnations) {
+    if (const Event* const ready = incarnations.back().ready) last = std::max(last, ready->at);
+  }
+  return last;
+}
+
+/// A message lasts if a node repeats it after the last recovery, and the logs end before the next one is overdue.
+/// Neither an earlier fault nor its brevity then excuses it.
+void mark_lasting(const Logs& logs, Millis recovery, std::vector<ClassifiedRun>& runs) {
+  constexpr Millis kLongestInterval = 2 * kMinute;
+  constexpr Millis kShortestSilence = 5 * kSecond;
+  struct Series {
+    std::vector<ClassifiedRun*> runs{};
+    std::int64_t lines = 0;
+    Millis interval = 0;  // the longest
+  };
+  std::map<std::pair<std::uint32_t, Node>, Series> last;
+  for (ClassifiedRun& each : runs) {
+    const ErrorRun& run = *each.run;
+    const bool is_excused =
+        each.status == ErrorGroup::Status::kConsequence || each.status == ErrorGroup::Status::kIsolated;
+    if (!is_excused || run.is_of_other_process || run.to <= recovery) continue;
+    Series& series = last[{run.template_index, run.node}];
+    const Millis gap = series.runs.empty() ? 0 : run.from - series.runs.back()->run->to;
+    if (gap > kLongestInterval) series = {};
+    series.interval =
+        std::max({series.interval, gap > kLongestInterval ? 0 : gap, (run.to - run.from) / std::max(run.count - 1, 1)});
+    series.lines += run.count;
+    series.runs.push_back(&each);
+  }
+  for (const auto& [key, series] : last) {
+    const ErrorTemplate& error = logs.error_templates[key.first];
+    const Millis to = series.runs.back()->run->to;
+    // Healthy servers log some failures at INFO, such as those of clients.
+    const std::int64_t few_lines = error.kind == ErrorKind::kSymptom ? 1 : error.level < Level::kWarn ? 19 : 2;
+    if (series.lines <= few_lines || to < std::max(recovery, series.runs.front()->run->from) + kSecond ||
+        to + std::max(2 * series.interval, kShortestSilence) < logs.to)
+      continue;
+    for (ClassifiedRun* const each : series.runs) each->status = ErrorGroup::Status::kUnexplained;
+  }
+}
+
 }  // namespace
 
 std::string line(ErrorGroup::Status status) {
@@ -121,7 +169,7 @@ std::vector<ErrorGroup> group_errors(const Findings& findings, const std::vector
   const auto status_of = [&](const ErrorRun& run) {
     const ErrorTemplate& error = logs.error_templates[run.template_index];
     if (error.kind == ErrorKind::kHarmless) return kHarmless;
-    const bool is_of_exit = causes.contains(&run) || fatal_lines.contains(run.source) ||
+    const bool is_of_exit = run.is_of_failed_start || causes.contains(&run) || fatal_lines.contains(run.source) ||
                             (error.kind != ErrorKind::kUnknown && exits[run.node].contains(run.from));
     if (is_of_exit) return kExit;
     const bool is_symptom = error.kind == ErrorKind::kSymptom ||
@@ -135,12 +183,13 @@ std::vector<ErrorGroup> group_errors(const Findings& findings, const std::vector
     for (const ErrorRun& run : *logged) runs.push_back({.run = &run, .status = status_of(run)});
   }
   mark_isolated(logs, runs);
+  mark_lasting(logs, last_recovery(findings, disruptions), runs);
 
-  std::vector<ErrorGroup> groups(logs.error_templates.size());
+  std::vector<ErrorGroup> groups(2 * logs.error_templates.size());  // of servers, and of other processes
   for (const auto& [each, status] : runs) {
     const ErrorRun& run = *each;
     if (status != kUnexplained && logs.error_templates[run.template_index].is_warning()) continue;
-    ErrorGroup& group = groups[run.template_index];
+    ErrorGroup& group = groups[2 * run.template_index + (run.is_of_other_process ? 1U : 0U)];
     if (group.first == nullptr) group.first = &run;
     if (run.node.is_known()) group.nodes.insert(run.node);
     if (status == kUnexplained) group.last_unexplained = &run;

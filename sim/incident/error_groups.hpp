@@ -27,6 +27,9 @@ struct ErrorGroup {
   bool is_of_other_process = true;    // no server logged it
   Status status = Status::kHarmless;  // the most important of any occurrence
   const ErrorRun* last_unexplained = nullptr;
+
+  /// The error of a tool or a client is listed, but says nothing about the state of the servers.
+  [[nodiscard]] bool is_unexplained_on_server() const { return status == Status::kUnexplained && !is_of_other_process; }
 };
 /// The JSON name.
 [[nodiscard]] std::string line(ErrorGroup::Status status);

@@ -31,6 +31,7 @@ class ExitFinder {
         add_exit(&current, next);
       }
     }
+    if (incarnations.back().exit != nullptr) add_later_line(*incarnations.back().exit, inference_.faults.back());
   }
 
   /// Of nodes whose logs are missing, or end without a shutdown.
@@ -124,13 +125,19 @@ class ExitFinder {
       }
       const bool may_lack_a_file =
           last && last->source.file != next->start->source.file && next->start->at > last->at + kHour;
-      if (loading == nullptr && found.empty() && fault.cause == nullptr && (node.is_zookeeper || may_lack_a_file))
+      if (loading == nullptr && found.empty() && fault.cause == nullptr && may_lack_a_file)
         fault.types = {kCrash, kStop};
       fault.is_machine = fault.types == std::vector{kCrash} && is_machine_failure(found);
     }
     if (next != nullptr) add_restart(*next, fault);
     inference_.explain(node, fault.earliest.value_or(fault.at) - kSecond, next != nullptr ? started_up(*next) : kNever);
+    if (exit == nullptr) allow_unlogged_stop(fault);
     inference_.faults.push_back(std::move(fault));
+  }
+
+  static void allow_unlogged_stop(InferredFault& fault) {
+    if (fault.node.is_zookeeper && fault.types == std::vector{kCrash} && fault.cause == nullptr && !fault.is_machine)
+      fault.types.push_back(kStop);
   }
 
   void add_last_line(const Line& last, InferredFault& fault) const {
@@ -141,6 +148,27 @@ class ExitFinder {
     if (error == nullptr || logs_.error_templates[error->template_index].kind != ErrorKind::kSerious) return;
     fault.cause = error;
     fault.evidence.push_back({{error->from, error->source}, "it logs " + error_text(logs_, *error)});
+  }
+
+  /// A node that logs after its last exit is not down, even if no line shows its start.
+  void add_later_line(const Event& exit, InferredFault& fault) const {
+    Millis last = exit.at;
+    Millis longest = longest_exit(exit);
+    for (const Event& event : events_between(logs_, exit.at, kNever)) {
+      if (event.node != exit.node) continue;
+      // A broker cannot complete its shutdown without ZooKeeper, however long it waits.
+      if (!is(event, kFatalError, kShuttingDown, kShutDown, kSessionInterrupted, kSessionTimeout, kSessionLost))
+        continue;
+      last = event.at;
+      longest = std::min(longest, longest_exit(event));
+    }
+    const std::deque<Activity>& activity = logs_.nodes.at(exit.node).activity;
+    const auto later = std::ranges::upper_bound(activity, last + longest, {}, &Activity::to);
+    if (later == activity.end()) return;
+    const Line line = later->from > last + longest ? Line{later->from, later->first} : Line{later->to, later->last};
+    fault.until = fault.listening = line.at;
+    fault.is_return_unexplained = true;
+    fault.evidence.push_back({line, "it logs again, without a start"});
   }
 
   /// A start that fails is a consequence of the earlier fault, and not another one.
@@ -265,6 +293,7 @@ class ExitFinder {
     if (back != nullptr) fault.until = fault.listening = back->at;
     if (back != nullptr) fault.evidence.push_back(cited(*back, "it takes part in the cluster again"));
     inference_.explain(node, fault.earliest.value_or(fault.at) - kSecond, back != nullptr ? back->at : last);
+    allow_unlogged_stop(fault);
     if (!is_new) inference_.faults.push_back(std::move(fault));
   }
 

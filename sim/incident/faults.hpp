@@ -53,7 +53,8 @@ struct InferredFault {
   std::optional<Millis> listening{};  // after a restart, when it could serve its peers again
   bool is_machine = false;            // its peers timed out, and saw no closed connection
   bool is_wiped = false;
-  bool is_failed_start = false;  // the node had not been running
+  bool is_failed_start = false;        // the node had not been running
+  bool is_return_unexplained = false;  // the node logs after its exit, but no start
   std::uint64_t failed_starts = 0;
   const ErrorRun* cause = nullptr;          // that the node logged before its exit
   const ErrorRun* start_failure = nullptr;  // the cause of the last of `failed_starts`
@@ -61,9 +62,11 @@ struct InferredFault {
   std::vector<Explanation> explanations{};  // empty if the lines allow only one; those not contradicted have `types`
   std::set<Node> broker_peers{};            // the other ends of Links::kBrokers
 
-  /// Enough packet loss is a partition, so the two count as one type.
+  /// Enough packet loss is a partition, so the two count as one type. So do the two ways to end ZooKeeper, which
+  /// exits on SIGTERM as it does on SIGKILL.
   [[nodiscard]] bool is_definite() const {
-    return types.size() == 1 || types == std::vector{FaultType::kPartition, FaultType::kBadLink};
+    return types.size() == 1 || types == std::vector{FaultType::kPartition, FaultType::kBadLink} ||
+           (node.is_zookeeper && types == std::vector{FaultType::kCrash, FaultType::kStop});
   }
   [[nodiscard]] Explanation likeliest() const;
   /// The range of its start is too wide for `at` to give a duration.

@@ -58,9 +58,18 @@ Terms quorum_terms(const Logs& logs, std::optional<std::string>& conflict) {
       lowest_epoch = std::min<std::int64_t>(lowest_epoch, event.epoch - 1);
   }
   Terms terms = finder.finish(lowest_epoch);
-  // Nodes can still report an older leader, or learn of that one, within the selected period.
-  const auto first = std::ranges::find(terms, logs.earlier_epoch, &Term::epoch);
-  if (first != terms.end()) terms.erase(terms.begin(), first)->elected.reset();
+  // A broker can report an older leader, and then learn of one whose election precedes the logs of all voters.
+  const auto is_of_election = [&](const Event& event) {
+    return is(event, kLeader, kActive, kCandidate, kVoteGranted, kVoteRefused, kFollower, kLeaderKnown, kNoLeader) &&
+           logs.nodes.at(event.node).is_voter &&
+           (event.epoch < terms[1].epoch || (event.epoch == terms[1].epoch && !is(event, kFollower, kLeaderKnown)));
+  };
+  const auto would_be_logged = [&](const Term& term) {
+    const NodeLog& log = logs.nodes.at(term.leader);
+    return log.is_quiet || log.server_log_from.value_or(kNever) < term.elected;
+  };
+  while (terms.size() > 1 && would_be_logged(terms[1]) && first_event(logs, 0, kNever, is_of_election) == nullptr)
+    terms.erase(terms.begin())->elected.reset();
   return terms;
 }
 
@@ -227,9 +236,8 @@ bool Terms::is_other(Node node, Millis time) const {
 }
 
 History::History(const Logs& logs) {
-  if (logs.cluster_id && logs.other_cluster_id)
-    conflict = fmt::format("{} and {} have different cluster ids", logs.cite(logs.cluster_id->second),
-                           logs.cite(*logs.other_cluster_id));
+  if (const auto& lines = logs.different_cluster_ids)
+    conflict = fmt::format("{} and {} have different cluster ids", logs.cite(lines->first), logs.cite(lines->second));
   quorum = quorum_terms(logs, conflict);
   zookeeper_controllers = controller_terms(logs, conflict);
   ensemble = ensemble_terms(logs, conflict);

@@ -59,15 +59,14 @@ void note_gaps(Logs& logs, const History& history) {
   add(without_controller, "These active controllers have no lines of the controller (controller.log)",
       "Their fencing of brokers is not shown.");
   if (!quiet.empty())
-    logs.notes.push_back(
-        fmt::format("The server logs of these nodes have no line in this period: {}.", node_names(logs, quiet)));
+    logs.notes.push_back(fmt::format("The server logs of these nodes have no line: {}.", node_names(logs, quiet)));
   if (!ended.empty())
     logs.notes.push_back(fmt::format("These nodes are idle, or their logs are cut, for the last hour or more: {}.",
                                      node_names(logs, ended)));
   const auto is_alone = [](const Event& event) { return is(event, EventType::kSecondProcess) && event.detail == 1; };
   if (const Event* const failure = first_event(logs, 0, kNever, is_alone)) {
     logs.gaps.push_back(
-        fmt::format("A process fails to start as {} ({}), because another has its port or directory. The "
+        fmt::format("A process fails to start as {} ({}), because another is running. The "
                     "logs do not show the start of that one.",
                     node_name(logs, failure->node), logs.cite(failure->source)));
   }
@@ -123,6 +122,30 @@ void drop_refuted_exits(Logs& logs, std::vector<InferredFault>& faults) {
         node_name(logs, fault.node), logs.cite(fault.evidence.front().line.source)));
     return true;
   });
+}
+
+void note_unexplained_returns(Logs& logs, const std::vector<InferredFault>& faults) {
+  for (const InferredFault& fault : faults) {
+    if (!fault.is_return_unexplained) continue;
+    logs.gaps.push_back(fmt::format("The logs have no start of {} between its exit and its later lines ({}).",
+                                    node_name(logs, fault.node), logs.cite(fault.evidence.back().line.source)));
+  }
+}
+
+/// A node retries a connection about once a second, so the logs must go on for longer to show that it succeeded.
+void note_open_connection(Logs& logs, const std::vector<Disruption>& disruptions) {
+  constexpr Millis kNextAttempt = 2 * kSecond;
+  if (std::ranges::any_of(disruptions, &Disruption::is_lasting)) return;
+  std::map<Node, const Event*> failures;  // by peer
+  for (const Event& event : events_between(logs, logs.to - kNextAttempt, kNever)) {
+    if (is(event, EventType::kConnectFailed)) failures[event.peer()] = &event;
+    if (is(event, EventType::kListening, EventType::kReady)) failures.erase(event.node);
+  }
+  for (const auto& [peer, failure] : failures) {
+    logs.gaps.push_back(fmt::format("The logs end while {} cannot connect to {} ({}).", node_name(logs, failure->node),
+                                    peer == failure->node ? "its own advertised address" : node_name(logs, peer),
+                                    logs.cite(failure->source)));
+  }
 }
 
 void note_open_timeout(Logs& logs, const std::vector<InferredFault>& faults) {
@@ -215,8 +238,7 @@ FinalState find_final_state(const Incident& incident) {
 Verdict find_verdict(const Incident& incident) {
   if (incident.history.conflict) return Verdict::kInconsistent;
   if (!incident.faults.empty() || !incident.disruptions.empty()) return Verdict::kIncident;
-  const bool has_unexplained =
-      !incident.errors.empty() && incident.errors.front().status == ErrorGroup::Status::kUnexplained;
+  const bool has_unexplained = std::ranges::any_of(incident.errors, &ErrorGroup::is_unexplained_on_server);
   return has_unexplained || !incident.logs.gaps.empty() ? Verdict::kInconclusive : Verdict::kAllClear;
 }
 
@@ -239,6 +261,7 @@ Incident::Incident(Logs read) : logs(std::move(read)), clock_offsets(correct_clo
   const auto incarnations = find_incarnations(logs);
   if (!history.conflict) faults = infer_faults(logs, history, incarnations);
   drop_refuted_exits(logs, faults);
+  note_unexplained_returns(logs, faults);
   note_unchecked_clocks(logs, faults);
   note_open_timeout(logs, faults);
   if (faults.empty()) note_repeated_timeouts(logs);
@@ -250,6 +273,7 @@ Incident::Incident(Logs read) : logs(std::move(read)), clock_offsets(correct_clo
     observed = observe(findings);
   }
   if (!history.conflict) disruptions = find_disruptions(findings, observed);
+  note_open_connection(logs, disruptions);
   errors = group_errors(findings, disruptions);
   open_error = find_open_error(*this);
   final_state = find_final_state(*this);

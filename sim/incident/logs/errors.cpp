@@ -1,14 +1,10 @@
-// The text of an error is printed, so it has only harmless values, and ends at the first word that may introduce a
-// credential.
+// Errors are grouped and classified by their full text, which must not be printed until hide_secrets has reduced it.
 #include "sim/incident/logs/errors.hpp"
-
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 
 #include "sim/incident/logs/error_table.hpp"
-#include "sim/incident/logs/harmless_values.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/text_lines.hpp"
 
@@ -29,40 +25,10 @@ std::string_view leading_name(std::string_view text) {
   return text.substr(0, static_cast<std::size_t>(std::ranges::find_if_not(text, is_name_character) - text.begin()));
 }
 
-/// Where a credential may begin; the size of the text if nowhere.
-std::size_t secret_position(std::string_view text) {
-  // Kafka quotes parts of a JAAS entry that it cannot parse, and an invalid value before its key.
-  if (contains(text, "JAAS") && contains(text, "'")) return text.find('\'');
-  const std::size_t value = text.find("Invalid value ");
-  if (value != kNowhere && tools::is_secret_key(leading_name(after(text, " for configuration ")))) return value + 14;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const std::string_view word = leading_name(text.substr(at));
-    at += word.size();
-    const std::string_view rest = text.substr(at);
-    if (rest.starts_with("://") && tools::contains_secret({}, rest.substr(0, rest.find(' ')))) return at + 3;
-    if (word.empty() || word == "apiKey") continue;
-    const bool is_option = word.starts_with('-') && rest.starts_with(' ');
-    if ((is_option && (word.ends_with("pass") || word == "-u" || word == "--user")) ||
-        (word == "digest" && rest.starts_with(':')))
-      return at;
-    const bool is_assigned = trim(rest).starts_with('=') || rest.starts_with("\":") || rest.starts_with("\\\":") ||
-                             rest.starts_with('>') || is_option;
-    const bool is_introduced = rest.starts_with(':') || rest.starts_with('\'') || rest.starts_with(" '") ||
-                               rest.starts_with(" \"") || rest.starts_with(" is ") || contains(word, ".");
-    const bool is_name = word.ends_with("Exception") || word.starts_with("user_");
-    if (word == "Bearer" || word == "-----BEGIN" ||
-        ((is_assigned || (is_introduced && !is_name)) && tools::is_secret_key(word)))
-      return at;
-  }
-  return text.size();
-}
-
-std::string shown(std::string_view text) {
-  const std::size_t secret = secret_position(text);
-  std::size_t end = std::min(secret, kLongestShown);
-  while (end > 0 && end < text.size() && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80) --end;  // UTF-8
-  const char* const ending = end == text.size() ? "" : end == secret ? " <hidden>" : "...";
-  return with_harmless_values(tools::without_control_characters(trim(text.substr(0, end)))) + ending;
+std::string shown(std::string_view text, const KnownNames& names) {
+  const std::string harmless = with_harmless_values(trim(tools::without_control_characters(text)), names);
+  if (harmless.size() <= kLongestShown) return harmless;
+  return harmless.substr(0, std::min(kLongestShown, harmless.rfind(' ', kLongestShown))) + "...";
 }
 
 /// Whether an INFO message has a word for a failure before its details.
@@ -205,11 +171,11 @@ std::uint32_t ErrorCatalog::index_of(const LoggedError& error) {
   warnings_ += is_warning ? 1 : 0;
   ErrorTemplate& added = templates_->emplace_back(ErrorTemplate{.level = is_full ? level_if_full : error.level});
   if (is_full) {
-    added.message = fmt::format("(messages of more than {} templates; select a shorter period)", kMostTemplates);
+    added.message = "(too many different messages; select a smaller period)";
     return known->second;
   }
-  added.message = shown(error.message);
-  added.root_cause = shown(without_package(error.root_cause));
+  added.message = error.message;
+  added.root_cause = without_package(error.root_cause);
   for (const error_table::KnownError& each : error_table::kErrors) {
     if (!contains(error.message, each.text) && !contains(error.exception, each.text) &&
         !contains(error.root_cause, each.text))
@@ -219,6 +185,13 @@ std::uint32_t ErrorCatalog::index_of(const LoggedError& error) {
     break;
   }
   return known->second;
+}
+
+void ErrorCatalog::hide_secrets(const KnownNames& names) {
+  for (ErrorTemplate& each : *templates_) {
+    each.message = shown(each.message, names);
+    each.root_cause = shown(each.root_cause, names);
+  }
 }
 
 }  // namespace kraftsim::incident

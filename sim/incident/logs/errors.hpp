@@ -56,6 +56,8 @@ class ErrorCatalog {
  public:
   explicit ErrorCatalog(std::vector<ErrorTemplate>& templates) : templates_(&templates) {}
   [[nodiscard]] std::uint32_t index_of(const LoggedError& error);
+  /// Must follow the last `index_of`. Until then, the templates have their logged texts.
+  void hide_secrets(const KnownNames& names);
 
  private:
   std::vector<ErrorTemplate>* templates_;

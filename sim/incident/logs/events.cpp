@@ -101,6 +101,12 @@ void shift_times(Logs& logs, const std::map<Node, Millis>& shifts) {
   put_in_order(logs);
 }
 
+Millis longest_exit(const Event& exit) {
+  // A KRaft broker waits five minutes for a controlled shutdown.
+  if (!is(exit, EventType::kShutDown, EventType::kFatalError)) return 6 * kMinute;
+  return is(exit, EventType::kShutDown) && exit.detail == 0 ? 5 * kSecond : 30 * kSecond;
+}
+
 const ErrorRun* cause_of_exit(const Logs& logs, Node node, Millis at, Citation source) {
   constexpr Millis kLongestExit = 30 * kSecond;
   const auto rank = [&](const ErrorRun& run) {

@@ -1,5 +1,5 @@
 // What the logs of a cluster state, line by line, before any interpretation.
-// The only texts from a log are topic names and errors, from which secrets have been removed.
+// The only texts from a log are names, and the parts of errors that are known not to be secret.
 #pragma once
 
 #include <compare>
@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/incident/logs/harmless_values.hpp"
 #include "sim/incident/logs/layout.hpp"
 #include "sim/incident/logs/time_zone.hpp"
 
@@ -41,7 +42,7 @@ enum class EventType : std::uint8_t {
   kReady,
   kSignalled,
   kShuttingDown,
-  kShutDown,  // in ZooKeeper mode
+  kShutDown,  // detail: 1 for a KRaft broker, whose process can still run a controller
   kFatalError,
   kSecondProcess,  // fails to start beside the node; detail: 1 if no earlier line shows the node running
   kCleanStart,
@@ -194,6 +195,7 @@ struct ErrorRun {
   std::uint32_t template_index = 0;
   std::int32_t count = 1;
   bool is_of_other_process = false;  // a tool or a client
+  bool is_of_failed_start = false;   // of an unknown node, before a successful start
 };
 inline constexpr Millis kLongestErrorRun = kMinute;
 /// Reports about a node's partitions belong to one disruption if they are no further apart.
@@ -204,7 +206,7 @@ struct NodeLog {
   bool is_voter = false;                        // of the KRaft quorum
   std::optional<Millis> server_log_from{};      // the first line of the log that reports timeouts and shutdowns
   std::optional<Millis> controller_log_from{};  // the first line of the log that reports fencings
-  bool is_quiet = false;                        // its server log was read, and has no line in the selected period
+  bool is_quiet = false;                        // its server log was read, and has no line
   bool has_server_info = false;     // lines below WARN, other than those of the controller and the log cleaner
   std::deque<Activity> activity{};  // in order; empty if the node's log is missing
   keys::Values settings{};          // only keys that the simulator has
@@ -236,6 +238,7 @@ struct Logs {
   std::deque<ErrorRun> warnings;  // of servers, in the same order
   std::map<Node, NodeLog> nodes;
   keys::Values ensemble_settings;
+  KnownNames names;
   std::map<std::string, TopicShape, std::less<>> topics;
   std::map<std::string, IsrRecord, std::less<>> isrs;  // by partition
   bool has_kraft = false;
@@ -245,8 +248,7 @@ struct Logs {
   std::int32_t newest_release = 0;
   Millis from = 0;
   Millis to = 0;
-  Millis resolution = 1;            // of the least precise timestamps
-  std::int32_t earlier_epoch = -1;  // of the last KRaft leader that was elected before the selected period
+  Millis resolution = 1;  // of the least precise timestamps
   std::uint64_t lines = 0;
   std::uint64_t lines_of_other_processes = 0;
   std::vector<Event> skipped_lines;  // recognised lines of unknown nodes, in order of time; a gap reports them
@@ -254,10 +256,8 @@ struct Logs {
   std::int32_t min_isr = 0;                                // a lower bound of the largest min.insync.replicas
   std::vector<std::string> notes;
   std::vector<std::string> gaps;  // what is missing or was not read; any of them rules out an all-clear
-  std::optional<std::pair<std::string, Citation>> cluster_id;  // the first one
-  std::optional<Citation> other_cluster_id;
-  std::map<std::string, std::pair<Millis, Millis>>
-      cluster_periods;  // by id: the first and the last line that states it
+  std::optional<std::pair<Citation, Citation>> different_cluster_ids;
+  bool is_newest_cluster = false;  // the lines of other cluster ids were not selected
 
   /// "FILE:LINE".
   [[nodiscard]] std::string cite(Citation source) const {
@@ -269,6 +269,8 @@ struct Logs {
 void put_in_order(Logs& logs);
 /// Adds to all times of these nodes, and restores the order.
 void shift_times(Logs& logs, const std::map<Node, Millis>& shifts);
+/// How long a process can go on logging after this line of its exit.
+[[nodiscard]] Millis longest_exit(const Event& exit);
 /// The error that best explains why a node exited at that line; null if it logged none shortly before.
 [[nodiscard]] const ErrorRun* cause_of_exit(const Logs& logs, Node node, Millis at, Citation source);
 

@@ -41,12 +41,14 @@ struct Parts {
   std::string_view message;
 };
 
-/// Kafka's "INFO message (logger)", which Strimzi follows with " [thread]".
+/// Kafka's "INFO message (logger)", which Strimzi follows with " [thread]". Kafka Connect has "(logger:12)".
 std::optional<Parts> with_logger_last(std::string_view text) {
   if (text.ends_with(']')) text = text.substr(0, text.rfind(") [") + 1);
   const std::size_t open = text.ends_with(')') ? text.rfind('(') : kNowhere;
   if (open == kNowhere || (open > 0 && text[open - 1] != ' ')) return std::nullopt;
-  const std::string_view logger = text.substr(open + 1, text.size() - open - 2);
+  std::string_view logger = text.substr(open + 1, text.size() - open - 2);
+  const std::string_view line_number = after(logger, ":");
+  if (std::ranges::all_of(line_number, is_digit)) logger = logger.substr(0, logger.find(':'));
   if (!contains(logger, ".") || !is_class_name(logger)) return std::nullopt;
   return Parts{logger, text.substr(0, open)};
 }

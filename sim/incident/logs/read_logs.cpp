@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "sim/incident/logs/failed_starts.hpp"
 #include "sim/incident/logs/file_lines.hpp"
 #include "sim/incident/logs/second_processes.hpp"
 #include "sim/incident/logs/shared_lines.hpp"
@@ -58,6 +59,12 @@ bool has_name_of_log(const InputFile& file) {
   return file.is_named || contains(name, ".log") || contains(name, ".out") || contains(name, ".err");
 }
 
+/// As Kafka's distribution names them.
+bool has_name_of_server_log(const fs::path& path) {
+  const std::string name = path.filename().string();
+  return name.starts_with("server.log") || name.starts_with("kafkaServer.out");
+}
+
 /// Brokers and voters that only appear in the lines of other nodes.
 void add_named_nodes(Logs& logs) {
   for (const Event& event : logs.events) {
@@ -79,40 +86,58 @@ void add_named_nodes(Logs& logs) {
 
 class LogReader {
  public:
-  explicit LogReader(const ReadOptions& options) : options_(options) {
+  LogReader(const ReadOptions& options, ClusterSelection selection)
+      : options_(options), selection_(std::move(selection)) {
     logs_.oldest_release = kOldestRelease;
     logs_.newest_release = kNewestRelease;
   }
 
   void read(const InputFile& file, const Chunks& bytes) {
-    if (file.path.extension() == ".properties" || file.path.extension() == ".cfg")
-      return read_settings(file.path, bytes);
+    if (file.path.extension() == ".properties" || file.path.extension() == ".cfg") {
+      if (period_of(file, {}).since != ClusterSelection::kExcluded) read_settings(file.path, bytes);
+      return;
+    }
     Citation place{.file = static_cast<std::uint32_t>(logs_.files.size())};
     const std::string name = logs_.files.emplace_back(file.path == "-" ? "(standard input)" : file.path.string());
-    const auto new_source = [&] { return Source(logs_, catalog_, options_.zone, options_.period); };
+    const auto new_source = [&](std::string_view prefix) {
+      return Source(logs_, catalog_, options_.zone, period_of(file, prefix));
+    };
     std::map<std::string, Source, std::less<>> sources;
     auto current = sources.end();
     UnreadLines unread;
+    std::uint64_t selected = 0;
+    bool is_cut = false;
     const FileSummary summary = read_lines(bytes, [&](const LogLine& line) {
-      place.line = line.number;
-      unread.add(line);
       if (current == sources.end() || (current->first != line.source && (line.stamp || !line.source.empty()))) {
         current = sources.find(line.source);
-        if (current == sources.end()) current = sources.emplace(line.source, new_source()).first;
+        if (current == sources.end()) current = sources.emplace(line.source, new_source(line.source)).first;
       }
       if (current->second.precedes_last(line) && streams_.size() < kMostStreams / 2)
-        close(file, current->first, std::exchange(current->second, new_source()));
-      records_ += current->second.add(line, place);
+        close(file, current->first, std::exchange(current->second, new_source(current->first)));
       expect_within_limits(place, sources.size());
+      if (!current->second.selects(line)) {
+        is_cut = true;
+        return;
+      }
+      selected += line.stamp || line.number != place.line ? 1 : 0;  // an entry of an export can have several lines
+      place.line = line.number;
+      unread.add(line);
+      records_ += current->second.add(line, place);
     });
-    logs_.lines += summary.lines;
+    const std::uint64_t lines = is_cut ? selected : summary.lines;
+    logs_.lines += lines;
     if (summary.is_reversed) logs_.reversed_files.insert(place.file);
     if (summary.is_binary && file.is_named) throw tools::FileError(name + ": expected a text log, got binary data");
-    const auto has_records = [](const auto& each) { return each.second.records > 0; };
+    const auto has_records = [](const auto& each) { return each.second.span.has_value(); };
     const auto has_levels = [](const auto& each) { return each.second.undated_records > 0; };
     const bool is_log = std::ranges::any_of(sources, has_records) || has_name_of_log(file);
     if (!is_log) return;
-    if (summary.lines == 0 && (file.path.filename() == "server.log" || file.path.filename() == "server.log.gz"))
+    // A log that begins after the period does not show that its node was quiet.
+    const auto begins_later = [&](const auto& each) {
+      return each.second.span && each.second.span->first > options_.period.until;
+    };
+    if (lines == 0 && (file.path.filename() == "server.log" || file.path.filename() == "server.log.gz") &&
+        std::ranges::none_of(sources, begins_later) && period_of(file, {}).since != ClusterSelection::kExcluded)
       empty_server_logs_.push_back({file.path.parent_path(), {}});
     if (!summary.problem.empty()) add_gap(name, summary.problem);
     if (const std::optional<std::string> problem = unread.problem()) add_gap(name, *problem);
@@ -125,14 +150,18 @@ class LogReader {
     logs_.gaps.push_back(fmt::format("{}: {}.", file, problem));
   }
 
-  Logs finish(const std::vector<std::string>& paths) && {
-    for (const PlacedStream& each : streams_)
+  /// Also returns the lines that a second pass must select, if there are several clusters.
+  std::pair<Logs, std::optional<ClusterSelection>> finish(const std::vector<std::string>& paths) && {
+    for (const auto& [topic, shape] : logs_.topics) add_names(topic, logs_.names);
+    catalog_.hide_secrets(logs_.names);
+    for (const PlacedStream& each : streams_) {
       writers_[each.place].insert(each.stream.writers.begin(), each.stream.writers.end());
-    std::optional<std::pair<Millis, Millis>> span;
+      Millis& last = last_starts_[each.place];
+      for (const Event& event : each.stream.events) {
+        if (is(event, kReady) && each.stream.is_kafka) last = std::max(last, event.at);
+      }
+    }
     for (PlacedStream& each : streams_) {
-      const auto& own = each.stream.span;
-      if (own && (each.stream.is_kafka || each.stream.is_zookeeper))
-        span = span ? std::pair(std::min(span->first, own->first), std::max(span->second, own->second)) : own;
       has_server_lines_ |= each.stream.is_kafka || each.stream.is_zookeeper;
       adopt(each);
     }
@@ -140,22 +169,36 @@ class LogReader {
       logs_.nodes[node].settings.insert(settings.begin(), settings.end());
     put_in_order(logs_);
     const auto has_log = [](const auto& each) { return !each.second.activity.empty(); };
-    if (std::ranges::none_of(logs_.nodes, has_log) && (logs_.errors.empty() || !has_server_lines_)) refuse(paths, span);
+    if (std::ranges::none_of(logs_.nodes, has_log) && (logs_.errors.empty() || !has_server_lines_)) refuse(paths);
+    std::ranges::stable_sort(cluster_ids_, {}, &StatedClusterId::at);
+    std::optional<ClusterSelection> newest = select_newest_cluster(logs_, cluster_ids_, options_.zone);
+    const auto change = std::ranges::adjacent_find(cluster_ids_, std::not_equal_to(), &StatedClusterId::id);
+    if (change != cluster_ids_.end()) logs_.different_cluster_ids = {change->source, std::next(change)->source};
+    logs_.is_newest_cluster = !selection_.note.empty();
+    if (logs_.is_newest_cluster) logs_.notes.push_back(selection_.note);
     separate_second_processes(logs_);
     add_named_nodes(logs_);
     for (const Place& place : empty_server_logs_) note_quiet_node(place);
     if (!named_by_path_.empty())
       logs_.notes.push_back(fmt::format("These ids are taken from the names of directories, files or pods: {}.",
                                         fmt::join(std::views::values(named_by_path_), ", ")));
-    return std::move(logs_);
+    return {std::move(logs_), std::move(newest)};
   }
 
  private:
+  [[nodiscard]] Period period_of(const InputFile& file, std::string_view prefix) const {
+    const Millis since =
+        selection_.since_of(Origin(file.path.string(), prefix), Origin(file.path.parent_path().string(), prefix));
+    return {std::max(since, options_.period.since), options_.period.until};
+  }
+
   void close(const InputFile& file, const std::string& prefix, Source source) {
-    source.finish();
+    source.finish(has_name_of_server_log(file.path));
+    if (const auto& own = source.span)
+      span_ = span_ ? std::pair(std::min(span_->first, own->first), std::max(span_->second, own->second)) : own;
     std::ranges::copy(source.other_errors.runs, std::back_inserter(logs_.errors));
     for (Stream* const stream : {&source.kafka, &source.zookeeper}) {
-      if (stream->size() > 0 || stream->span || !stream->writers.empty())
+      if (stream->size() > 0 || !stream->writers.empty())
         streams_.push_back({{file.path.parent_path(), prefix}, file.path, std::move(*stream)});
     }
   }
@@ -248,8 +291,11 @@ class LogReader {
     return node;
   }
 
+  /// Any text before a time is taken for a prefix, so only one that has the form of a name is printed.
   static std::string label(const PlacedStream& each) {
-    return each.file.string() + (each.place.prefix.empty() ? "" : fmt::format(" ({})", each.place.prefix));
+    const std::string& prefix = each.place.prefix;
+    const auto is_of_name = [](char c) { return is_letter(c) || is_digit(c) || contains("./-_", {&c, 1}); };
+    return each.file.string() + (!prefix.empty() && std::ranges::all_of(prefix, is_of_name) ? " (" + prefix + ")" : "");
   }
 
   void adopt_shared(Stream& stream) {
@@ -259,6 +305,13 @@ class LogReader {
     const Millis to = stream.log.activity.back().to;
     const auto [earliest, latest] = logs_.shared_period.value_or(std::pair(from, to));
     logs_.shared_period = {std::min(from, earliest), std::max(to, latest)};
+  }
+
+  void note_failed_starts(const std::vector<Citation>& fatal_lines) {
+    if (fatal_lines.empty()) return;
+    logs_.notes.push_back(
+        fmt::format("A server failed to start before it logged its id ({}, last at {}). A later start succeeded.",
+                    support::plural(std::ssize(fatal_lines), "time", "times"), logs_.cite(fatal_lines.back())));
   }
 
   /// An empty file names no node, so only a node that other lines name can be quiet.
@@ -275,6 +328,14 @@ class LogReader {
     Stream& stream = each.stream;
     const Node writer = writer_of(each);
     if (stream.writers.size() > 1) adopt_shared(stream);
+    for (StatedClusterId& stated : stream.cluster_ids) {
+      if (!stated.node.is_known()) stated.node = writer;
+      stated.file = {each.file.string(), each.place.prefix};
+      stated.directory = {each.place.directory.string(), each.place.prefix};
+      cluster_ids_.push_back(std::move(stated));
+    }
+    if (!writer.is_known() && stream.is_kafka)
+      note_failed_starts(remove_superseded_starts(stream, last_starts_[each.place]));
     std::size_t skipped = 0;
     for (; !stream.events.empty(); stream.events.pop_front()) {
       Event event = stream.events.front();
@@ -308,8 +369,6 @@ class LogReader {
     if (stream.is_server_log && !stream.log.activity.empty())
       keep_earliest(log.server_log_from, stream.log.activity.front().from);
     if (stream.log.controller_log_from) keep_earliest(log.controller_log_from, *stream.log.controller_log_from);
-    const bool spans_period = stream.span && stream.span->first < options_.period.since;
-    log.is_quiet |= stream.is_server_log && stream.log.activity.empty() && spans_period;
     log.settings.insert(stream.log.settings.begin(), stream.log.settings.end());
     for (; !stream.log.activity.empty(); stream.log.activity.pop_front())
       log.activity.push_back(stream.log.activity.front());
@@ -320,26 +379,30 @@ class LogReader {
     }
   }
 
-  [[noreturn]] void refuse(const std::vector<std::string>& paths, std::optional<std::pair<Millis, Millis>> span) const {
+  [[noreturn]] void refuse(const std::vector<std::string>& paths) const {
     std::string found = fmt::format("no recognised message in {} of {}",
                                     support::plural(static_cast<std::int64_t>(logs_.lines), "line", "lines"),
                                     support::plural(std::ssize(logs_.files), "file", "files"));
-    if (span && (span->second < options_.period.since || span->first > options_.period.until)) {
+    if (span_ && (span_->second < options_.period.since || span_->first > options_.period.until)) {
       throw tools::FileError(fmt::format("expected lines in the selected period, but the logs cover {} to {} ({})",
-                                         options_.zone.text(span->first), options_.zone.text(span->second),
+                                         options_.zone.text(span_->first), options_.zone.text(span_->second),
                                          options_.zone.name()));
     }
-    if (span) found = "no line of an identifiable node";
+    if (has_server_lines_) found = "no line of an identifiable node";
     throw tools::FileError(fmt::format(
         "{}{}: expected logs of Kafka or ZooKeeper servers with dates and levels, found {}{}{}", paths.front(),
         paths.size() > 1 ? ", ..." : "", found, logs_.gaps.empty() ? "" : "\n", fmt::join(logs_.gaps, "\n")));
   }
 
   const ReadOptions& options_;
+  ClusterSelection selection_;
   Logs logs_;
   ErrorCatalog catalog_{logs_.error_templates};
   std::deque<PlacedStream> streams_;
   std::map<Place, std::set<Node>> writers_;
+  std::map<Place, Millis> last_starts_;  // that succeeded
+  std::vector<StatedClusterId> cluster_ids_;
+  std::optional<std::pair<Millis, Millis>> span_;  // of all records, also outside the period
   std::vector<Place> empty_server_logs_;
   std::map<Node, keys::Values> configured_;  // by files, which may be newer than the logs
   std::map<Node, std::string> named_by_path_;
@@ -348,25 +411,84 @@ class LogReader {
   bool has_server_lines_ = false;
 };
 
+/// The text of inputs that can be read only once, such as a pipe, for a second pass. It is complete or empty.
+class KeptInput {
+ public:
+  /// Returns the same chunks, which must be consumed before the next call.
+  Chunks keep(const InputFile& file, const Chunks& bytes) {
+    constexpr std::size_t kMostBytes = 64 << 20;
+    if (!is_complete()) return bytes;
+    files_.emplace_back(file, std::string());
+    return [this, &bytes] {
+      const std::string_view chunk = bytes();
+      is_complete_ &= (size_ += chunk.size()) <= kMostBytes;
+      is_complete_ ? void(files_.back().second += chunk) : files_.clear();
+      return chunk;
+    };
+  }
+
+  [[nodiscard]] bool is_complete() const { return is_complete_; }
+
+  void replay(LogReader& reader) const {
+    for (const auto& [file, text] : files_) {
+      std::string_view rest = text;
+      reader.read(file, [&] { return std::exchange(rest, {}); });
+    }
+    for (const auto& [path, problem] : problems) reader.add_gap(path, problem);
+  }
+
+  std::vector<std::pair<std::string, std::string>> problems;  // by path
+
+ private:
+  std::vector<std::pair<InputFile, std::string>> files_;
+  std::size_t size_ = 0;
+  bool is_complete_ = true;
+};
+
+bool is_readable_once(const InputFile& file) {
+  std::error_code ignored;
+  return file.path == "-" || !fs::is_regular_file(file.path, ignored);
+}
+
+/// Returns false if it was stopped.
+bool read_files(const std::vector<InputFile>& files, const ReadOptions& options, LogReader& reader, KeptInput& kept) {
+  std::uint64_t total = 0;
+  for (const InputFile& file : files) total += file.bytes;
+  std::uint64_t done = 0;
+  for (const InputFile& file : files) {
+    const bool keeps = is_readable_once(file);
+    const Unpacking unpacking{
+        .read = [&](const InputFile& plain,
+                    const Chunks& bytes) { reader.read(plain, keeps ? kept.keep(plain, bytes) : bytes); },
+        .on_problem =
+            [&](const fs::path& path, const std::string& problem) {
+              reader.add_gap(path.string(), problem);
+              if (keeps) kept.problems.emplace_back(path.string(), problem);
+            },
+        .on_progress =
+            [&](std::uint64_t bytes) { return !options.on_progress || options.on_progress(done + bytes, total); }};
+    if (!unpack(file, unpacking)) return false;
+    done += file.bytes;
+  }
+  return true;
+}
+
 }  // namespace
 
 std::optional<Logs> read_logs(const std::vector<std::string>& paths, const ReadOptions& options) {
   if (paths.empty()) throw tools::FileError("expected at least one log file or directory");
-  const std::vector<InputFile> files = find_files(paths);
-  std::uint64_t total = 0;
-  for (const InputFile& file : files) total += file.bytes;
-  std::uint64_t done = 0;
-  LogReader reader(options);
-  for (const InputFile& file : files) {
-    const Unpacking unpacking{
-        .read = [&](const InputFile& plain, const Chunks& bytes) { reader.read(plain, bytes); },
-        .on_problem = [&](const fs::path& path, const std::string& problem) { reader.add_gap(path.string(), problem); },
-        .on_progress =
-            [&](std::uint64_t bytes) { return !options.on_progress || options.on_progress(done + bytes, total); }};
-    if (!unpack(file, unpacking)) return std::nullopt;
-    done += file.bytes;
-  }
-  return std::move(reader).finish(paths);
+  std::vector<InputFile> files = find_files(paths);
+  KeptInput kept;
+  LogReader reader(options, {});
+  if (!read_files(files, options, reader, kept)) return std::nullopt;
+  auto [logs, newest] = std::move(reader).finish(paths);
+  if (!newest || !kept.is_complete()) return std::move(logs);
+  logs = {};
+  LogReader second(options, std::move(*newest));
+  kept.replay(second);
+  std::erase_if(files, is_readable_once);
+  if (!read_files(files, options, second, kept)) return std::nullopt;
+  return std::move(second).finish(paths).first;
 }
 
 }  // namespace kraftsim::incident

@@ -1,4 +1,4 @@
-// Reads the log files of a cluster in one pass, and decides which node wrote each of them.
+// Reads the log files of a cluster, and decides which node wrote each of them. Several cluster ids need a second pass.
 // Memory grows with the recognised events, not with the size of the files.
 #pragma once
 

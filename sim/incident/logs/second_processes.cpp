@@ -3,7 +3,9 @@
 #include "sim/incident/logs/second_processes.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <map>
+#include <set>
 #include <vector>
 
 namespace kraftsim::incident {
@@ -11,16 +13,39 @@ namespace {
 
 constexpr Millis kLongestFailure = 30 * kSecond;  // from a fatal error to the last line of the process
 
-/// Whether the node logs after a fatal error, well before its next start.
-bool outlives(const Logs& logs, const Event& failure) {
-  const std::deque<Activity>& activity = logs.nodes.at(failure.node).activity;
-  const auto later = std::ranges::upper_bound(activity, failure.at + kLongestFailure, {}, &Activity::from);
-  if (later == activity.end()) return false;
-  const auto first = std::ranges::upper_bound(logs.events, failure.at, {}, &Event::at);
-  const auto last = std::ranges::upper_bound(logs.events, later->from + kMinute, {}, &Event::at);
-  return std::none_of(first, last, [&](const Event& event) {
-    return event.node == failure.node && is(event, EventType::kStarting, EventType::kFatalError, EventType::kReady);
-  });
+/// The fatal errors after which their node logs again, with nothing in between but further failed starts.
+std::set<Citation> find_outlived_errors(const Logs& logs) {
+  using enum EventType;
+  struct Later {
+    bool is_running = false;
+    Millis until = std::numeric_limits<Millis>::max();  // lines after it can be those of the next process
+    Millis exit_from = 0;                               // the lines of one exit, or 0
+    Millis exit_to = 0;
+  };
+  std::map<Node, Later> states;
+  std::set<Citation> outlived;
+  for (auto event = logs.events.rbegin(); event != logs.events.rend(); ++event) {
+    Later& later = states[event->node];
+    if (is(*event, kSignalled)) {
+      later = {.until = event->at};
+    } else if (is(*event, kStarting, kReady, kFollowing, kLeading)) {
+      // A start script logs before the server does.
+      const bool fails =
+          is(*event, kStarting) && event->at + kMinute >= (later.exit_to > 0 ? later.exit_from - kMinute : later.until);
+      later = {.is_running = later.is_running && fails, .until = event->at - kMinute};
+    } else if (is(*event, kFatalError, kShutDown)) {
+      if (event->at + kMinute < later.exit_from)
+        later = {.is_running = later.is_running, .until = later.exit_from - kMinute};
+      later.exit_to = std::max(later.exit_to, event->at);
+      later.exit_from = event->at;
+      const std::deque<Activity>& activity = logs.nodes.at(event->node).activity;
+      const Millis end = later.exit_to + longest_exit(*event);
+      const auto next = std::ranges::upper_bound(activity, end, {}, &Activity::to);
+      later.is_running |= next != activity.end() && std::max(next->from, end) <= later.until;
+      if (later.is_running) outlived.insert(event->source);
+    }
+  }
+  return outlived;
 }
 
 }  // namespace
@@ -34,6 +59,8 @@ void separate_second_processes(Logs& logs) {
     Millis started = 0;
   };
   std::map<Node, State> states;
+  std::set<Node> exited;
+  const std::set<Citation> outlived = find_outlived_errors(logs);
   for (Event& event : logs.events) {
     const auto [known, is_first] = states.try_emplace(event.node);
     State& state = known->second;
@@ -51,9 +78,10 @@ void separate_second_processes(Logs& logs) {
       const ErrorKind kind = cause != nullptr ? logs.error_templates[cause->template_index].kind : ErrorKind::kUnknown;
       const bool was_running = state.is_running;
       // A broker's port can be taken by another broker, but its directory and ZooKeeper's port hardly by another node.
-      state.is_running =
-          kind == ErrorKind::kDirectoryInUse ||
-          (kind == ErrorKind::kPortInUse && (state.is_running || event.node.is_zookeeper || outlives(logs, event)));
+      const bool is_outlived = outlived.contains(event.source);
+      state.is_running = kind == ErrorKind::kDirectoryInUse ||
+                         (is_outlived && (was_running || !exited.contains(event.node))) ||
+                         (kind == ErrorKind::kPortInUse && (was_running || event.node.is_zookeeper || is_outlived));
       if (state.is_running) {
         for (Event* const earlier : state.start) earlier->count = 0;
         event.type = kSecondProcess;
@@ -64,6 +92,7 @@ void separate_second_processes(Logs& logs) {
       state.started = 0;
     } else if (is_exit || is(event, kSignalled)) {
       state = {};
+      exited.insert(event.node);
     } else if (is(event, kReady, kFollowing, kLeading)) {
       state = {.is_running = true};
     } else if (is(event, kStarting) ||

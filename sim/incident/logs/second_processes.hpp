@@ -1,5 +1,5 @@
-// Removes the events of a process that was started for a node that was already running, and failed because the node
-// had its port or its log directory. Both log to the same file under the same id.
+// Removes the events of a process that was started for a node that was already running, and failed, usually because
+// the node had its port, its log directory or its id. Both log to the same file under the same id.
 #pragma once
 
 #include "sim/incident/logs/events.hpp"

@@ -11,6 +11,18 @@ Stream* Source::stream_of(Process process) {
   return process == Process::kKafka ? &kafka : process == Process::kZookeeper ? &zookeeper : nullptr;
 }
 
+bool Source::selects(const LogLine& line) {
+  if (!line.stamp) return is_selected_;
+  const Millis at = zone_->to_utc(*line.stamp, now_);
+  const bool is_inside = at >= period_.since && at <= period_.until;
+  // What precedes the first record belongs to it.
+  if (!is_inside && !span) *this = Source(*logs_, *catalog_, *zone_, period_);
+  span = span ? std::pair(std::min(span->first, at), std::max(span->second, at)) : std::pair(at, at);
+  is_selected_ = is_inside;
+  if (!is_selected_) now_ = at;
+  return is_selected_;
+}
+
 std::size_t Source::add(const LogLine& line, Citation source) {
   const std::size_t before = size();
   line.stamp ? add_record(line, source) : add_continuation(line, source);
@@ -21,17 +33,21 @@ bool Source::precedes_last(const LogLine& line) const {
   return line.stamp && zone_->to_utc(*line.stamp, now_) < now_ - 3 * kSecond;
 }
 
-void Source::finish() {
+void Source::finish(bool is_of_server) {
   end_error();
   kafka.finish();
   zookeeper.finish();
-  // In the log of a client, such as Kafka Connect, the lines about signals are that client's.
+  // A server's log has lines of the server. In that of a client, the lines about signals and of libraries are its own.
   const auto is_of_signal = [](const Event& event) { return is(event, EventType::kSignalled, EventType::kStarting); };
-  if (has_other_process_ && kafka.writers.empty() && std::ranges::all_of(kafka.events, is_of_signal) &&
-      std::ranges::count(kafka.events, EventType::kSignalled, &Event::type) > 0) {
-    kafka.events.clear();
-    kafka.log.activity.clear();
+  const bool has_server =
+      has_server_line_ || !kafka.writers.empty() || !std::ranges::all_of(kafka.events, is_of_signal);
+  const bool has_program = has_other_process_ || (has_library_info_ && kafka.log.activity.empty());
+  if (is_of_server || has_server || !has_program) return;
+  for (ErrorRun run : kafka.errors.runs) {
+    run.is_of_other_process = true;
+    if (!logs_->error_templates[run.template_index].is_warning()) other_errors.runs.push_back(run);
   }
+  kafka = Stream(*logs_);
 }
 
 void Source::add_record(const LogLine& line, Citation source) {
@@ -43,6 +59,11 @@ void Source::add_record(const LogLine& line, Citation source) {
   Writer writer = writer_of(line, matches_);
   if (writer == Writer::kKafka) sessions_.add_broker_line(matches_);
   if (writer == Writer::kZookeeperClient && !sessions_.add_client_line(line.text, matches_)) writer = Writer::kOther;
+  has_library_info_ |= writer == Writer::kLibrary && line.level == Level::kInfo;
+  const bool is_of_signal = !matches_.empty() && is(Event{.type = matches_.front().pattern->type},
+                                                    EventType::kSignalled, EventType::kStarting);
+  has_server_line_ |=
+      !is_of_signal && (writer == Writer::kKafka || writer == Writer::kKafkaAuxiliary || writer == Writer::kZookeeper);
   if (writer == Writer::kZookeeper) {
     current_ = last_server_ = Process::kZookeeper;
   } else if (writer == Writer::kKafka || writer == Writer::kKafkaAuxiliary) {
@@ -82,8 +103,11 @@ void Source::add_continuation(const LogLine& line, Citation source) {
 
 void Source::end_error() {
   const std::optional<LoggedError> error = error_.take();
-  const bool has_time = error_place_.from > 0;
-  if (!error || (has_time && (error_place_.from < period_.since || error_place_.from > period_.until))) return;
+  if (!error) return;
+  // A client can run within the broker, as that of a metrics reporter does, and then shares its memory.
+  if (current_ == Process::kOther && has_server_line_ &&
+      error->root_cause.find("OutOfMemoryError") != std::string::npos)
+    std::tie(current_, error_place_.is_of_other_process) = std::pair(last_server_, false);
   Stream* const stream = stream_of(current_);
   if (stream == nullptr && error->is_warning()) return;
   if (stream != nullptr) error_place_.node = stream->node_of(error_.first_line());

@@ -16,19 +16,23 @@ namespace kraftsim::incident {
 class Source {
  public:
   Source(Logs& logs, ErrorCatalog& catalog, const TimeZone& zone, Period period)
-      : kafka(logs, period), zookeeper(logs, period), logs_(&logs), catalog_(&catalog), zone_(&zone), period_(period) {}
+      : kafka(logs), zookeeper(logs), logs_(&logs), catalog_(&catalog), zone_(&zone), period_(period) {}
 
+  /// Whether the line belongs to a record of the period. It must be given every line, before `add` is.
+  [[nodiscard]] bool selects(const LogLine& line);
   /// Returns the number of events, errors and periods of activity that it added.
   std::size_t add(const LogLine& line, Citation source);
   /// Whether the line is earlier than threads can explain, as where another file was appended.
   [[nodiscard]] bool precedes_last(const LogLine& line) const;
-  void finish();
+  /// `is_of_server`: the name of the file shows that a server writes it.
+  void finish(bool is_of_server);
 
   Stream kafka;
   Stream zookeeper;
   ErrorRuns other_errors;
   std::uint64_t records = 0;
-  std::uint64_t undated_records = 0;  // lines with a level, but no date that can be read
+  std::uint64_t undated_records = 0;              // lines with a level, but no date that can be read
+  std::optional<std::pair<Millis, Millis>> span;  // of all records, also outside the period
 
  private:
   /// The process of the current record.
@@ -45,7 +49,10 @@ class Source {
   const TimeZone* zone_;
   Period period_;
   Millis now_ = 0;
+  bool is_selected_ = true;  // the current record
   bool has_other_process_ = false;
+  bool has_library_info_ = false;
+  bool has_server_line_ = false;  // other than about a start or a signal, which clients log too
   Process current_ = Process::kKafka;
   Process last_server_ = Process::kKafka;
   std::vector<Match> matches_;

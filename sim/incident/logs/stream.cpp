@@ -18,6 +18,9 @@ constexpr std::size_t kMostTopics = 100'000;
 constexpr std::size_t kMostTrackedPartitions = 100'000;
 constexpr std::size_t kLongestTopicName = 249;
 constexpr Millis kLongestStartUp = 10 * kMinute;
+constexpr std::string_view kKeysWithNames[] = {
+    "listeners", "advertised.listeners", "controller.quorum.voters", "zookeeper.connect",
+    "log.dirs",  "metadata.log.dir"};
 
 /// A log with only these lines may have been filtered by level.
 bool may_be_warning(EventType type) {
@@ -69,8 +72,6 @@ Node Stream::node_of(std::string_view text) const {
 }
 
 void Stream::add_activity(Millis at, Citation source) {
-  span = span ? std::pair(std::min(span->first, at), std::max(span->second, at)) : std::pair(at, at);
-  if (at < period_.since || at > period_.until) return;
   if (log.activity.empty() || at > log.activity.back().to + kSecond / 2 || at < log.activity.back().from - kSecond) {
     log.activity.push_back({at, at, source, source});
   } else if (at >= log.activity.back().to) {
@@ -100,10 +101,8 @@ void Stream::track_start(const Record& record) {
   const Millis longest_wait = pattern->type == kFatalError && !log.activity.empty() ? 2 * kSecond : kMinute;
   if (!start || now_ > start->at + longest_wait) return;
   starting_since_ = now_;
-  if (start->at >= period_.since && start->at <= period_.until) {
-    log.activity.insert(std::ranges::upper_bound(log.activity, start->at, {}, &Activity::from),
-                        {start->at, start->at, start->source, start->source});
-  }
+  log.activity.insert(std::ranges::upper_bound(log.activity, start->at, {}, &Activity::from),
+                      {start->at, start->at, start->source, start->source});
   store(*start);
 }
 
@@ -151,8 +150,7 @@ void Stream::add_record(const Record& record) {
     logs_->nodes[context.node].is_voter |= context.is_controller;
   }
   if (is_of_controller_log(record, context))
-    keep_earliest((context.node.is_known() ? logs_->nodes[context.node] : log).controller_log_from,
-                  std::max(now_, period_.since));
+    keep_earliest((context.node.is_known() ? logs_->nodes[context.node] : log).controller_log_from, now_);
   for (const Match& match : record.matches) add_match(match, context);
 }
 
@@ -184,6 +182,7 @@ void Stream::name_starter(Node node) {
 void Stream::add_settings(std::string_view text) {
   const std::string_view key = trim(take_until(text, '='));
   keep_setting(key, trim(text), log.settings);
+  if (std::ranges::count(kKeysWithNames, key) > 0) add_names(text, logs_->names);
   if (key != "node.id" && key != "broker.id") return;
   const std::int32_t id = tools::to_number<std::int32_t>(trim(text)).value_or(kUnknownId);
   if (id >= 0 && starting_since_) name_starter({false, id});
@@ -217,6 +216,11 @@ void Stream::add_match(const Match& match, const Context& context) {
               .type = pattern.type,
               .detail = pattern.detail,
               .is_of_fetcher = context.is_fetcher};
+  if (is(event, kUncleanElection)) {
+    // Before Kafka 4.1, this line also reports an added replica that joins the ISR and becomes leader in one record.
+    if (std::ranges::count(ids_in(match.kept), match.peer) > 0) return;
+    event.peer_id = kUnknownId;
+  }
   if (match.self != kUnknownId) event.node = {of_zookeeper, match.self};
   if (event.node.is_known()) writers.insert(event.node);
   if (event.node.is_known() && is(event, kStarting) && !of_zookeeper) name_starter(event.node);
@@ -231,7 +235,7 @@ void Stream::add_match(const Match& match, const Context& context) {
   if (is(event, kIsrExpanded) && event.detail == 0 && is_below_minimum(*logs_, match.name)) event.detail = 2;
   if (is(event, kIsrShrinkProposed, kIsrExpanded, kHostsPartition, kIsrStated) && !match.kept.empty())
     note_isr(match, event);
-  if (!note_facts(match)) return;
+  if (!note_facts(match, event.node)) return;
 
   const bool has_shrunk = is(event, kIsrShrinkProposed, kIsrExpanded) && track_isr(match, event);
   if (is(event, kIsrExpanded) && event.detail == 1) {
@@ -311,20 +315,16 @@ void Stream::track_offline(const Match& match, Event& event) {
   if (offline_.empty()) store({.at = now_, .node = event.node, .source = source_, .type = kPartitionsOnline});
 }
 
-bool Stream::note_facts(const Match& match) {
+bool Stream::note_facts(const Match& match, Node node) {
   const EventType type = match.pattern->type;
   if (type == kVoters || type == kBroker) {
     for (const std::int32_t id : ids_in(match.ids.value_or(""))) {
       NodeLog& named = logs_->nodes[{false, id}];
       (type == kVoters ? named.is_voter : named.is_broker) = true;
     }
-  } else if (type == kClusterId && now_ >= period_.since && now_ <= period_.until) {
-    const std::string_view id = match.name.substr(0, match.name.find_first_of(".,"));
-    if (!logs_->cluster_id) logs_->cluster_id.emplace(id, source_);
-    if (logs_->cluster_id->first != id) logs_->other_cluster_id = source_;
-    auto& [first, last] = logs_->cluster_periods.try_emplace(std::string(id.substr(0, 64)), now_, now_).first->second;
-    first = std::min(first, now_);
-    last = std::max(last, now_);
+  } else if (type == kClusterId) {
+    const std::string_view id = match.name.substr(0, std::min(kLongestTopicName, match.name.find_first_of(".,")));
+    cluster_ids.push_back({.id = std::string(id), .at = now_, .source = source_, .node = node});
   } else if (type == kRelease) {
     if (!release && starting_since_) release = match.name.substr(0, 32);
   } else if (type == kSettings) {
@@ -353,7 +353,7 @@ void Stream::note_partition(const Match& match) {
 
 /// Files are not read in order of time.
 void Stream::note_isr(const Match& match, const Event& event) {
-  if (now_ > period_.until || !event.node.is_known()) return;
+  if (!event.node.is_known()) return;
   const std::string_view partition = match.name.substr(0, 2 * kLongestTopicName);
   auto known = logs_->isrs.find(partition);
   if (known == logs_->isrs.end()) {
@@ -361,7 +361,7 @@ void Stream::note_isr(const Match& match, const Event& event) {
     known = logs_->isrs.emplace(partition, IsrRecord{}).first;
   }
   IsrRecord& isr = known->second;
-  if (match.ids && now_ >= period_.since) {
+  if (match.ids) {
     isr.size_before_shrinks = std::max(isr.size_before_shrinks, ids_in(*match.ids).size());
     if (now_ >= isr.shrunk_at) std::tie(isr.shrunk_at, isr.shrink) = std::pair(now_, source_);
   }
@@ -381,9 +381,6 @@ void Stream::note_isr(const Match& match, const Event& event) {
 }
 
 void Stream::store(const Event& event) {
-  if (event.at < period_.since && is(event, kLeader))
-    logs_->earlier_epoch = std::max(logs_->earlier_epoch, event.epoch);
-  if (event.at < period_.since || event.at > period_.until) return;
   if (is(event, kConnectFailed, kDisconnected, kIsrShrinkProposed, kIsrShrunk, kIsrExpanded, kUncleanElection,
          kBelowMinIsr, kTruncatedCommitted, kPartitionOffline, kSessionInterrupted, kHostsPartition, kControllerKnown,
          kHeardFrom, kIsrBelowMinimum)) {

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <limits>
 #include <map>
 #include <set>
 #include <string>
@@ -12,15 +11,10 @@
 
 #include "sim/incident/logs/errors.hpp"
 #include "sim/incident/logs/events.hpp"
+#include "sim/incident/logs/selection.hpp"
 #include "sim/incident/logs/writers.hpp"
 
 namespace kraftsim::incident {
-
-/// Records outside it still contribute settings, topics and the identity of nodes.
-struct Period {
-  Millis since = 0;
-  Millis until = std::numeric_limits<Millis>::max();
-};
 
 /// Stores a setting if the simulator has the key, and the value is a number or a boolean.
 void keep_setting(std::string_view key, std::string_view value, keys::Values& settings);
@@ -38,7 +32,7 @@ struct Record {
 
 class Stream {
  public:
-  Stream(Logs& logs, Period period) : logs_(&logs), period_(period) {}
+  explicit Stream(Logs& logs) : logs_(&logs) {}
 
   void add_record(const Record& record);
   void add_continuation(std::string_view text, Citation source);
@@ -46,7 +40,9 @@ class Stream {
   /// The node that a line names, or else the one that is starting; unknown if there is neither.
   [[nodiscard]] Node node_of(std::string_view text) const;
   /// The number of events, errors and periods of activity.
-  [[nodiscard]] std::size_t size() const { return events.size() + errors.runs.size() + log.activity.size(); }
+  [[nodiscard]] std::size_t size() const {
+    return events.size() + errors.runs.size() + log.activity.size() + cluster_ids.size();
+  }
 
   std::set<Node> writers;  // that the lines name; several if brokers share a file, or in an excerpt that merges logs
   bool is_kafka = false;
@@ -56,7 +52,7 @@ class Stream {
   std::deque<Event> events;
   ErrorRuns errors;
   std::optional<std::string> release;
-  std::optional<std::pair<Millis, Millis>> span;  // of all records, also outside the period
+  std::vector<StatedClusterId> cluster_ids;  // without their origin
 
  private:
   /// What the stream had before a ZooKeeper session that no line of the broker has accounted for yet.
@@ -82,7 +78,7 @@ class Stream {
   void add_match(const Match& match, const Context& context);
   void note_speaker(const Pattern& pattern);
   /// Returns whether the match is also an event.
-  bool note_facts(const Match& match);
+  bool note_facts(const Match& match, Node node);
   void note_partition(const Match& match);
   void note_isr(const Match& match, const Event& event);
   /// Notes the followers that leave and return. Returns whether the line is the outcome of a shrink.
@@ -93,7 +89,6 @@ class Stream {
   void release_disconnects(Millis before);
 
   Logs* logs_;
-  Period period_;
   Millis now_ = 0;
   Citation source_;
   std::vector<Match> matches_;

@@ -60,6 +60,9 @@ constexpr LoggerPrefix kLoggers[] = {
     {"io.confluent.admin.utils.", Writer::kOther},
     {"io.confluent.kafka.schemaregistry.", Writer::kOther},
     {"io.confluent.ksql.", Writer::kOther},
+    {"io.confluent.connect.", Writer::kOther},
+    {"io.confluent.kafkarest.", Writer::kOther},
+    {"io.debezium.", Writer::kOther},
 };
 
 Writer writer_by_logger(std::string_view logger) {
@@ -70,6 +73,7 @@ Writer writer_by_logger(std::string_view logger) {
   }
   // Any process with Kafka's Log4j configuration logs that it registers this logger.
   if (logger == "kafka.controller") return Writer::kLibrary;
+  if (logger.starts_with("kafka.admin.") && contains(logger, "Command")) return Writer::kOther;
   for (const LoggerPrefix& each : kLoggers) {
     if (logger.starts_with(each.prefix)) return each.writer;
   }

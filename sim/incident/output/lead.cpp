@@ -37,15 +37,12 @@ std::string explained_error(const Logs& logs, const ErrorRun& run) {
 }
 
 std::string group_text(const Logs& logs, const ErrorGroup& group) {
-  const std::string where = group.is_of_other_process ? "a tool or client"
-                            : group.nodes.empty()     ? "a server"
-                                                      : node_names(logs, group.nodes);
+  const std::string where = group.nodes.empty() ? "a server" : node_names(logs, group.nodes);
   return fmt::format("{} logged {}", where, explained_error(logs, *group.first));
 }
 
 std::size_t unexplained_groups(const Incident& incident) {
-  return static_cast<std::size_t>(
-      std::ranges::count(incident.errors, ErrorGroup::Status::kUnexplained, &ErrorGroup::status));
+  return static_cast<std::size_t>(std::ranges::count_if(incident.errors, &ErrorGroup::is_unexplained_on_server));
 }
 
 std::string unexplained_text(const Incident& incident) {
@@ -112,7 +109,7 @@ std::string impact_text(const IncidentReport& report) {
   return all.empty() ? "none that the servers logged. They do not log the stalls of clients." : "";
 }
 
-/// Faults that last come first, then those with a logged cause, and clean stops last.
+/// Faults that last come first, then those of running nodes and with a logged cause, and clean stops last.
 std::string cause_text(const IncidentReport& report) {
   const Incident& incident = report.incident;
   std::vector<const InferredFault*> faults;
@@ -120,13 +117,15 @@ std::string cause_text(const IncidentReport& report) {
   for (const InferredFault& fault : incident.faults) faults.push_back(&fault);
   std::ranges::stable_sort(faults, {}, [](const InferredFault* fault) {
     const bool is_routine = fault->types.front() == FaultType::kStop && fault->failed_starts == 0;
-    return std::tuple(is_routine, fault->until.has_value(), fault->cause == nullptr && fault->start_failure == nullptr);
+    return std::tuple(is_routine, fault->until.has_value(), fault->is_failed_start,
+                      fault->cause == nullptr && fault->start_failure == nullptr);
   });
   std::vector<std::string> titles;
   std::map<std::string, int> counts;
   for (const InferredFault* const fault : faults) {
     std::string title = fault_title(incident.logs, *fault);
-    if (fault->is_definite() && fault->types.size() > 1) title += " (or degraded links)";
+    if (fault->is_definite() && fault->types.size() > 1 && fault->types.back() == FaultType::kBadLink)
+      title += " (or degraded links)";
     if (!fault->earliest && fault->until && *fault->until <= incident.logs.nodes.at(fault->node).server_log_from)
       title += " before its log begins";
     if (fault->cause != nullptr) title += " with " + explained_error(incident.logs, *fault->cause);
@@ -154,9 +153,7 @@ std::string command_since(const IncidentReport& report, Millis since) {
   return command_of(request, false);
 }
 
-}  // namespace
-
-Lead lead(const IncidentReport& report) {
+Lead lead_of_verdict(const IncidentReport& report) {
   const Incident& incident = report.incident;
   const Logs& logs = incident.logs;
   switch (incident.verdict) {
@@ -164,7 +161,7 @@ Lead lead(const IncidentReport& report) {
     case Verdict::kAllClear: {
       std::set<Node> nodes;
       for (const auto& [node, log] : logs.nodes) nodes.insert(node);
-      const bool has_errors = std::ranges::count(incident.errors, ErrorGroup::Status::kExit, &ErrorGroup::status) > 0;
+      const bool has_errors = std::ranges::count(logs.events, EventType::kSecondProcess, &Event::type) > 0;
       return {fmt::format("No fault is evident in the logs of {}.{} {}", node_names(logs, nodes),
                           has_errors ? " A second process failed to start beside it; see the errors." : "",
                           "Servers do not log a slow network or the stalls of clients.")};
@@ -177,12 +174,21 @@ Lead lead(const IncidentReport& report) {
     }
     case Verdict::kInconsistent: break;
   }
-  const bool has_errors = !incident.errors.empty() && incident.errors.front().status <= ErrorGroup::Status::kExit;
-  return {
-      fmt::format("No faults are inferred, because these are not the logs of one cluster: {}. Select one cluster's "
-                  "files, or one period with --since and --until.{}",
-                  *incident.history.conflict,
-                  has_errors ? " Among the errors, " + group_text(logs, incident.errors.front()) + "." : "")};
+  const auto error = std::ranges::find(incident.errors, false, &ErrorGroup::is_of_other_process);
+  const bool has_errors = error != incident.errors.end() && error->status <= ErrorGroup::Status::kExit;
+  return {fmt::format(
+      "No faults are inferred, because these are not the logs of one cluster: {}. Select one cluster's "
+      "files, or one period with --since and --until.{}",
+      *incident.history.conflict, has_errors ? " Among the errors, " + group_text(logs, *error) + "." : "")};
+}
+
+}  // namespace
+
+Lead lead(const IncidentReport& report) {
+  Lead lead = lead_of_verdict(report);
+  if (report.incident.logs.is_newest_cluster)
+    lead.state += " The logs have several cluster ids, and only the newest is analysed.";
+  return lead;
 }
 
 std::string headline(const IncidentReport& report) {
@@ -193,17 +199,7 @@ std::string headline(const IncidentReport& report) {
 std::optional<NextStep> next_step(const IncidentReport& report) {
   const Incident& incident = report.incident;
   const Logs& logs = incident.logs;
-  if (incident.verdict == Verdict::kAllClear) return std::nullopt;
-  if (incident.verdict == Verdict::kInconsistent) {
-    Millis newest = 0;
-    Millis replaced = 0;
-    for (const auto& [id, period] : logs.cluster_periods) newest = std::max(newest, period.first);
-    for (const auto& [id, period] : logs.cluster_periods)
-      replaced = std::max(replaced, period.first < newest ? period.second : 0);
-    if (replaced == 0 || replaced >= newest) return std::nullopt;
-    return NextStep{"Read only the period of the newest cluster id",
-                    command_since(report, std::max(replaced + 1, newest - kMinute / 2))};
-  }
+  if (incident.verdict == Verdict::kAllClear || incident.verdict == Verdict::kInconsistent) return std::nullopt;
   const auto lacks_leader = [](const Disruption& each) {
     return each.is_lasting && each.kind == Disruption::Kind::kNoController;
   };
