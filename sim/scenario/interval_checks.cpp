@@ -12,7 +12,7 @@ namespace {
 using kraft::Duration;
 
 constexpr std::int64_t kMostRepetitions = 500'000;
-constexpr std::uint32_t kMedian = 500'000;
+constexpr std::uint32_t kMedianPpm = 500'000;
 constexpr std::uint32_t kMaximum = 1'000'000;
 // From these intervals on, the number of repetitions is not limited.
 constexpr Duration kOrdinary = std::chrono::milliseconds(1);
@@ -56,7 +56,7 @@ void check_fault(const ObjectView& fault, Duration run, Problems& problems) {
   const auto intervals = every != nullptr ? ValueReader(nullptr).span(*every, {}) : std::nullopt;
   if (intervals && (!fault.has("times") || fault.integer("times") > kMostRepetitions)) {
     check(fault, "every",
-          {.interval = intervals->quantile(kMedian),
+          {.interval = intervals->quantile(kMedianPpm),
            .length = std::min(length, run),
            .ordinary = kOrdinaryIfRecorded,
            .subject = every->kind == Value::Kind::kObject ? "a median interval" : "an interval"},

@@ -113,7 +113,7 @@ Coordination FaultSearch::mode_of(std::uint64_t seed) const {
   return modes_[(seed % modes_.size() + modes_.size() - 1) % modes_.size()].coordination;
 }
 
-GeneratedScenario FaultSearch::generate(std::uint64_t seed, std::optional<Extension> extension) const {
+ScenarioWithFaults FaultSearch::generate(std::uint64_t seed, std::optional<Extension> extension) const {
   const Mode& mode = *std::ranges::find(modes_, mode_of(seed), &Mode::coordination);
   GeneratedFaults generated = generate_episodes(seed, scenario_.spec(mode.coordination), mode.choices, settings_,
                                                 scenario_.duration, extension);

@@ -22,7 +22,7 @@ namespace kraftsim::scenario {
 [[nodiscard]] OptionTable options_of(FaultSearchSettings& settings);
 
 /// The scenario of one seed.
-struct GeneratedScenario {
+struct ScenarioWithFaults {
   Document document;
   std::vector<GeneratedFault> faults;  // the last ones of the document
 };
@@ -35,7 +35,7 @@ class FaultSearch {
   /// Consecutive seeds take turns among the scenario's metadata modes.
   [[nodiscard]] Coordination mode_of(std::uint64_t seed) const;
   /// Side files are relative to `path()`.
-  [[nodiscard]] GeneratedScenario generate(std::uint64_t seed, std::optional<Extension> extension = {}) const;
+  [[nodiscard]] ScenarioWithFaults generate(std::uint64_t seed, std::optional<Extension> extension = {}) const;
 
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const Scenario& scenario() const { return scenario_; }
