@@ -1,14 +1,23 @@
 // A file that is first written between two wake-ups has expired at the sixth wake-up after the later one.
 #include "sim/data/page_cache.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/recovery_costs.hpp"
 #include "sim/data/replica_manager.hpp"
 
 namespace kraftsim::data {
 
 static_assert(kDirtyExpiry % kFlusherInterval == kraft::Duration{});
+
+/// The time since a log's last writeback is uniform below kWritebackDelay.
+kraft::Duration mean_unwritten(kraft::Duration after_disk) {
+  if (after_disk >= kraft::Duration{}) return after_disk + kWritebackDelay / 2;
+  const std::int64_t longest = std::max(kraft::Duration{}, kWritebackDelay + after_disk).count();
+  return kraft::Duration(cluster::scaled(longest, longest, 2 * kWritebackDelay.count()));
+}
 
 PageCache::PageCache(std::size_t logs, kraft::Rng rng)
     : phase_(rng.between({}, kWritebackDelay) % kWritebackDelay), next_wakeup_(phase_ % kFlusherInterval), files_(logs) {

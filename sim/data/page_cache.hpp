@@ -20,6 +20,10 @@ inline constexpr kraft::Duration kFlusherInterval = std::chrono::seconds(5);  //
 /// A write reaches a working disk within this time. It is also the period of a log that is written continuously.
 inline constexpr kraft::Duration kWritebackDelay = kDirtyExpiry + kFlusherInterval;
 
+/// The duration of continuous writes that a log lacks after a power loss, as the mean over many logs. The writes ended
+/// `after_disk` later than the disk's last operation: later in a stall, and earlier if the process had ended.
+[[nodiscard]] kraft::Duration mean_unwritten(kraft::Duration after_disk);
+
 /// Writes back the logs of one broker. It outlives the broker's processes.
 ///
 /// It acts only when it is called, so `write_back` must come before each append. Every append that it has not seen then

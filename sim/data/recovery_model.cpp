@@ -207,11 +207,14 @@ void RecoveryModel::ended(world::World& world, NodeId id) {
   Broker& broker = at(id);
   const cluster::CrashFault how = std::exchange(broker.next_crash, {});
   std::int64_t dropped = 0;
-  if (how.machine && how.unsynced != cluster::Unsynced::kKept && !broker.is_clean && broker.logs == Logs::kLoaded) {
+  if (!broker.is_clean && broker.logs == Logs::kLoaded) broker.unsynced_until = world.now();
+  if (how.loses_page_cache() && broker.unsynced_until) {
     const std::int64_t cached =
         cluster::scaled(spec_->page_cache, kMillibytesPerByte, std::max<std::int64_t>(1, broker.replicas));
-    dropped = std::min(produced_in(kWritebackDelay), cached);
+    const kraft::Duration unwritten = mean_unwritten(*broker.unsynced_until - world.disk(id).last_working(world.now()));
+    dropped = std::min(produced_in(unwritten), cached);
   }
+  if (how.machine || broker.is_clean) broker.unsynced_until.reset();
   backlogs_.for_cohorts_on(id, [&](Cohort& cohort) {
     ReplicaState& state = cohort.state;
     state.is_stale = true;
