@@ -207,7 +207,7 @@ void KraftCluster::forget_last_event() {
               if (t.thread == kRaftThread) return step_raft(host, raft::Tick{});
               const Time resumed = world_->resumed_at(t.node);
               node::Tick tick;
-              if (resumed > Time{}) tick.resumed = world_->local_now(t.node) - (world_->now() - resumed);
+              if (resumed > Time{}) tick.resumed = world_->local_now({t.node, kMainThread}) - (world_->now() - resumed);
               step_main(host, tick);
             });
           },
@@ -294,7 +294,6 @@ void KraftCluster::start_process(Host& host) {
     report(host.id, exit_with(kraft::Error::kKafkaStorageError));
     return world_->stop(host.id);
   }
-  const Time now = world_->local_now(host.id);
   const bool damaged = host.disk.is_damaged();  // more than a crash does to what it interrupts
   if (const auto recovery = host.disk.recover()) {
     world_->note(host.id, recovery->found);
@@ -312,10 +311,15 @@ void KraftCluster::start_process(Host& host) {
   // After a pause, KafkaRaftClient.poll finds its wait over and its queue empty, because the network threads were
   // paused too. It checks its timers before it takes the next message.
   world_->check_timer_first({host.id, kRaftThread});
+  // KafkaEventQueue, which runs the controller, the broker's lifecycle and the loader, reads System.nanoTime().
+  for (const world::ThreadNumber thread : {kMainThread, kLoaderThread}) {
+    world_->use_monotonic_clock({host.id, thread}, host.spec->engine != cluster::Engine::kKafka);
+  }
+  const Time now = world_->local_now({host.id, kMainThread});
   world_->set_limits(host.id, cluster::connection_limits(*spec_, host.spec->config));
   const auto start_raft = [&](const raft::Config& config) {
-    host.process.raft.emplace(
-        node::RaftClient(config, key, configured_voters(*host.spec), host.disk.contents(), Rng(raft_seed), now));
+    host.process.raft.emplace(node::RaftClient(config, key, configured_voters(*host.spec), host.disk.contents(),
+                                               Rng(raft_seed), world_->local_now(host.id)));
   };
   if (cluster::is_broker(host.id)) {
     node::BrokerConfig config = broker_config(*spec_, *host.spec);

@@ -166,7 +166,7 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
           [&](const node::ControllerFound& found) {
             if (found.channel != node::Channel::kHeartbeat && found.channel != node::Channel::kForwarding) return;
             const bool for_clients = found.channel == node::Channel::kForwarding;
-            const Time turned = world_->now() - (world_->local_now(host.id) - found.turned);
+            const Time turned = world_->now() - (world_->local_now({host.id, kMainThread}) - found.turned);
             emit(host.id, cluster::BrokerServed{found.controller_id, for_clients, turned});
             if (for_clients) return;
             if (active_ == found.controller_id) host.process.served_epoch = active_epoch_;

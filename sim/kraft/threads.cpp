@@ -101,7 +101,7 @@ void KraftCluster::rpc_arrived(Host& host, const world::Arrived& arrived, const 
     return answer(host, kMainThread, rpc.from, rpc.correlation_id, kraft::share<KraftPayload>(std::move(reply)));
   }
   // By the node's clock, which may have been set since; never later than it reads now.
-  const Time now = world_->local_now(host.id);
+  const Time now = world_->local_now({host.id, kMainThread});
   step_main(host, node::Receive{.rpc = rpc, .came = now - (world_->now() - arrived.came)});
 }
 
@@ -331,7 +331,7 @@ void KraftCluster::note_vote(const raft::Message& m) {
 
 void KraftCluster::step_main(Host& host, node::Input&& input) {
   effects_.clear();
-  const Time now = world_->local_now(host.id);
+  const Time now = world_->local_now({host.id, kMainThread});
   const bool starts = data_->exists() && host.broker() != nullptr && !host.beside_zookeeper &&
                       host.broker()->state() == node::BrokerState::kStarting;
   std::optional<node::RaftNews> news;
@@ -372,7 +372,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
 
 /// Also records the step for the invariants. `settle` adds its responses.
 void KraftCluster::step_controller(Host& host, HostedController& controller, node::Input&& input) {
-  const Time now = world_->local_now(host.id);
+  const Time now = world_->local_now({host.id, kMainThread});
   if (!world_.is_own()) return controller.step(now, std::move(input), applied_, effects_);
   const auto* received = get_if<node::Receive>(&input);
   ControllerStep step{.node = host.id,
@@ -464,7 +464,8 @@ void KraftCluster::expand_isrs(Host& leader, world::ThreadNumber from,
 
 void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   effects_.clear();
-  get<BrokerThreads>(host.process.above).loader.step(world_->local_now(host.id), news, applied_, effects_);
+  const Time now = world_->local_now({host.id, kLoaderThread});
+  get<BrokerThreads>(host.process.above).loader.step(now, news, applied_, effects_);
   const auto migrates = [](const kraft::records::BatchRef& batch) {
     return batch->has<kraft::records::ZkMigrationStateRecord>();
   };
@@ -504,7 +505,7 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
 
 void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
   if (engine_ && !settle_incidents(host)) return;
-  if (world_->trace().enabled()) world_->note(host.id, line(effects_, world_->local_now(host.id)));
+  if (world_->trace().enabled()) world_->note(host.id, line(effects_, world_->local_now({host.id, thread})));
   const kraft::Duration decided = host.service.sample(Service::kDecideRecord, effects_.work.records_decided);
   const kraft::Duration applied = host.service.sample(Service::kApplyRecord, effects_.work.records_applied);
   world_->occupy({host.id, thread}, decided + applied);

@@ -10,9 +10,9 @@ namespace kraftsim::kraft_host {
 void KraftCluster::apply_phases(cluster::TimerPhases& phases) {
   for (Host& host : hosts_) {
     if (!host.process.raft || world_->process(host.id) == world::ProcessState::kDown) continue;
-    const Time now = world_->local_now(host.id);
+    const Time now = world_->local_now({host.id, kMainThread});
     const kraft::NextRun next_run = phases.tasks(host.id);
-    host.process.raft->reschedule(now, next_run);
+    host.process.raft->reschedule(world_->local_now(host.id), next_run);
     if (host.space) host.space->reschedule(world_->now(), next_run);
     if (auto* const controller = get_if<HostedController>(&host.process.above)) {
       controller->reschedule(now, next_run);

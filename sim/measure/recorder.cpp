@@ -22,6 +22,9 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
   for (const cluster::DataClients& each : inputs_.clients) rate += each.reads ? 0 : each.rate;
   inputs_.clients_carry_rate = spec.recovery && spec.recovery->produce_rate == rate;
   inputs_.models_recovery = spec.recovery != nullptr;
+  for (const auto* const nodes : {&spec.coordinators, &spec.brokers}) {
+    inputs_.runs_kafka_servers |= std::ranges::count(*nodes, cluster::Engine::kKafka, &cluster::NodeSpec::engine) > 0;
+  }
   inputs_.replicates_with_kafka = spec.kafka_replication;
   inputs_.reassigns = std::ranges::any_of(spec.workload.actions, &cluster::OperatorAction::moves_replicas);
   inputs_.has_auto_join = std::ranges::any_of(spec.coordinators, [](const cluster::NodeSpec& node) {

@@ -33,6 +33,7 @@ struct RunInputs {
   bool has_topics = false;
   bool has_zookeeper_disk_size = false;  // a capacity that is not enforced
   bool models_recovery = false;
+  bool runs_kafka_servers = false;     // a node's engine is kafka or kafka-full
   bool replicates_with_kafka = false;  // which excludes the recovery model
   bool reassigns = false;
   bool is_supervised = false;     // any node is

@@ -40,6 +40,7 @@ struct Thread {
   Fifo<Waiting> inbox;
   ThreadNumber number = 0;
   bool cpu_free_armed = false;
+  bool is_monotonic = false;  // see World::use_monotonic_clock
   Write write = Write::kNone;
   bool write_synced = false;
   EventId write_event = 0;
@@ -49,7 +50,7 @@ struct Thread {
 
   // The timer keeps one entry in the event queue. Setting it later leaves the entry, which is moved when it surfaces:
   // a timer that is pushed back with every message costs no queue operation.
-  Time timer_at = kraft::kNever;        // by the node's own clock
+  Time timer_at = kraft::kNever;        // by the thread's own clock
   Time timer_entry_at = kraft::kNever;
   Time suspended_at = kraft::kNever;  // see World::suspend
   Duration skipped{};                 // by the suspensions that have ended
@@ -100,6 +101,7 @@ struct Process {
   /// When each boot ended: nothing that was to depart later was ever sent. The last one is the present boot.
   std::vector<Time> ends{kraft::kNever};
   Clock clock;
+  Clock monotonic_clock;  // it drifts with `clock`, but is never set
   std::array<Thread, kThreads> threads;
 
   std::vector<NodeId> together;  // all nodes that live in this process, this one included, in ascending order
@@ -141,6 +143,9 @@ struct Process {
     return state == ProcessState::kUp && thread.busy_until <= now;
   }
   /// Nothing is in the way of dealing with something new at once.
+  [[nodiscard]] const Clock& clock_of(const Thread& thread) const {
+    return thread.is_monotonic ? monotonic_clock : clock;
+  }
   [[nodiscard]] bool is_idle(const Thread& thread, Time now) const {
     return can_act(thread, now) && thread.write == Thread::Write::kNone && thread.inbox.empty();
   }

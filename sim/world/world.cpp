@@ -42,6 +42,7 @@ void World::share_process(NodeId node, NodeId other) {
   ENSURE_EQ(at(node).together.size(), 1U);
   share_machine(node, other);
   at(node).clock = at(other).clock;
+  at(node).monotonic_clock = at(other).monotonic_clock;
   at(node).own_drift_ppm = at(other).own_drift_ppm;
   std::vector<NodeId> all = at(other).together;
   all.push_back(node);
@@ -279,7 +280,7 @@ void World::set_timer(ThreadOf who, Time time) {
   ++thread.timer;
   thread.timer_at = time;
   thread.timer_set_by = current_;
-  if (time == kNever || thread.timer_entry_at <= process.clock.reads_at(time + thread.skipped, now_)) return;
+  if (time == kNever || thread.timer_entry_at <= process.clock_of(thread).reads_at(time + thread.skipped, now_)) return;
   queue_.cancel(thread.timer_entry);
   arm_timer(process, thread);
 }
@@ -289,7 +290,7 @@ void World::arm_timer(Process& process, Thread& thread) {
     thread.timer_entry_at = kNever;
     return;
   }
-  thread.timer_entry_at = std::max(process.clock.reads_at(thread.timer_at + thread.skipped, now_), now_);
+  thread.timer_entry_at = std::max(process.clock_of(thread).reads_at(thread.timer_at + thread.skipped, now_), now_);
   thread.timer_entry = push(thread.timer_entry_at, TimerDue{process.node, thread.number});
 }
 
@@ -543,6 +544,7 @@ void World::drift_clock(NodeId node, std::int32_t ppm) {
 void World::disturb_clock(NodeId node, std::optional<std::int32_t> ppm) {
   for (const NodeId each : sharing(node)) {
     at(each).clock.drift(now_, ppm.value_or(at(each).own_drift_ppm));
+    at(each).monotonic_clock.drift(now_, at(each).clock.drift_ppm());
     rearm_timers(at(each));
   }
 }

@@ -146,6 +146,8 @@ class World {
   void check_timer_first(ThreadOf thread, std::uint8_t percent = 100) {
     running(thread.node).threads[thread.thread].timer_first_percent = percent;
   }
+  /// The thread reads System.nanoTime(), which `jump_clock` does not affect. Call it before the thread sets a timer.
+  void use_monotonic_clock(ThreadOf thread, bool uses) { running(thread.node).threads[thread.thread].is_monotonic = uses; }
   /// When the node's last pause ended, or 0.
   [[nodiscard]] Time resumed_at(NodeId node) const { return at(node).resumed; }
   /// While a node does not listen, connections to it are refused. Every process listens at first.
@@ -367,7 +369,7 @@ class World {
   [[nodiscard]] const Process& at(NodeId node) const { return processes_.at(node); }
   [[nodiscard]] Process& at(NodeId node) { return processes_.at(node); }
   [[nodiscard]] Time local_now(const Process& process, const Thread& thread) const {
-    return process.clock.read(std::min(now_, thread.suspended_at)) - thread.skipped;
+    return process.clock_of(thread).read(std::min(now_, thread.suspended_at)) - thread.skipped;
   }
   Process& running(NodeId node) {
     Process& process = at(node);

@@ -39,7 +39,7 @@ constexpr std::array kRows{
     Gap{kDataCorruption, "data_corruption", Subjects{kRecords},
         "a broker's disk is corrupted; only its metadata log is affected"},
     Gap{kMonotonicClock, "monotonic_clock", kNothing,
-        "a KRaft node's clock is stepped, which can fence brokers that Kafka would not fence"},
+        "a clock is stepped on the engine kafka or kafka-full, which can fence brokers that a real cluster would not"},
     Gap{kProcessStart, "process_start", Subjects{kRestarts},
         "a supervisor restarts a process, and recovery.process_start is 0"},
     Gap{kLogRecovery, "log_recovery", Subjects{kReplicas}, "a broker restarts uncleanly without the recovery model"},

@@ -193,10 +193,10 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
     found.push_back({.mechanism = GapId::kPendingFault,
                      .text = "the effect of '" + pending->fault + "'. The run ended before this fault was injected."});
   }
-  if (seen.coordination == cluster::Coordination::kKraft && std::ranges::any_of(seen.faults, steps_clock)) {
+  if (seen.runs_kafka_servers && std::ranges::any_of(seen.faults, steps_clock)) {
     found.push_back({.mechanism = GapId::kMonotonicClock,
-                     .text = "a monotonic clock. A clock step also moves broker sessions and heartbeats here, but only "
-                             "Raft's timers in Kafka, so fencing that follows the step may not happen in Kafka."});
+                     .text = "a monotonic clock. On this engine a clock step also moves broker sessions and "
+                             "heartbeats, so fencing that follows the step may not happen in a real cluster."});
   }
   if (seen.start_delay == Duration{} && std::ranges::any_of(supervisor_events(episodes), is_restart)) {
     found.push_back({.mechanism = GapId::kProcessStart,

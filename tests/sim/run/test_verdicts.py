@@ -139,8 +139,7 @@ def test_the_bandwidth_of_a_broker_disk_is_not_modelled_without_a_rate(mode):
         ({"crash": {"node": "broker:1", "wipe": True, "restart_after": "20s"}}, ["log_recovery", "replica_catch_up"]),
         ({"stop": {"node": "broker:1", "restart_after": "20s"}}, ["replica_catch_up"]),
         ({"crash": {"node": "broker:1"}}, []),
-        ({"clock": {"node": "controller:1", "forward": "30s"}}, ["monotonic_clock"]),
-        ({"clock": {"node": "controller:1", "drift_ppm": 100}}, []),
+        ({"clock": {"node": "controller:1", "forward": "30s"}}, []),
         ({"crash": {"node": "controller:1", "restart_after": "20s"}}, []),
     ],
 )

@@ -1,0 +1,20 @@
+"""A clock step moves Raft's timers, but no broker session, because KafkaEventQueue reads System.nanoTime()."""
+
+import pytest
+from degraded_cases import fault
+from scenario_cli import samples
+
+
+@pytest.mark.parametrize(
+    ("node", "step"), [("active_controller", "forward"), ("broker:1", "back"), ("brokers", "back")]
+)
+def test_a_clock_step_fences_no_broker(node, step):
+    scenario = {"cluster": {"controllers": {"count": 1}}, "faults": [fault(5, "clock", node, **{step: "40s"})]}
+    [fencings] = samples(scenario, 3, "fencings")
+    assert fencings == [[0]] * 3
+
+
+def test_a_dead_broker_is_fenced_on_time_while_the_controllers_clock_is_behind():
+    faults = [fault(5, "clock", "active_controller", back="40s"), fault(6, "crash", "broker:1")]
+    [delays] = samples({"cluster": {"controllers": {"count": 1}}, "faults": faults}, 3, "time_to_fence")
+    assert all(7e9 <= delay <= 11e9 for [delay] in delays)
