@@ -110,7 +110,7 @@ class Writes final : public cluster::Keys {
     if (voters) add(key.name, json_of(std::string_view(*voters)));
   }
   void word(const Key& key, const std::vector<std::string_view>& words, std::optional<std::size_t>& which) override {
-    if (which && (key.required || *which != 0)) add(key.name, json_of(words[*which]));
+    if (which && (key.required || !key.defaults_to_first || *which != 0)) add(key.name, json_of(words[*which]));
   }
 
  private:

@@ -165,14 +165,15 @@ TEST_CASE("a log directory of a broker fails: it goes on with the others, and wi
 }
 
 TEST_CASE("unsynced writes lost or kept") {
-  CHECK(Disk().end_after({}) == Offset(3));
+  CHECK(Disk().end_after({.machine = true}) == Offset(3));
+  CHECK(Disk().end_after({}) == Offset(6));
   Disk kept;
-  CHECK(kept.end_after({.unsynced = Unsynced::kKept}) == Offset(6));
+  CHECK(kept.end_after({.machine = true, .unsynced = Unsynced::kKept}) == Offset(6));
   CHECK(kept.replica.synced_end() == Offset(6));
   CHECK(kept.replica.contents().quorum_state == epoch(2));
   CHECK_FALSE(kept.replica.forgot());
-  Story story(R"({"at": "4s", "crash": {"node": "broker:1", "unsynced": "kept", "restart_after": "1s"}},
-                 {"at": "4s", "crash": {"node": "broker:2", "restart_after": "1s"}})");
+  Story story(R"({"at": "4s", "crash": {"node": "broker:1", "restart_after": "1s"}},
+                 {"at": "4s", "crash": {"node": "broker:2", "unsynced": "lost", "restart_after": "1s"}})");
   story.until(4500ms);
   CHECK(end_of(story, broker_id(1)) > end_of(story, broker_id(2)));
 }

@@ -78,6 +78,7 @@ struct Key {
   std::int64_t min = 0;  // of a number, or of a duration in nanoseconds
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
   bool accepts_clients = false;  // of targets that are the ends of links
+  bool defaults_to_first = true;  // of words
 };
 inline constexpr Key kNode{.name = "node", .what = "The target nodes.", .required = true};
 inline constexpr Key kFor{.name = "for", .what = "Duration of the fault.", .required = true};
@@ -130,6 +131,12 @@ class Keys {
   };
   template <class Enum>
   void word(const Key& key, const std::vector<Word<Enum>>& words, Enum& value) {
+    std::optional<Enum> stated = value;
+    word(key, words, stated);
+    value = *stated;
+  }
+  template <class Enum>
+  void word(const Key& key, const std::vector<Word<Enum>>& words, std::optional<Enum>& value) {
     std::vector<std::string_view> names;
     std::optional<std::size_t> which;
     for (const Word<Enum>& each : words) {

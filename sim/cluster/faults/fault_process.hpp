@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "sim/cluster/faults/fault_keys.hpp"
@@ -87,16 +86,17 @@ struct CrashFault {
                        "clients in that rack also lose power."},
               machine);
     keys.flag({.name = "wipe", .what = "Restarts the node with an empty disk (not in a migration)."}, wipe);
-    std::vector<Keys::Word<Unsynced>> outcomes{
-        {"kept", Unsynced::kKept}, {"lost", Unsynced::kLost}, {"torn", Unsynced::kTorn}, {"random", Unsynced::kSubset}};
-    if (machine) std::swap(outcomes[0], outcomes[1]);  // the first is the default
-    Unsynced outcome = unsynced_writes();
-    keys.word({.name = "unsynced",
-               .what = "The outcome of unsynced metadata writes, including one in progress: all are kept, all are "
-                       "lost, the last is torn, or a random subset is kept. With `machine`, the default is \"lost\". "
-                       "Other values than \"lost\" and the default require KRaft mode."},
-              outcomes, outcome);
-    unsynced = outcome == usual_outcome() ? std::nullopt : std::optional(outcome);
+    keys.word<Unsynced>({.name = "unsynced",
+                         .what = "The outcome of unsynced metadata writes, including one in progress: all are lost, "
+                                 "all are kept, the last is torn, or a random subset is kept. By default they are lost "
+                                 "with `machine`, and kept without it. ZooKeeper mode has only the default and "
+                                 "\"lost\".",
+                         .defaults_to_first = false},
+                        {{"lost", Unsynced::kLost},
+                         {"kept", Unsynced::kKept},
+                         {"torn", Unsynced::kTorn},
+                         {"random", Unsynced::kSubset}},
+                        unsynced);
     std::optional<std::int64_t> bits = subset;
     keys.number({.name = "subset",
                  .what = "For \"random\": a bit mask of the writes to keep, lowest bit first. Random by default.",
