@@ -117,7 +117,7 @@ std::optional<Duration> recovery_allowance(const ClusterSpec& spec, Duration dow
   const Duration starting = spec.recovery->process_start + log_recovery_allowance(spec);
   const AverageBroker average = average_broker(spec);
   const std::int64_t inflow = scaled(spec.recovery->partition_rate(), average.replicas);
-  constexpr Duration kUnsynced = std::chrono::seconds(30);  // the writes that a power loss can drop
+  constexpr Duration kUnsynced = std::chrono::seconds(30);  // more writes than a power loss drops on average
   const std::int64_t backlog =
       scaled(inflow, (downtime + starting + kUnsynced).count(), kNanosPerSecond) + (wiped ? average.bytes : 0);
   std::int64_t longest = 0;

@@ -10,11 +10,12 @@ from scenario_cli import samples
 )
 def test_a_clock_step_fences_no_broker(node, step):
     scenario = {"cluster": {"controllers": {"count": 1}}, "faults": [fault(5, "clock", node, **{step: "40s"})]}
-    [fencings] = samples(scenario, 3, "fencings")
+    [fencings] = samples(scenario, 3, "brokers_fenced")
     assert fencings == [[0]] * 3
 
 
 def test_a_dead_broker_is_fenced_on_time_while_the_controllers_clock_is_behind():
     faults = [fault(5, "clock", "active_controller", back="40s"), fault(6, "crash", "broker:1")]
-    [delays] = samples({"cluster": {"controllers": {"count": 1}}, "faults": faults}, 3, "time_to_fence")
+    controllers = {"count": 1, "config": {"controller.quorum.append.linger.ms": 0}}  # Raft's timers stand still
+    [delays] = samples({"cluster": {"controllers": controllers}, "faults": faults}, 3, "fenced_after")
     assert all(7e9 <= delay <= 11e9 for [delay] in delays)

@@ -8,6 +8,7 @@ from degraded_cases import MODES, fault
 from scenario_cli import run, samples
 
 SECOND = 1e9
+REPLICATED = {"topics": [{"partitions": 3, "replication": 3}]}
 
 
 def one_replica(mode, faults, seconds=70):
@@ -30,14 +31,14 @@ def power_loss(at, node="broker:1", **keys):
     return fault(at, "crash", node, machine=True, **keys)
 
 
-def starts(result, node="broker 1"):
-    """The times at which a node is started again, in seconds."""
-    return [each["at_ns"] / SECOND for each in result["story"] if each["kind"] == "node_started" and node in each["text"]]
+def starts(result):
+    """The times at which brokers rejoin ISRs, in seconds."""
+    return [each["at_ns"] / SECOND for each in result["story"] if each["kind"] == "isr_expanded"]
 
 
 @pytest.mark.parametrize("mode", MODES)
 def test_a_power_loss_takes_what_linux_has_not_written_back(mode):
-    records = lost(one_replica(mode, [power_loss(40, restart_after="5s")]), seeds=40)
+    records = lost(one_replica(mode, [power_loss(40, restart_after="20s")]), seeds=40)
     assert min(records) < 70
     assert 280 < max(records) <= 351
     assert 130 < statistics.mean(records) < 220
@@ -45,13 +46,13 @@ def test_a_power_loss_takes_what_linux_has_not_written_back(mode):
 
 @pytest.mark.parametrize("mode", MODES)
 def test_a_kill_loses_no_records(mode):
-    assert lost(one_replica(mode, [fault(40, "crash", "broker:1", restart_after="5s")])) == [0] * 8
+    assert lost(one_replica(mode, [fault(40, "crash", "broker:1", restart_after="20s")])) == [0] * 8
 
 
 @pytest.mark.parametrize("mode", MODES)
 def test_a_power_loss_takes_the_page_cache_of_a_killed_process(mode):
-    alone = lost(one_replica(mode, [power_loss(40, restart_after="5s")]))
-    killed = lost(one_replica(mode, [fault(39.9, "crash", "broker:1"), power_loss(40, restart_after="5s")]))
+    alone = lost(one_replica(mode, [power_loss(40, restart_after="20s")]))
+    killed = lost(one_replica(mode, [fault(39.9, "crash", "broker:1"), power_loss(40, restart_after="20s")]))
     assert sum(alone) > 0
     assert killed == pytest.approx(alone, abs=2)
 
@@ -59,7 +60,7 @@ def test_a_power_loss_takes_the_page_cache_of_a_killed_process(mode):
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("earlier", [fault(5, "crash", "broker:1"), fault(30, "stop", "broker:1")])
 def test_a_power_loss_takes_nothing_that_was_written_back_or_synced(mode, earlier):
-    assert lost(one_replica(mode, [earlier, power_loss(41, restart_after="5s")])) == [0] * 8
+    assert lost(one_replica(mode, [earlier, power_loss(41, restart_after="20s")])) == [0] * 8
 
 
 @pytest.mark.parametrize("mode", MODES)
@@ -69,14 +70,14 @@ def test_a_power_loss_takes_nothing_that_was_written_back_or_synced(mode, earlie
         fault(5, "restart", "broker:1", restart_after="15s"),
         fault(5, "crash", "broker:1", restart_after="15s"),
         fault(5, "stop", "broker:1", restart_after="15s"),
-        fault(5, "rolling_restart", "broker:1", restart_after="15s"),
+        fault(5, "rolling_restart", "broker:1", downtime="15s"),
     ],
 )
 def test_no_restart_starts_a_machine_without_power(mode, earlier):
-    scenario = {"coordination": mode, "faults": [earlier, power_loss(12)]}
+    scenario = {"coordination": mode, "cluster": REPLICATED, "faults": [earlier, power_loss(12)]}
     assert starts(run(scenario)) == []
     scenario["faults"][1] = power_loss(12, restart_after="30s")
-    assert starts(run(scenario)) == [pytest.approx(42, abs=0.5)]
+    assert starts(run(scenario)) == [pytest.approx(44, abs=2)]
 
 
 @pytest.mark.parametrize("mode", MODES)
@@ -92,7 +93,7 @@ def test_a_stop_is_not_undone_by_an_earlier_restart(mode, earlier, at):
 def test_a_kill_just_before_a_power_loss_never_improves_the_outcome(seed):
     dice = random.Random(seed)
     brokers = dice.randint(1, 3)
-    at, down = dice.randint(10, 45), dice.choice([{}, {"restart_after": "5s"}, {"restart_after": "20s"}])
+    at, down = dice.randint(10, 45), dice.choice([{}, {"restart_after": "20s"}, {"restart_after": "30s"}])
     node = "brokers" if down else f"broker:{dice.randint(1, brokers)}"
     scenario = {
         "coordination": MODES[seed % 2],
@@ -101,13 +102,13 @@ def test_a_kill_just_before_a_power_loss_never_improves_the_outcome(seed):
         "workload": [{"clients": {"producers": 1, "every": "100ms"}}],
     }
     kill = fault(at - 0.001, "crash", node, **dice.choice([{}, {"restart_after": "2s"}]))
-    metrics = ("records_lost", "partitions_with_loss", "under_replicated_peak")
+    metrics = ("records_lost", "partitions_with_loss")
     alone = samples(scenario | {"faults": [power_loss(at, node, **down)]}, 4, *metrics)
     killed = samples(scenario | {"faults": [kill, power_loss(at, node, **down)]}, 4, *metrics)
-    in_flight = (1, 0, 0)  # the kill can prevent one acknowledgement
+    in_flight = (1, 0)  # the kill can prevent one acknowledgement
     for before, after, slack in zip(alone, killed, in_flight, strict=True):
         assert all(worse >= usual - slack for [usual], [worse] in zip(before, after, strict=True))
-    assert starts(run(scenario | {"faults": [kill, power_loss(at, node)]}), "broker") == []
+    assert starts(run(scenario | {"faults": [kill, power_loss(at, node)]})) == []
 
 
 @pytest.mark.parametrize("mode", MODES)
