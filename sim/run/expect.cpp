@@ -165,18 +165,34 @@ void discount_if_hidden(const Expectation& expected, const measure::Measures& me
   if (gap) leave_undecided(result, ReasonCode::kNotModelled, "not modelled: " + *gap);
 }
 
-/// A fault that is in effect at the end of the run, or that would be injected again.
+/// Its harm grows with time, although it impairs no node, so that FinalState::lasting_faults omits it.
+bool is_latent(const cluster::FaultAction& action) {
+  const auto* const clock = get_if<cluster::ClockFault>(&action);
+  return (clock != nullptr && clock->drift_ppm != 0) || holds_alternative<cluster::LyingFsyncFault>(action);
+}
+
+/// A fault that is in effect at the end of the run, or that would be injected again in a longer one.
 std::optional<std::string> lasting_fault(const Scenario& scenario, const RunResult& run) {
   const measure::Measures& measures = run.measures;
-  if (measures.final_state && !measures.final_state->lasting_faults.empty()) {
-    return measures.faults.at(static_cast<std::size_t>(measures.final_state->lasting_faults.front())).fault;
+  if (!measures.final_state || run.liveness) return std::nullopt;  // the liveness phase ends all faults
+  const auto is_retired = [&](kraft::NodeId node) {
+    return std::ranges::any_of(measures.final_state->nodes, [&](const measure::FinalNode& each) {
+      return each.node == node && each.state == "absent";
+    });
+  };
+  for (const std::int64_t index : measures.final_state->lasting_faults) {
+    const measure::Struck& fault = measures.faults.at(static_cast<std::size_t>(index));
+    if (!std::ranges::all_of(fault.nodes, is_retired)) return fault.fault;
   }
-  if (run.liveness) return std::nullopt;  // its phase ends all repetitions
+  for (const cluster::Fault& fault : run.faults) {
+    if (is_latent(fault.action) && cluster::length(fault.action) == Duration{}) return line(fault.action);
+  }
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const cluster::Fault& fault = scenario.faults[i];
     const bool has_more =
         fault.times == 0 || std::ranges::count(measures.faults, i, &measure::Struck::planned) < fault.times;
-    if (fault.every != engine::Quantiles() && has_more && fault.until > measures.end) return line(fault.action);
+    // Without `until` and `times`, the reader repeats a fault until the end of the run.
+    if (fault.every != engine::Quantiles() && has_more && fault.until >= measures.end) return line(fault.action);
   }
   return std::nullopt;
 }

@@ -172,8 +172,8 @@ def test_a_format_without_room_for_caveats_prints_them_on_standard_error(tmp_pat
 
 
 def test_a_single_run_says_that_it_does_not_evaluate_an_expectation_over_a_sweep(tmp_path):
-    scenario = {"duration": "1s", "expect": [never_more_than("failovers") | {"over": "sweep"}]}
-    assert "are not evaluated" in command(tmp_path, "run", scenario).stderr
+    scenario = {"duration": "1s", "expect": [{"metric": "failovers", "most": 3, "over": "sweep"}]}
+    assert "Only kraftsim sweep can show" in command(tmp_path, "run", scenario).stderr
 
 
 def test_an_unknown_loss_does_not_win_a_comparison(tmp_path):
