@@ -74,8 +74,8 @@ def explore(  # noqa: PLR0913
     - depth: with 2, a second fault is also placed during the recovery from the first.
     - seconds: the time budget. Default: none, or 60 at depth 2.
     - length: how long a fault lasts. Default: longer than the cluster needs to detect a failure.
-    - step: place every fault this often between events. Default: 10 ms. Without expectations, a fault that no other
-      node notices at once is then placed only at the first and the last instant between two events.
+    - step: how often faults are placed between events. Default: 10 ms. A longer step is faster, and can miss the
+      worst outage.
     - settle: the simulated time to recover, beyond the faults and the scenario's duration.
     - metrics: those for which to find the worst instant. Default: each loss, outage and recovery that occurs.
     - keep_equivalent: also run the placements that find a node or link in the same state.

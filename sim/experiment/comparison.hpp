@@ -104,7 +104,8 @@ struct Comparison {
 inline constexpr std::uint64_t kMostComparedSeeds = 1000;
 
 /// Returns the samples of all runs of a side that it is compared by.
-using SampleLookup = std::function<measure::Censored(std::size_t side, const measure::Metric& metric, const std::string& entry)>;
+using SampleLookup =
+    std::function<measure::Censored(std::size_t side, const measure::Metric& metric, const std::string& entry)>;
 
 /// At least two sides. `before`: the looks at fewer seeds of the same runs. `last`: see measure::judge.
 /// `samples` replaces Side::runs for a caller that has kept only Summary::values.
@@ -112,7 +113,8 @@ using SampleLookup = std::function<measure::Censored(std::size_t side, const mea
                                  std::vector<measure::Look> before = {}, bool last = true,
                                  const SampleLookup& samples = {});
 /// The finding for this side and metric; null if there is none. Without `entry`, the worst of all entries.
-[[nodiscard]] const Versus* find_versus(const Comparison& comparison, std::size_t side, const measure::Metric& metric, std::optional<std::string_view> entry = {});
+[[nodiscard]] const Versus* find_versus(const Comparison& comparison, std::size_t side, const measure::Metric& metric,
+                                        std::optional<std::string_view> entry = {});
 /// With which an interval of these results may miss, so that those of all looks together miss in 5 %.
 [[nodiscard]] double error_of(const Comparison& comparison);
 
@@ -120,6 +122,7 @@ using SampleLookup = std::function<measure::Censored(std::size_t side, const mea
 [[nodiscard]] std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Comparison& comparison);
 
 /// The samples of all runs of a side that it is compared by.
-[[nodiscard]] measure::Censored compared_on(const Side& side, const measure::Metric& metric, std::string_view entry = {});
+[[nodiscard]] measure::Censored compared_on(const Side& side, const measure::Metric& metric,
+                                            std::string_view entry = {});
 
 }  // namespace kraftsim::report

@@ -167,8 +167,9 @@ Samples samples_on(const Side& side, const measure::Metric& metric, const std::s
   RunSamples pooled;
   for (const scenario::RunResult* run : side.runs) {
     samples.recorded = samples.recorded && metric.recorded(run->measures);
-    const RunSamples of_run =
-        metric.can_be_open() || metric.client != nullptr ? samples_of(metric, run->measures, entry) : RunSamples{metric.samples(run->measures)};
+    const RunSamples of_run = metric.can_be_open() || metric.client != nullptr
+                                  ? samples_of(metric, run->measures, entry)
+                                  : RunSamples{metric.samples(run->measures)};
     pooled.all.insert(pooled.all.end(), of_run.all.begin(), of_run.all.end());
     pooled.observed.insert(pooled.observed.end(), of_run.observed.begin(), of_run.observed.end());
   }
@@ -187,7 +188,11 @@ Difference entry_difference(const Summary& a, const Summary& b, const measure::M
     if (from.recorded && to.recorded) differences.push_back(*to.recorded - *from.recorded);
     if ((from.compared && from.compared->open) || (to.compared && to.compared->open)) ++open;
   });
-  return {.pairs = differences.size(), .mean = measure::estimate(differences, error), .ks = {}, .open = open, .entry = entry};
+  return {.pairs = differences.size(),
+          .mean = measure::estimate(differences, error),
+          .ks = {},
+          .open = open,
+          .entry = entry};
 }
 
 std::vector<scenario::ExpectationResult> expectations_on(const Side& side) {
@@ -225,7 +230,8 @@ Summary summarise(const Side& side) {
   summary.unmet = unmet_markers(side, summary.markers);
   for (const measure::Metric& metric : measure::metrics()) {
     Samples& samples = summary.metrics.emplace_back(samples_on(side, metric));
-    for (const std::string& entry : listed_entries(summary, metric)) samples.entries.push_back(samples_on(side, metric, entry));
+    for (const std::string& entry : listed_entries(summary, metric))
+      samples.entries.push_back(samples_on(side, metric, entry));
   }
   return summary;
 }

@@ -31,12 +31,6 @@ std::size_t expectations_per_run(const Document& document, const std::string& pa
   return static_cast<std::size_t>(std::ranges::count_if(read.expect, is_judged));
 }
 
-/// Whether a run meets a limit depends on the timers too, so a pass needs every fault at every step.
-Settings with_default_step(Settings settings, std::size_t expectations) {
-  if (expectations > 0 && !settings.step) settings.step = kDefaultStep;
-  return settings;
-}
-
 /// A random core could restart the crashed node that the others must do without, so the default core is "running".
 /// The core of a scenario with faults of its own is kept, because it may leave some of them in place on purpose.
 void demand_liveness(Document& document, Duration settle) {
@@ -77,7 +71,7 @@ Variant::Variant(Document document, const std::string& path, const Settings& set
       settle_(settings.settle),
       document_(prepared(std::move(document), settle_)),
       scenario_(scenario::read_text(scenario::text_of(document_), path)),
-      catalog_(scenario_, document_, path, with_default_step(settings, own_expectations_)),
+      catalog_(scenario_, document_, path, settings),
       rule_(scenario_, spec().coordination) {}
 
 /// A fault cannot be added to a run in which another one waits for a state of the migration.

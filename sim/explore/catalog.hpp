@@ -2,6 +2,7 @@
 // Each is an ordinary fault of the scenario format, so every placement can be saved and replayed.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -67,7 +68,7 @@ class Catalog {
   /// How long its faults last, unless they are lengthened or have their own length.
   [[nodiscard]] Duration length() const { return length_; }
   [[nodiscard]] bool has_chosen_length() const { return has_chosen_length_; }
-  [[nodiscard]] std::optional<Duration> step() const { return step_; }
+  [[nodiscard]] Duration step() const { return step_.value_or(std::chrono::milliseconds(10)); }
   [[nodiscard]] bool skips_equivalent() const { return skips_equivalent_; }
 
   [[nodiscard]] Duration end_of(const Placement& placement) const;

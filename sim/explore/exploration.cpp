@@ -99,17 +99,6 @@ std::vector<std::string> omitted_faults(const Catalog& catalog, const Settings& 
   return notes;
 }
 
-std::string timing_note(const Catalog& catalog) {
-  if (const std::optional<Duration> step = catalog.step()) {
-    return fmt::format("Between events, any faults of nodes, links and disks were placed every {}.",
-                       kraft::line(*step));
-  }
-  return fmt::format(
-      "Between events, faults that other nodes notice at once were placed every {}, and silent ones at the first and "
-      "the last instant.",
-      kraft::line(kDefaultStep));
-}
-
 std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Variant>>& variants, const Settings& settings,
                                   bool has_property) {
   std::vector<std::string> lengths;
@@ -119,7 +108,8 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
   }
   const Variant& first = *variants.front();
   std::vector<std::string> notes{
-      timing_note(first.catalog()),
+      fmt::format("Between events, any faults of nodes, links and disks were placed every {}.",
+                  kraft::line(first.catalog().step())),
       fmt::format("Faults last {}, except for quick restarts and lost messages.", fmt::join(lengths, " and "))};
   if (has_property ||
       std::ranges::any_of(variants, [](const auto& variant) { return !variant->rule().limits().empty(); })) {

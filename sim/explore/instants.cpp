@@ -16,12 +16,7 @@ namespace {
 
 using Link = std::pair<NodeId, NodeId>;
 
-/// A candidate, and the ends of its link.
-using Subject = std::tuple<std::uint32_t, NodeId, NodeId>;
-
 constexpr Duration kNextInstant{1};
-
-Subject subject_of(const Placement& placement) { return {placement.candidate, placement.from, placement.to}; }
 
 /// The versions of all subjects after one instant. A version is a sum, so the order of its terms does not matter.
 struct Versions {
@@ -35,14 +30,6 @@ bool has_clients(const cluster::Workload& workload) {
          !workload.quorum_changes.empty() || !workload.actions.empty();
 }
 
-/// The fault sends nothing and starts no timer, as opposed to a kill, which resets the connections.
-bool is_silent(const cluster::FaultAction& action) {
-  const auto* const crash = get_if<cluster::CrashFault>(&action);
-  return (crash != nullptr && crash->machine) || holds_alternative<cluster::PauseFault>(action) ||
-         holds_alternative<cluster::PartitionFault>(action) || holds_alternative<cluster::CutFault>(action) ||
-         holds_alternative<cluster::StallDiskFault>(action);
-}
-
 class Scout {
  public:
   Scout(scenario::Run& run, const Catalog& catalog, Window window, scenario::Positions wanted)
@@ -51,7 +38,6 @@ class Scout {
         catalog_(catalog),
         window_(window),
         wanted_(wanted),
-        step_(catalog.step().value_or(kDefaultStep)),
         zero_(run.began().value_or(kraft::Time{})),
         links_(all_links()) {}
 
@@ -74,9 +60,6 @@ class Scout {
       place_at_messages(Candidate::Trigger::kSend, now,
                         [&](const world::MessageInFlight& message) { return message.id > earlier; });
     }
-    if (now >= window_.to) {
-      for (const auto& [subject, last] : last_) end_gap(last, window_.to);
-    }
     if (is_ranked) rarity.rank(found_.placements, catalog_.candidates());
     found_.ended_early = run_.is_over();
     return std::move(found_);
@@ -85,7 +68,6 @@ class Scout {
  private:
   /// The last placement of a candidate on one subject.
   struct Last {
-    Placement placement{};
     std::uint64_t version = 0;
     std::optional<std::size_t> index{};  // in the result, while its `until` is unknown
   };
@@ -102,14 +84,11 @@ class Scout {
     for (const world::MessageInFlight& message : messages_) {
       if (!has_left(message, now)) next = std::min(next, message.departs - kNextInstant);
     }
-    return std::min(next - zero_, window_.from + (steps_until(now + kNextInstant) + 1) * step_ - kNextInstant);
+    return std::min(next - zero_,
+                    window_.from + (steps_until(now + kNextInstant) + 1) * catalog_.step() - kNextInstant);
   }
 
-  [[nodiscard]] std::int64_t steps_until(Duration at) const { return (at - window_.from) / step_; }
-
-  [[nodiscard]] bool is_placed_at_each_step(const Placement& placement) const {
-    return catalog_.step() || !is_silent(catalog_.of(placement).action);
-  }
+  [[nodiscard]] std::int64_t steps_until(Duration at) const { return (at - window_.from) / catalog_.step(); }
 
   /// The shell of a migration's operator is a node of the world, but no target of a fault.
   [[nodiscard]] bool can_be_named(NodeId node) const {
@@ -188,57 +167,42 @@ class Scout {
     return true;
   }
 
-  /// The gaps that end come first, because placements are in order of time.
   void place_after_changes(Duration now) {
     Versions all = versions(now);
     const Duration at = now + kNextInstant;
-    changed_.clear();
     for (std::uint32_t index = 0; const Candidate& candidate : catalog_.candidates()) {
       if (candidate.trigger == Candidate::Trigger::kLink) {
         for (const auto& [link, version] : all.links) {
-          end_gap_if_changed({.at = at, .candidate = index, .from = link.first, .to = link.second}, version);
+          place_if_changed({.at = at, .candidate = index, .from = link.first, .to = link.second}, version);
         }
       } else if (!candidate.nodes.empty()) {
         const auto version = applies(candidate) ? std::optional(version_of(candidate, all)) : std::nullopt;
-        end_gap_if_changed({.at = at, .candidate = index}, version);
+        place_if_changed({.at = at, .candidate = index}, version);
       }
       ++index;
-    }
-    for (Last& last : changed_) {
-      last.placement.until = window_.to;
-      last.index = add(last.placement);
-      if (last.index) ++open_;
-      last_.emplace(subject_of(last.placement), last);
     }
   }
 
   /// Without a version, the fault cannot be placed now.
-  void end_gap_if_changed(const Placement& placement, std::optional<std::uint64_t> version) {
-    if (version && is_placed_at_each_step(placement)) *version += static_cast<std::uint64_t>(steps_until(placement.at));
-    if (const auto last = last_.find(subject_of(placement)); last != last_.end()) {
+  void place_if_changed(Placement placement, std::optional<std::uint64_t> version) {
+    if (version) *version += static_cast<std::uint64_t>(steps_until(placement.at));
+    const std::tuple key(placement.candidate, placement.from, placement.to);
+    if (const auto last = last_.find(key); last != last_.end()) {
       if (last->second.version == version && catalog_.skips_equivalent()) {
         ++found_.equivalent;
         return;
       }
-      end_gap(last->second, placement.at);
+      if (const std::optional<std::size_t> index = last->second.index) {
+        found_.placements[*index].until = placement.at;
+        --open_;
+      }
       last_.erase(last);
     }
-    if (version) changed_.push_back({.placement = placement, .version = *version});
-  }
-
-  /// Places the fault once more at the last instant of the gap, if no step has come close to it.
-  void end_gap(const Last& last, Duration end) {
-    Placement again = last.placement;
-    again.at = end - kNextInstant;
-    again.until = end;
-    const bool is_long = again.at - last.placement.at >= step_;
-    if (last.index) {
-      found_.placements[*last.index].until = is_long ? again.at : end;
-      --open_;
-    }
-    if (!is_long) return;
-    add(again);
-    --found_.equivalent;  // it takes the place of a step that was skipped
+    if (!version) return;
+    placement.until = window_.to;
+    const std::optional<std::size_t> index = add(placement);
+    last_.emplace(key, Last{*version, index});
+    if (index) ++open_;
   }
 
   template <class Matches> void place_at_messages(Candidate::Trigger trigger, Duration now, Matches matches) {
@@ -271,13 +235,11 @@ class Scout {
   const Catalog& catalog_;
   Window window_;
   scenario::Positions wanted_;
-  Duration step_;
   kraft::Time zero_;
   std::map<Link, std::uint64_t> links_;
   std::vector<world::MessageInFlight> messages_;
-  std::map<Subject, Last> last_;
-  std::vector<Last> changed_;  // at the present instant
-  std::size_t open_ = 0;       // entries of `last_` that have an index
+  std::map<std::tuple<std::uint32_t, NodeId, NodeId>, Last> last_;
+  std::size_t open_ = 0;  // entries of `last_` that have an index
   Instants found_;
 };
 

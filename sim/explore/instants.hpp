@@ -2,13 +2,10 @@
 //
 // The subject of a fault of a node is its process, its connections and the messages in flight from and to it. That of
 // a cut is the connections and messages of the link, and that of a disk fault the pending writes. Between two changes,
-// all placements of a fault find the same state. A link between two nodes is cut even if it has no connection, because
-// it stands for the replication that is not simulated without producers, and for the connections that are opened later.
-//
-// The outage still depends on the time within such a gap, so each multiple of the step counts as a change too. Unless
-// the catalog has a step, a silent fault is an exception. Nothing notices it before the gap ends, so the same events
-// follow wherever it begins. An outage that the cluster ends is then longest after the first instant, and one that
-// lasts until the fault ends after the last. Only these two are placed, and only the first if the gap is below a step.
+// all placements of a fault find the same state, so only the first is kept. Each multiple of the step counts as a
+// change too, because the length of an outage depends on where the fault meets the timers. A link between two nodes is
+// cut even if it has no connection, because it stands for the replication that is not simulated without producers, and
+// for the connections that are opened later.
 #pragma once
 
 #include <cstdint>

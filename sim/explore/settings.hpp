@@ -15,16 +15,13 @@ namespace kraftsim::explore {
 
 using kraft::Duration;
 
-/// How often faults are placed between events, unless Settings::step specifies it.
-inline constexpr Duration kDefaultStep = std::chrono::milliseconds(10);
-
 struct Settings {
   std::vector<std::string> types{};  // empty: the default types that the cluster has
   // The window in which the first fault is placed, from time 0 of the scenario. It excludes `to`.
   Duration from{};
-  std::optional<Duration> to{};      // none: the scenario's duration
-  std::optional<Duration> length{};  // of a fault; none: derived from the cluster's timeouts and the limits
-  std::optional<Duration> step{};    // all faults of nodes and links are placed this often; none: see instants.hpp
+  std::optional<Duration> to{};                // none: the scenario's duration
+  std::optional<Duration> length{};            // of a fault; none: derived from the cluster's timeouts and the limits
+  std::optional<Duration> step{};              // faults of nodes and links are also placed this often; none: 10 ms
   Duration settle = std::chrono::seconds(60);  // the time to recover, after the faults and the scenario's duration
   std::int64_t depth = 1;                      // faults per run, 1 or 2
   std::vector<std::string> metrics{};          // empty: the losses, outages and recoveries
@@ -44,8 +41,7 @@ struct Settings {
       {"to", &settings.to, "TIME", "end of that window (default: the scenario's duration)", "end"},
       {"length", &settings.length, "DURATION",
        "how long a fault lasts (default: until it is detected, and longer if a limit needs that)"},
-      {"step", &settings.step, "DURATION",
-       "place every fault this often between events (default: 10ms, for the faults and checks that need it)"},
+      {"step", &settings.step, "DURATION", "place faults this often between events (default: 10ms)"},
       {"settle", &settings.settle, "DURATION", "simulated time to recover, beyond the faults and the duration"},
       {"depth", &settings.depth, "N", "with 2, also place a second fault during the recovery from the first"},
       {.flag = "metric",

@@ -279,7 +279,8 @@ Json metric_json(const Samples& samples, const Side& side, bool raw) {
   }
   if (raw) {
     Json lists = Json::array();
-    for (const RunResult* run : side.runs) lists.push_back(samples_of(*samples.metric, run->measures, samples.entry).all);
+    for (const RunResult* run : side.runs)
+      lists.push_back(samples_of(*samples.metric, run->measures, samples.entry).all);
     json["samples"] = std::move(lists);
   }
   if (raw && samples.observed.open() > 0) {

@@ -327,8 +327,9 @@ std::string metrics_text(const SweepFacts& facts, const Summary& summary, const 
       continue;
     }
     for (const Samples& row : samples.entries.empty() ? std::span(&samples, 1) : std::span(samples.entries)) {
-      quantile_row(table, of_entry(metric.name, row.entry), row.observed, metric.unit,
-                   fmt::format("{} {}{}", count_text(row.observed.count()), metric.per, metric.per == "batch" ? "es" : "s"));
+      quantile_row(
+          table, of_entry(metric.name, row.entry), row.observed, metric.unit,
+          fmt::format("{} {}{}", count_text(row.observed.count()), metric.per, metric.per == "batch" ? "es" : "s"));
     }
   }
   const char* const nothing =

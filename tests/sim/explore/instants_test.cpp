@@ -59,7 +59,7 @@ TEST_CASE("the reduced search meets every state of a node and its messages that 
   std::uint64_t equivalent = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     CAPTURE(seed);
-    const Variant variant(generated(seed), "generated", {.types = {"pause"}});
+    const Variant variant(generated(seed), "generated", {.types = {"pause"}, .step = std::chrono::minutes(1)});
     const Window window = window_of(variant, seed, milliseconds(1500));
     Stepper stepper(always);
     const Trunk trunk(variant, seed, {}, false, stepper);

@@ -83,12 +83,20 @@ def test_a_window_ends_where_a_timer_ends_the_failure():
 
 def test_a_step_adds_the_times_between_events():
     options = ("--faults", "pause", "--to", "1s")
-    at_events, stepped = explore(QUORUM, *options), explore(QUORUM, *options, "--step", "50ms")
+    at_events, stepped = (explore(QUORUM, *options, "--step", step) for step in ("1s", "50ms"))
     times = {point["at_ns"] for point in stepped["worst"][0]["points"]}
     assert len(times & set(range(0, SECOND, SECOND // 20))) >= 15
     assert 0 < stepped["placements"] - at_events["placements"] <= 3 * 19
     assert stepped["worst"][0]["value"] >= at_events["worst"][0]["value"]
-    assert "were not tried" in " ".join(at_events["coverage"]) and "every 50ms" in " ".join(stepped["coverage"])
+    assert "every 50ms" in " ".join(stepped["coverage"])
+
+
+@pytest.mark.parametrize(("voters", "faults", "margin"), [(3, "crash", SECOND // 2), (2, "partition", 0)])
+def test_the_worst_outage_includes_the_instants_between_events(voters, faults, margin):
+    scenario = {"duration": "2s", "cluster": {"controllers": {"count": voters}, "brokers": {"count": 0}}}
+    default, at_events = (explore(scenario, "--faults", faults, *step) for step in ((), ("--step", "2s")))
+    assert default["worst"][0]["value"] > at_events["worst"][0]["value"] + margin
+    assert "every 10ms" in " ".join(default["coverage"])
 
 
 def test_a_limit_is_also_checked_between_events():

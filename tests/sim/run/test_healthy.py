@@ -51,7 +51,7 @@ def test_a_repeated_fault_must_have_had_its_last_occurrence(end: Json, expected:
 
 
 def test_a_fault_of_a_retired_broker_does_not_count() -> None:
-    slow = fault(1, "slow_cpu", "broker:4", factor=2, **{"for": "1h"})
+    slow = fault(1, "slow_cpu", "broker:4", percent=200, **{"for": "1h"})
     assert outcome(cluster(faults=[slow], brokers=4)) == "fault_in_effect"
     assert outcome(cluster(faults=[slow], actions=[action(5, "retire_broker", broker=4)], brokers=4)) == "held"
 
