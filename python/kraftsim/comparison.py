@@ -148,8 +148,7 @@ class Comparison(Concluded):
             self._differences[name] = _core.mean_differences(self._summaries, self._number(name), self._error)
         pairs, mean, low, high, bounded, reason, entry = self._differences[name][known_metric(metric)]
         [unit] = [unit for one, unit, *_ in _core.metrics() if one == metric]
-        a, b = ([value for value, _ in side._counted_rows(metric, entry).values() if value is not None]
-                for side in (self.a, self.designs[name]))
+        a, b = (_values(side, metric, entry) for side in (self.a, self.designs[name]))
         fields = (metric, unit, pairs, mean, low, high, _core.ks_distance(a, b))
         if not bounded and not reason and not entry:
             return Difference(*fields)
@@ -337,6 +336,13 @@ class Comparison(Concluded):
     def _repr_html_(self) -> str:
         notes = "".join(f"<p><b>{html.escape(note)}</b></p>" for note in self._notes)
         return notes + self.findings._repr_html_()
+
+
+def _values(sweep: Sweep, metric: str, entry: str) -> list[int]:
+    results = sweep.timeline.table_of(metric)._results
+    if not entry or "entry" not in results:
+        return [*results[metric].drop_missing()]
+    return [value for value, name in zip(results[metric], results["entry"]) if name == entry and value is not None]
 
 
 def _median(sweep: Sweep, difference: Difference) -> Interval:

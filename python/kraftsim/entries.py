@@ -23,11 +23,14 @@ def counted_rows(
     rows = zip(results[metric], observed(results, metric), strict=True)
     if "entry" not in results:
         return dict(enumerate(rows))
+    if entry or len(set(results["entry"])) == 1:
+        named = enumerate(zip(results["entry"], rows, strict=True))
+        return {number: row for number, (name, row) in named if row[1] is not None and entry in ("", name)}
     counted: dict[int, Counted] = {}
     ranks: Counter[tuple[Hashable, str]] = Counter()
     first_rows: dict[tuple[Hashable, int], int] = {}
     for number, (run, name, (value, sample)) in enumerate(zip(runs, results["entry"], rows, strict=True)):
-        if sample is None or entry not in ("", name):
+        if sample is None:
             continue
         ranks[run, name] += 1
         first = first_rows.setdefault((run, ranks[run, name]), number)

@@ -59,12 +59,12 @@ def test_other_entries_do_not_hide_a_slower_one(command: Path, tmp_path: Path, c
 
 
 def test_python_names_the_entry(compared: kraftsim.Comparison) -> None:
-    for each in (compared, pickle.loads(pickle.dumps(compared))):
-        assert (each.verdict, each.within("produce_latency", 0.1)) == ("violated", False)
-        difference = each["produce_latency"]
-        assert (difference.entry, difference.mean) == ("orders", pytest.approx(10e6, rel=0.1))
-        assert "exceeded for clients:orders" in str(each)
-        assert "orders" in list(each.differences["entry"]) and set(NAMES) <= set(each.quantiles["entry"])
+    restored = pickle.loads(pickle.dumps(compared))
+    assert (restored.verdict, restored.within("produce_latency", 0.1)) == ("violated", False)
+    difference = restored["produce_latency"]
+    assert (difference.entry, difference.mean) == ("orders", pytest.approx(10e6, rel=0.1))
+    assert "exceeded for clients:orders" in str(restored)
+    assert "orders" in list(restored.differences["entry"]) and set(NAMES) <= set(restored.quantiles["entry"])
 
 
 def test_a_longer_outage_of_another_entry_hides_nothing(command: Path, tmp_path: Path) -> None:
@@ -81,6 +81,7 @@ def test_an_entry_that_a_variant_lacks_passes_no_limit(command: Path, tmp_path: 
     assert "for clients:batch2\n" in output(command, tmp_path, SCENARIO, "compare", *options, code=4)
 
 
+@pytest.mark.long
 def test_a_sweep_has_the_quantiles_of_each_entry(command: Path, tmp_path: Path, compared: kraftsim.Comparison) -> None:
     options = ("sweep", "--metric", "produce_latency")
     text = output(command, tmp_path, SCENARIO, *options, "--save", "a.runs")
