@@ -1,4 +1,4 @@
-// The runs of one seed of `swarm FILE`: its generated scenario, and then each episode with longer faults, for as long as
+// The runs of one seed of `swarm FILE`: its generated scenario, and then each episode with longer faults while
 // length_rule.hpp asks for them. An episode is lengthened by itself, so that the run is the same until its fault ends.
 #pragma once
 
