@@ -54,7 +54,7 @@ class Box(NamedTuple):
         return self.left < other.right and other.left < self.right and self.low < other.high and other.low < self.high
 
 
-def plot_sweep(sweep: SweepView, metric: str, axes: Any, where: dict[str, Any], entry: str) -> Any:
+def plot_sweep(sweep: SweepView, metric: str, axes: Any, where: dict[str, Any], entry: str = "") -> Any:
     """See `Sweep.plot`."""
     return plot_lines(*lines_of(sweep, metric, where, entry), metric, axes, f"sweep.plot('{metric}', {example(sweep)})")
 
