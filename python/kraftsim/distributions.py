@@ -8,6 +8,7 @@ from itertools import combinations, zip_longest
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core
+from .entries import counted_rows
 from .plots import SPELLED, TEXT, duration, pyplot, text_width
 from .tables import known_metric
 from .views import SweepView
@@ -136,7 +137,7 @@ def lines_of(sweep: SweepView, metric: str, where: dict[str, Any], entry: str = 
     seeds: dict[tuple[Any, ...], set[int]] = {}
     bounds: dict[tuple[Any, ...], list[float]] = {}
     runs = list(zip(zip(*(table[name] for name in sides)), table["seed"]))
-    for row, (_, sample) in sweep._counted_rows(metric, entry).items():
+    for row, (_, sample) in counted_rows(table._results, metric, runs, entry).items():
         side, seed = runs[row]
         if all(side[sides.index(name)] == wanted for name, wanted in where.items()):
             values.setdefault(side, []).append(math.inf if sample is None or sample.open else sample.value / scale)
