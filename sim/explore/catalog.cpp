@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/run/reaction_time.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/swarm/domain_faults.hpp"
 
@@ -166,7 +166,7 @@ class NodeFaults {
       scenario::Dice dice(0, "explore");
       const Trigger trigger = std::ranges::count(kDiskTypes, type.name) > 0 ? Trigger::kDisk : Trigger::kProcess;
       add({.type = type.name, .trigger = trigger, .nodes = nodes},
-          type.generate(dice, targets_of(domain), detection_time(spec_)));
+          type.generate(dice, targets_of(domain), scenario::detection_time(spec_)));
     }
   }
 
@@ -211,25 +211,10 @@ std::string fault_types_help() {
   return fmt::format("{} (default: {})", fmt::join(fault_types(), ", "), fmt::join(default_fault_types(), ", "));
 }
 
-Duration detection_time(const cluster::ClusterSpec& spec) {
-  Duration longest{};
-  for (const cluster::NodeSpec& node : spec.coordinators) {
-    if (spec.coordination == cluster::Coordination::kZookeeper || cluster::is_of_ensemble(node.id)) continue;
-    longest = std::max(longest, keys::kQuorumFetchTimeout.duration(node.config) * 5 / 2);
-    if (!spec.brokers.empty()) longest = std::max(longest, keys::kBrokerSessionTimeout.duration(node.config) * 3 / 2);
-  }
-  if (spec.coordination == cluster::Coordination::kKraft) return longest;
-  longest = std::max<Duration>(longest, std::chrono::seconds(15));  // ZooKeeper's default syncLimit is 10 s
-  for (const cluster::NodeSpec& node : spec.brokers) {
-    longest = std::max(longest, keys::kZookeeperSessionTimeout.duration(node.config) * 3 / 2);
-  }
-  return longest;
-}
-
 Catalog::Catalog(const scenario::Scenario& scenario, const Document& document, const std::string& path,
                  const Settings& settings)
     : spec_(&scenario.clusters.front()),
-      length_(settings.length.value_or(detection_time(*spec_))),
+      length_(settings.length.value_or(scenario::detection_time(*spec_))),
       has_chosen_length_(settings.length.has_value()),
       step_(settings.step),
       skips_equivalent_(!settings.keeps_equivalent),

@@ -22,9 +22,6 @@ using kraft::NodeId;
 [[nodiscard]] std::vector<std::string_view> fault_types();
 [[nodiscard]] std::vector<std::string_view> default_fault_types();
 
-/// Long enough for the failure of any node to be detected, and for its successor to take over.
-[[nodiscard]] Duration detection_time(const cluster::ClusterSpec& spec);
-
 struct Candidate {
   /// The changes after which it is placed.
   enum class Trigger : std::uint8_t { kProcess, kDisk, kLink, kSend, kArrival };
