@@ -63,10 +63,22 @@ class Table(Mapping[str, Column]):
     def __len__(self) -> int:
         return len(self._columns)
 
+    def __reversed__(self) -> Iterator[str]:
+        return reversed(self._columns)
+
+    def __or__(self, other: Mapping[str, Any]) -> dict[str, Any]:
+        return {**self, **other}
+
+    def __ror__(self, other: Mapping[str, Any]) -> dict[str, Any]:
+        return {**other, **self}
+
+    def copy(self) -> dict[str, Column]:
+        return dict(self._columns)
+
     def _read_only(self, *arguments: Any, **keywords: Any) -> Any:
         raise TypeError("a Table is read-only; to_pandas() returns a copy that can be changed")
 
-    __setitem__ = __delitem__ = __ior__ = clear = pop = popitem = setdefault = update = _read_only
+    __setitem__ = __delitem__ = __ior__ = clear = fromkeys = pop = popitem = setdefault = update = _read_only
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Table, (self.name, self.what, list(self.values())), {"_parameters": self._parameters}

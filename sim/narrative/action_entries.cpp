@@ -88,8 +88,8 @@ std::string obstacle_text(const Narrative& narrative, const ActionResult& result
     case Obstacle::kIsr: break;
     case Obstacle::kController: return "it waits for the controller to remove the former replicas";
     case Obstacle::kCancellation:
-      return "the controller waits forever for a replica that one reassignment adds and the next removes (known Kafka "
-             "bug replaced_reassignment_stalls); cancel it with kafka-reassign-partitions.sh --cancel";
+      return "the controller waits forever for a replica that one reassignment adds and the next removes (a bug of "
+             "KRaft before Kafka 3.8 and from 4.3); cancel it with kafka-reassign-partitions.sh --cancel";
   }
   return "it waits for " + awaited + " to join the ISR";
 }

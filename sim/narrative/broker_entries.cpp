@@ -26,9 +26,8 @@ std::string late_retry_text(const std::vector<Reason>& reasons) {
   const auto late = std::ranges::find(reasons, std::string_view(key.name), &Reason::key);
   if (late == reasons.end() || !late->timeout) return {};
   const keys::DefaultChange& fix = key.history.front();
-  return fmt::format(
-      "; a heartbeat to the former controller is retried only after {} (known Kafka bug {}, fixed in {})",
-      about(*late->timeout), fix.ticket, fix.backports.front());
+  return fmt::format("; a heartbeat to the former controller is retried only after {} ({}, fixed in Kafka {})",
+                     about(*late->timeout), fix.ticket, fix.backports.front());
 }
 
 }  // namespace

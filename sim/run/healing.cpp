@@ -146,10 +146,10 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
   const auto candidates = check::candidates(kraft(plane), judge.committed());
   std::string why = why_incompatible(kraft(plane), liveness_->core(), candidates);
   if (why.empty()) why = liveness_->excuse(candidates);
+  if (why.empty()) why = liveness_->instability(kraft(plane).spec());
   check::Violation violation = liveness_->missing();
   if (why.empty()) {
-    violation.detail += "; a healthy, connected majority was available for " + kraft::line(result_.bound) +
-                        liveness_->instability(kraft(plane).spec());
+    violation.detail += "; a healthy, connected majority was available for " + kraft::line(result_.bound);
     if (const auto bug = liveness_->signature(candidates, judge.known_bugs())) {
       judge.known_bugs().attribute(*bug, violation, world.now());
     }

@@ -217,7 +217,11 @@ void ZookeeperCluster::handle(const world::Happening& happening) {
                    world_->write({h.node, on(kSyncThread)}, std::exchange(to_write_[h.node], 0), true);
                  },
                  [&](const world::Crashed& h) {
-                   if (world_->lacks_disk(h.node)) observe(h.node, reasons::exit_on_disk_error(h.node));
+                   if (world_->lacks_disk(h.node)) {
+                     if (servers_.contains(h.node)) servers_.at(h.node).abort_write();
+                     // Without power, this is the later failure of its machine.
+                     if (world_->has_power(h.node)) observe(h.node, reasons::exit_on_disk_error(h.node));
+                   }
                    ended(h.node);
                  },
                  [&](const world::Started& h) {

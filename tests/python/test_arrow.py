@@ -97,3 +97,11 @@ def test_data_frames_take_tables_as_they_are(sweep):
     frame = polars.DataFrame(sweep.failovers)
     assert frame.columns == list(sweep.failovers)
     assert frame["session_expired"].to_list() == list(sweep.failovers["session_expired"])
+
+
+def test_a_table_is_a_dict_to_pandas_but_not_to_compiled_code(sweep):
+    """DuckDB 2 expects NumPy arrays in a real dict, instead of asking it for its Arrow stream."""
+    table = sweep.failovers
+    assert isinstance(table, dict) and not issubclass(type(table), dict)
+    assert table.copy() == dict(table) == table | {} == {} | table
+    assert list(reversed(table)) == list(table)[::-1]

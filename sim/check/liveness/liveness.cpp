@@ -8,6 +8,7 @@
 
 #include "core/raft/voter_history.hpp"
 #include "sim/cluster/connections.hpp"
+#include "sim/cluster/idle_fetch_wait.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/kraft/config_keys.hpp"
@@ -238,17 +239,16 @@ std::string Liveness::excuse(const std::vector<Candidate>& now) const {
 }
 
 std::string Liveness::instability(const cluster::ClusterSpec& spec) const {
-  if (leaders_ <= kRounds) return {};
-  std::string text = ", but its leader changed at least " + std::to_string(leaders_ - 1) +
-                     " times, and each new controller renews the brokers' sessions";
+  const Duration wait = cluster::idle_fetch_wait(spec);
+  Duration timeout{};
   for (const cluster::NodeSpec& node : spec.coordinators) {
-    const Duration timeout = keys::kQuorumFetchTimeout.duration(node.config);
-    const Duration wait = keys::kQuorumFetchMaxWait.duration(node.config);
-    if (timeout > wait) continue;
-    return text + ": " + keys::kQuorumFetchTimeout.name + " (" + kraft::line(timeout) + ") must exceed the " +
-           kraft::line(wait) + " for which an idle leader holds a Fetch";
+    timeout = std::max(timeout, keys::kQuorumFetchTimeout.duration(node.config));
   }
-  return text;
+  if (leaders_ <= kRounds || timeout > wait) return {};
+  return "the quorum cannot keep a leader, because " + std::string(keys::kQuorumFetchTimeout.name) + " (" +
+         kraft::line(timeout) + ") does not exceed the " + kraft::line(wait) +
+         " for which an idle leader holds a Fetch; the leader changed at least " + std::to_string(leaders_ - 1) +
+         " times, and each new one renews the brokers' sessions";
 }
 
 std::optional<KnownBugId> Liveness::signature(std::vector<Candidate> now, const KnownBugDetector& known_bugs) const {

@@ -49,7 +49,8 @@ class Liveness {
   /// True if everything that is demanded holds at this moment. A node that a known bug keeps from converging is
   /// exempt, and the bug is then recorded.
   [[nodiscard]] bool look(const kraft_host::KraftCluster& cluster, KnownBugDetector& known_bugs);
-  /// A clause on repeated elections since the phase began, and on the setting that causes them. Empty if there were few.
+  /// Raft is live only if its timeouts exceed the time between two responses (Raft §5.6). Empty unless no controller's
+  /// fetch timeout does, and the leader has kept changing since the phase began.
   [[nodiscard]] std::string instability(const cluster::ClusterSpec& spec) const;
   /// What was missing at the last look.
   [[nodiscard]] const Violation& missing() const { return missing_; }

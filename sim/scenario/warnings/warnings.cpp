@@ -15,6 +15,7 @@
 
 #include "core/raft/config.hpp"
 #include "sim/cluster/faults/fault.hpp"
+#include "sim/cluster/idle_fetch_wait.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/kraft/config_keys.hpp"
@@ -103,17 +104,9 @@ struct Wrong {
   std::int64_t right = 0;  // the nearest value with which nothing is, in the key's own unit
 };
 
-/// How long an idle leader holds a Fetch.
-Duration idle_fetch_wait(const Cluster& cluster) {
-  const NodeSpec& leader = cluster.spec().coordinators.front();
-  const Duration wait = keys::kQuorumFetchMaxWait.duration(leader.config);
-  const Duration idle = keys::kMetadataMaxIdleInterval.duration(leader.config);
-  return idle > Duration{} ? std::min(wait, idle + keys::kQuorumAppendLinger.duration(leader.config)) : wait;
-}
-
 /// Followers and observers hear of their leader by the answers to their fetches alone.
 Wrong fetch_timeout(const Cluster& cluster, const NodeSpec& node) {
-  const Duration silence = idle_fetch_wait(cluster);
+  const Duration silence = cluster::idle_fetch_wait(cluster.spec());
   const Duration timeout = keys::kQuorumFetchTimeout.duration(node.config);
   const Duration needed = silence + cluster.round_trip(node);
   if (timeout > needed) return {};
@@ -155,7 +148,7 @@ Wrong request_timeout(const Cluster& cluster, const NodeSpec& node) {
 
 /// A Fetch that times out closes its connection, and the reconnect backoff can outlast the fetch timeout.
 Wrong idle_fetch(const Cluster& cluster, const NodeSpec& node) {
-  const Duration needed = idle_fetch_wait(cluster) + cluster.round_trip(node);
+  const Duration needed = cluster::idle_fetch_wait(cluster.spec()) + cluster.round_trip(node);
   const Duration timeout = keys::kQuorumRequestTimeout.duration(node.config);
   if (timeout > needed) return {};
   return {fmt::format("{} has a request timeout of {}, but an idle leader's Fetch response takes {}, so it keeps "

@@ -55,6 +55,7 @@ def facts(imported, write):
         (bitnami, "app.kubernetes.io/name", "{{ .Chart.Name }}", True),
         (bitnami, "app.kubernetes.io/instance", "any-release", True),
         (bitnami, "app.kubernetes.io/component", "broker", False),
+        (bitnami, "app.kubernetes.io/part-of", "kafka", True),
         (bitnami, "team", "data", True),
         (confluent, "app", "shop", True),
         (confluent, "app", "quorum", False),

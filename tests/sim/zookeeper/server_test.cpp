@@ -212,20 +212,23 @@ TEST_CASE("a client that has seen more than the server is turned away") {
   CHECK(alone.server.sockets() == 0);
 }
 
-TEST_CASE("a crash loses what was not synced, and nothing else") {
-  Alone alone;
-  alone.connect(kAlice);
-  alone.ask(kAlice, 1, create(topic_path(TopicNumber(8))));
-  alone.flush();
-  alone.ask(kAlice, 2, create(topic_path(TopicNumber(9))));
-  alone.server.crash();
-  alone.fx = {};
-  alone.server.start(alone.now, alone.fx);
-  while (!alone.server.is_serving()) alone.step();
-  CHECK(alone.server.tree().find(topic_path(TopicNumber(8))) != nullptr);
-  CHECK(alone.server.tree().find(topic_path(TopicNumber(9))) == nullptr);
-  CHECK(alone.server.tree().sessions().size() == 1);
-  CHECK(alone.server.epoch() == 2);
+TEST_CASE("a power loss drops the write in progress and nothing else, whereas a killed server keeps it") {
+  for (const bool loses_power : {false, true}) {
+    Alone alone;
+    alone.connect(kAlice);
+    alone.ask(kAlice, 1, create(topic_path(TopicNumber(8))));
+    alone.flush();
+    alone.ask(kAlice, 2, create(topic_path(TopicNumber(9))));
+    if (loses_power) alone.server.abort_write();
+    alone.server.crash();
+    alone.fx = {};
+    alone.server.start(alone.now, alone.fx);
+    while (!alone.server.is_serving()) alone.step();
+    CHECK(alone.server.tree().find(topic_path(TopicNumber(8))) != nullptr);
+    CHECK((alone.server.tree().find(topic_path(TopicNumber(9))) == nullptr) == loses_power);
+    CHECK(alone.server.tree().sessions().size() == 1);
+    CHECK(alone.server.epoch() == 2);
+  }
 }
 
 TEST_CASE("a learner acknowledges an epoch, a history and a proposal only when they are on its disk") {
@@ -302,13 +305,14 @@ TxnRef first_transaction() { return kraft::share<Txn>(first_zxid(1) + 1, Session
 
 }  // namespace
 
-TEST_CASE("a learner's new epoch survives a crash only together with the leader's history") {
+TEST_CASE("a learner's new epoch survives a power loss only together with the leader's history") {
   for (const bool synced : {false, true}) {
     const NodeId leader(3);
     ElectedServer learner(leader);
     learner.receive_and_sync(leader, LeaderInfo{2});
     learner.receive(leader, Sync{.txns = {first_transaction()}});
     if (synced) learner.server.write_done(learner.now, learner.fx);
+    learner.server.abort_write();
     learner.server.crash();
     CHECK(learner.server.epoch() == (synced ? 2 : 0));
     CHECK(learner.server.durable().size() == (synced ? 1U : 0U));

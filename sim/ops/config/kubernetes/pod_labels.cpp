@@ -60,17 +60,15 @@ PodLabels strimzi_labels(const StrimziCluster& cluster, const std::string& compo
                         *cluster.kafka);
 }
 
-PodLabels bitnami_labels(const Yaml& values, const Yaml& role, const std::string& chart_name,
-                         const std::string& component) {
+/// `own` are the labels that the chart sets beside the standard ones.
+PodLabels bitnami_labels(const Yaml& values, const Yaml& role, const std::string& chart_name, PodLabels own) {
   const std::string name = is_set(values, {"nameOverride"}) ? values.text_at({"nameOverride"}) : chart_name;
-  return with_stated({{"app.kubernetes.io/component", component},
-                      {"app.kubernetes.io/instance", std::nullopt},
-                      {"app.kubernetes.io/managed-by", "Helm"},
-                      {"app.kubernetes.io/name", literal(name)},
-                      {"app.kubernetes.io/part-of", chart_name},
-                      {"app.kubernetes.io/version", std::nullopt},
-                      {"helm.sh/chart", std::nullopt}},
-                     {&section(values, {"commonLabels"}), &section(role, {"podLabels"})});
+  own.insert({{"app.kubernetes.io/instance", std::nullopt},
+              {"app.kubernetes.io/managed-by", "Helm"},
+              {"app.kubernetes.io/name", literal(name)},
+              {"app.kubernetes.io/version", std::nullopt},
+              {"helm.sh/chart", std::nullopt}});
+  return with_stated(std::move(own), {&section(values, {"commonLabels"}), &section(role, {"podLabels"})});
 }
 
 }  // namespace
@@ -122,11 +120,13 @@ PodLabels confluent_chart_labels(const Yaml& values, const std::string& chart_na
 
 PodLabels bitnami_kafka_labels(const BitnamiChart& chart, const Yaml& role, bool of_controllers) {
   const char* component = of_controllers ? "controller-eligible" : "broker";
-  return pod_labels::bitnami_labels(*chart.values, role, "kafka", chart.has_role_sections() ? component : "kafka");
+  PodLabels own{{"app.kubernetes.io/component", chart.has_role_sections() ? component : "kafka"}};
+  if (chart.has_role_sections()) own["app.kubernetes.io/part-of"] = "kafka";
+  return pod_labels::bitnami_labels(*chart.values, role, "kafka", std::move(own));
 }
 
 PodLabels bitnami_zookeeper_labels(const Yaml& values) {
-  return pod_labels::bitnami_labels(values, values, "zookeeper", "zookeeper");
+  return pod_labels::bitnami_labels(values, values, "zookeeper", {{"app.kubernetes.io/component", "zookeeper"}});
 }
 
 }  // namespace kraftsim::tools::operators
