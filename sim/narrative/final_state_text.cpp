@@ -263,6 +263,8 @@ class Writer {
     } else if (has_item(kOffline) || has_item(kMinIsr) || has_item(kAcksAll)) {
       wait = event == Kind::kCommitsUnavailable ? "their partition of __consumer_offsets"
                                                 : "the partitions to become available";
+    } else if (std::ranges::count(item.reasons, line(kraft::Error::kUnreleasedInstanceId), &Reason::error) > 0) {
+      wait = "their restart after the former session has expired, because that error is fatal";
     } else if (item.has_stranded_clients() && state_.lasting_faults.empty()) {
       return {fmt::format("{} cannot {} until they are restarted", fmt::join(subjects, " and "), verb),
               "that restart, or for a broker of their last Metadata response"};

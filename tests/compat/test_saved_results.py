@@ -198,12 +198,12 @@ def test_changed_scenarios_and_profiles_are_accepted(released: Path) -> None:
 
 def test_changed_replay_files_run(released: Path) -> None:
     paths = [*changed_files(released, "tests/corpus/*.json"), released / "b9e999cf/saved/materialised.json"]
-    # Its controllers are replaced faster than a session expires, so most seeds are not live, in any release.
+    # Its fetch timeout is too short for the quorum to keep a leader, so most seeds are inconclusive.
     unstable = [path for path in paths if path.stem == "past_read_by_a_starting_broker"]
     assert kraftsim("replay", *(path for path in paths if path not in unstable)).returncode == 0
     lines = [line for line in kraftsim("replay", *unstable).stdout.splitlines() if ", digest " in line]
     assert len(lines) == len(unstable) > 0
-    assert all(": passed" in line or ": violates BrokersServed" in line for line in lines)
+    assert all(": passed" in line or "cannot keep a leader" in line for line in lines)
 
 
 @pytest.mark.parametrize(("name", "releases"), [("assessed", 3), ("incident", 2)])

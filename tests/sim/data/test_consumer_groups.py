@@ -2,7 +2,7 @@
 
 import pytest
 from client_cases import MODES, SECOND, lengths, report, scenario, stalls
-from scenario_cli import table
+from scenario_cli import run, table
 
 SEEDS = [("--seed", str(seed)) for seed in (1, 2, 3)]
 PAUSE = {"at": "5s", "pause": {"node": "group_coordinator:1", "for": "75s"}}
@@ -120,3 +120,28 @@ def test_the_seed_selects_the_coordinator():
     case = scenario([{"commit": "auto"}], [KILL], 6, coordination="zookeeper")
     killed = {table(case, "faults", "--seed", str(seed))[0]["nodes"] for seed in range(1, 16)}
     assert len(killed) == 3
+
+
+def after_power_loss(config, down_for, library="java"):
+    """The rack of the clients, which has no broker, loses power."""
+    entry = {"rack": "x", "library": library, "consumers": 1, "every": "1s", "commit": "auto", "config": config}
+    outage = {"at": "5s", "crash": {"node": "rack:x", "machine": True, "restart_after": f"{down_for}s"}}
+    case = scenario([entry], [outage], 70)
+    case["cluster"]["controllers"]["racks"] = ["x", "b", "c"]
+    return case
+
+
+@pytest.mark.parametrize("library", ["java", "librdkafka"])
+def test_a_static_member_of_the_consumer_protocol_fails_if_it_returns_within_its_session(library):
+    config = {"group.protocol": "consumer", "group.instance.id": "a"}
+    [item] = run(after_power_loss(config, 5, library))["timeline"]["degraded"]
+    assert "UNRELEASED_INSTANCE_ID" in item["text"] and "their restart" in str(item)
+    assert not run(after_power_loss(config, 50, library))["timeline"]["degraded"]
+    assert not run(after_power_loss({"group.instance.id": "a"}, 5, library))["timeline"]["degraded"]
+
+
+@pytest.mark.parametrize("down_for", [5, 7])
+def test_the_consumer_protocol_assigns_partitions_with_a_heartbeat(down_for):
+    stalled = lengths(stalls(after_power_loss({"group.protocol": "consumer"}, down_for)), "1", "consumers")
+    heartbeats = (min(stalled) - down_for) / 5
+    assert heartbeats >= 7 and heartbeats == pytest.approx(round(heartbeats), abs=0.1)

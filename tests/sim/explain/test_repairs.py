@@ -88,6 +88,15 @@ def test_an_old_release_enables_unclean_elections_in_zookeeper():
     assert "--zookeeper" in repair["steps"][0]["commands"][0]
 
 
+@pytest.mark.long
+def test_before_kafka_2_1_only_a_new_controller_honours_the_setting_of_a_topic():
+    enable = [action(60, "alter_config", topic="orders", config={"unclean.leader.election.enable": True})]
+    for release, stays_offline in (("1.1", True), ("2.0", True), ("2.1", False)):
+        assert ("offline_partitions" in degraded(run(offline("zookeeper", enable, kafka=release)))) == stays_offline
+    repair = printed_remedy("enable-unclean", verified_repairs(offline("zookeeper", kafka="2.0")))
+    assert any("kafka-server-stop.sh" in command for command in repair["steps"][0]["commands"])
+
+
 def test_a_small_isr_has_repairs_with_and_without_risk():
     repairs = verified_repairs(cluster(faults=[fault(2, "crash", "broker:3")], replication=2, min_isr=2))
     assert printed_remedy("lower-min-isr", repairs)["risk"]

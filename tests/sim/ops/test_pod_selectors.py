@@ -78,3 +78,14 @@ def test_an_anti_affinity_over_a_shared_label_withholds_a_pass(deployment, key, 
 def test_an_unknown_topology_key_leaves_the_condition(facts):
     files = strimzi(anti_affinity({"matchLabels": {"team": "data"}}, "hostname"))
     assert "share a machine" in str(facts(files).get("conditions"))
+
+
+@pytest.mark.parametrize("chart_name", ["kafka", "zookeeper"])
+@pytest.mark.parametrize(("label", "matches"), [("name", True), ("part-of", False)])
+def test_only_bitnami_charts_with_role_sections_set_part_of(chart_name, label, matches, facts):
+    def rule(name):
+        return anti_affinity({"matchLabels": {f"app.kubernetes.io/{label if name == chart_name else 'name'}": name}})
+
+    files = Values()
+    files.values = rule("kafka") | {"replicaCount": 3, "zookeeper": rule("zookeeper") | {"replicaCount": 3}}
+    assert ("share a machine" not in str(facts(files).get("conditions"))) == matches

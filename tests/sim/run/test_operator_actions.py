@@ -239,3 +239,22 @@ def test_a_reassignment_does_not_complete_before_it_is_requested():
         ],
     }
     assert "to replication factor 4 completes after 0 us" in timeline(run(scenario, "--seed", "92702784"))
+
+
+@pytest.mark.parametrize(
+    ("mode", "release", "stalls"),
+    [
+        ("kraft", "3.7", True),
+        ("kraft", "3.8", False),
+        ("kraft", "4.2", False),
+        ("kraft", "4.3", True),
+        ("zookeeper", "3.9", False),
+    ],
+)
+def test_a_reversed_reassignment_stalls_in_some_releases_and_says_why(mode, release, stalls):
+    moves = [action(5, "reassign", **{"from": 1, "to": 4}), action(5.05, "reassign", **{"from": 4, "to": 1})]
+    topic = {"names": ["t"], "assignment": "1:2:3", "partitions": 1, "replication": 3}
+    nodes = {"brokers": {"count": 4}, "topics": [topic]}
+    result = run({"coordination": mode, "kafka": release, "duration": "20s", "cluster": nodes, "workload": moves})
+    assert [item["text"] for item in degraded(result).values()] == ["a reassignment is incomplete"] * stalls
+    assert ("one reassignment adds and the next removes" in timeline(result)) == stalls

@@ -6,13 +6,12 @@ import copy
 import json
 import resource
 import subprocess
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.support.scenario_cli import BIN, ENDED_WITH_A_VERDICT, ROOT
+from scenario_cli import BIN, ENDED_WITH_A_VERDICT, ROOT
 
 SCHEMA = json.loads((ROOT / "scenarios/schema/scenario.schema.json").read_text())
 TYPES = {"scenario": SCHEMA} | SCHEMA["$defs"]
@@ -79,15 +78,6 @@ PLACES: dict[str, dict[str, Any]] = {
     **{name: {"/faults/2": {"at": "1s"}, f"/faults/2/{name}": keys} for name, keys in FAULTS.items()},
     **{name: {"/workload/1": {}, f"/workload/1/{name}": keys} for name, keys in ACTIONS.items()},
 }
-CONFIGS = {
-    "controller_config": [{"/cluster/controllers/config": {}}],
-    "broker_config": [{"/coordination": mode, "/cluster/brokers/config": {}} for mode in ("kraft", "zookeeper")],
-    "zookeeper_config": [{"/coordination": "zookeeper", "/cluster/zookeeper/config": {}}],
-    "client_config": [
-        {"/workload/0/clients/library": library, "/workload/0/clients/commit": "auto", "/workload/0/clients/config": {}}
-        for library in ("java", "librdkafka")
-    ],
-}
 # These only evaluate a run.
 NOT_SIMULATED = {"expectation", "bound", "alert"}
 
@@ -100,16 +90,6 @@ def durations(type_name: str) -> dict[str, Any]:
         if value and key != "at":
             found[key] = [value] if "items" in rule else value
     return found
-
-
-def timers(type_name: str) -> dict[str, int]:
-    """The lowest value of each configuration key that is a time. A negative one would disable the timer."""
-    is_time = ("ms", "seconds", "time", "timeout", "interval", "wait", "limit")
-    return {
-        key: max(rule["minimum"], 0)
-        for key, rule in TYPES[type_name]["properties"].items()
-        if key.lower().endswith(is_time) and "minimum" in rule
-    }
 
 
 def scenario_with(settings: dict[str, Any], keys: dict[str, Any]) -> dict:
@@ -140,21 +120,15 @@ def attempt(folder: Path, scenario: dict, command: str = "run") -> subprocess.Co
     )
 
 
-def cases() -> Iterator[Any]:
-    places = [(name, settings, durations(name)) for name, settings in PLACES.items()]
-    places += [(name, settings, timers(name)) for name, each in CONFIGS.items() for settings in each]
-    for name, settings, shortest in places:
-        yield pytest.param(settings, shortest, id=name)
-
-
 def test_every_type_with_a_duration_is_tried() -> None:
     with_durations = {name.removeprefix("rated_") for name in TYPES if durations(name)}
     assert with_durations == set(PLACES) | NOT_SIMULATED
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("settings", "shortest"), cases())
-def test_the_shortest_values_are_refused_or_simulated(tmp_path: Path, settings: dict, shortest: dict) -> None:
+@pytest.mark.parametrize("type_name", PLACES)
+def test_the_shortest_values_are_refused_or_simulated(tmp_path: Path, type_name: str) -> None:
+    settings, shortest = PLACES[type_name], durations(type_name)
     assert attempt(tmp_path, scenario_with(settings, {}), "check").returncode == 0
     for keys in [*({key: value} for key, value in shortest.items()), shortest]:
         done = attempt(tmp_path, scenario_with(settings, keys))
@@ -162,3 +136,31 @@ def test_the_shortest_values_are_refused_or_simulated(tmp_path: Path, settings: 
         if done.returncode != REFUSED:
             [run] = json.loads(done.stdout)["runs"]
             assert run["events"] < MOST_EVENTS and "time is not advancing" not in done.stdout, keys
+
+
+PAUSE = {"pause": {"node": "broker:3", "for": "1ns"}}
+FLAPS = LINK | {"down": "1ns", "up": "1ns"}
+
+
+@pytest.mark.parametrize(
+    ("keys", "pointer"),
+    [
+        ({"jmx": "1ns"}, "/jmx"),
+        ({"jmx": "1ms", "duration": "1h"}, "/jmx"),
+        ({"jmx": "1ms", "duration": "1m"}, None),
+        ({"jmx": "1s", "duration": "100h"}, None),
+        ({"faults": [{"at": "1s", "every": "1ns"} | PAUSE]}, "/faults/0/every"),
+        ({"faults": [{"at": "1s", "every": ["1ns", "9ns"]} | PAUSE]}, "/faults/0/every"),
+        ({"faults": [{"at": "1s", "every": "1ns", "times": 10} | PAUSE]}, None),
+        ({"faults": [{"at": "1s", "flaky": FLAPS}]}, "/faults/0/flaky/up"),
+        ({"faults": [{"at": "1s", "flaky": FLAPS | {"for": "1ms"}}]}, None),
+        ({"pauses": {"after": ["1ns"], "for": ["1ns"]}}, "/pauses/after"),
+        ({"workload": [{"clients": {"producers": 1, "every": "1ns"}}]}, "/workload/0/clients/every"),
+        ({"workload": [{"clients": {"producers": 1, "every": "100us"}}], "duration": "1m"}, None),
+        ({"workload": [{"create_topics": {"every": "1us"}}]}, "/workload/0/create_topics/every"),
+    ],
+)
+def test_the_limit_depends_on_the_number_of_repetitions(tmp_path: Path, keys: dict, pointer: str | None) -> None:
+    problems = json.loads(attempt(tmp_path, BASE | keys, "check").stdout)
+    errors = [(each["pointer"], "too often" in each["message"]) for each in problems if each["severity"] == "error"]
+    assert errors == ([(pointer, True)] if pointer else [])

@@ -1,0 +1,19 @@
+// The longest silence between a KRaft leader and a follower in a healthy quorum.
+#pragma once
+
+#include <algorithm>
+
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/spec.hpp"
+
+namespace kraftsim::cluster {
+
+/// How long an idle leader holds a Fetch. A NoOpRecord ends the wait early.
+[[nodiscard]] inline Duration idle_fetch_wait(const ClusterSpec& spec) {
+  const ConfigValues& leader = spec.coordinators.front().config;
+  const Duration wait = keys::kQuorumFetchMaxWait.duration(leader);
+  const Duration idle = keys::kMetadataMaxIdleInterval.duration(leader);
+  return idle > Duration{} ? std::min(wait, idle + keys::kQuorumAppendLinger.duration(leader)) : wait;
+}
+
+}  // namespace kraftsim::cluster
