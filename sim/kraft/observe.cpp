@@ -26,7 +26,8 @@ std::optional<cluster::Reason> late_heartbeat_retry(const Host& broker, const Ho
   if (key.number(config) != key.history.front().before) return std::nullopt;
   const auto timeout = std::min(key.duration(config), keys::kControllerSocketTimeout.duration(config));
   const bool knows_controller = world.process(broker.id) == world::ProcessState::kUp && broker.replica() != nullptr &&
-                                broker.replica()->leader_id() == controller.id && world.reaches(broker.id, controller.id);
+                                broker.replica()->leader_id() == controller.id &&
+                                world.reaches(broker.id, controller.id);
   const bool uses_former = broker.process.served_epoch >= kraft::Epoch(0) && broker.process.served_epoch < epoch;
   const bool is_late = 2 * timeout > controller.controller()->config().broker_session_timeout;
   if (!knows_controller || !uses_former || !is_late) return std::nullopt;

@@ -531,7 +531,8 @@ bool unfences_after_partition_change(const Written& written) {
         has_changed = true;
       } else if (has_changed) {
         const auto* const change = get_if<BrokerRegistrationChangeRecord>(&record);
-        if (change != nullptr ? change->fenced == kUnfence : holds_alternative<UnfenceBrokerRecord>(record)) return true;
+        if (change != nullptr && change->fenced == kUnfence) return true;
+        if (holds_alternative<UnfenceBrokerRecord>(record)) return true;
       }
     }
   }

@@ -135,7 +135,7 @@ def after_power_loss(config, down_for, library="java"):
 def test_a_static_member_of_the_consumer_protocol_fails_if_it_returns_within_its_session(library):
     config = {"group.protocol": "consumer", "group.instance.id": "a"}
     [item] = run(after_power_loss(config, 5, library))["timeline"]["degraded"]
-    assert "UNRELEASED_INSTANCE_ID" in item["text"] and "their restart" in str(item)
+    assert item["settings"] == "group.instance.id" and "their restart" in item["waits_for"]
     assert not run(after_power_loss(config, 50, library))["timeline"]["degraded"]
     assert not run(after_power_loss({"group.instance.id": "a"}, 5, library))["timeline"]["degraded"]
 

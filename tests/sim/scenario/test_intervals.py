@@ -150,7 +150,7 @@ FLAPS = LINK | {"down": "1ns", "up": "1ns"}
         ({"jmx": "1ms", "duration": "1m"}, None),
         ({"jmx": "1s", "duration": "100h"}, None),
         ({"faults": [{"at": "1s", "every": "1ns"} | PAUSE]}, "/faults/0/every"),
-        ({"faults": [{"at": "1s", "every": ["1ns", "9ns"]} | PAUSE]}, "/faults/0/every"),
+        ({"faults": [{"at": "1s", "every": {"uniform": ["1ns", "9ns"]}} | PAUSE]}, "/faults/0/every"),
         ({"faults": [{"at": "1s", "every": "1ns", "times": 10} | PAUSE]}, None),
         ({"faults": [{"at": "1s", "flaky": FLAPS}]}, "/faults/0/flaky/up"),
         ({"faults": [{"at": "1s", "flaky": FLAPS | {"for": "1ms"}}]}, None),
