@@ -64,7 +64,7 @@ def test_a_table_is_read_only_and_can_be_pickled(timeline):
         timeline.roles["node"] = []
     assert pickle.loads(pickle.dumps(timeline.roles)) == timeline.roles
     released = kraftsim.Table.__new__(kraftsim.Table)
-    released.__setstate__({"name": "roles", "what": "", "_columns": dict(timeline.roles)})
+    vars(released).update({"name": "roles", "what": "", "_columns": dict(timeline.roles)})
     assert released == timeline.roles
 
 
