@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-
 from scenario_cli import BIN, ENDED_WITH_A_VERDICT, ROOT
 
 SCHEMA = json.loads((ROOT / "scenarios/schema/scenario.schema.json").read_text())
