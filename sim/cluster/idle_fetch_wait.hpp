@@ -1,4 +1,5 @@
 // The longest silence between a KRaft leader and a follower in a healthy quorum.
+// The warnings and the liveness check both compare the fetch timeout with it.
 #pragma once
 
 #include <algorithm>
