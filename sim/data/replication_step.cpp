@@ -287,8 +287,9 @@ class RecoveryModel::Replication {
       if (what.kind == Kind::kFollowerDisk) what.bandwidth = broker.disk_bandwidth;
       if (what.kind == Kind::kThrottle) continue;
       if (resource.load <= resource.capacity() || std::exchange(broker.is_overloaded, true)) continue;
-      model_.step_.facts.emplace_back(broker.id,
-                                      cluster::ReplicationOverloaded{.bottleneck = what, .needed = resource.load});
+      const std::int64_t needed =
+          is_network(what.kind) ? world::Stream{.bytes = resource.load}.wire_bytes() : resource.load;
+      model_.step_.facts.emplace_back(broker.id, cluster::ReplicationOverloaded{.bottleneck = what, .needed = needed});
     }
   }
 
@@ -347,15 +348,15 @@ class RecoveryModel::Replication {
     progress.state.bottleneck = bottleneck;
   }
 
-  /// Whether clients need the resource that limits the copy. They do if its broker leads a partition, or if in-sync
-  /// replicas share the copy's fetchers. Real partitions also rejoin their ISRs one by one, which matters unless their
-  /// traffic is slight. A follower's page cache absorbs a small copy.
+  /// Whether the copy saturates a resource that clients need. Real partitions rejoin their ISRs one by one, so their
+  /// writes share even the network of a follower that leads nothing. Its disk is different: the page cache absorbs a
+  /// small copy, and also the appends of in-sync replicas if their traffic is slight.
   [[nodiscard]] bool contends(const Transfer& transfer, const Resource& resource, Kind kind) const {
+    if (kind != Kind::kFollowerDisk) return is_network(kind) || kind == Kind::kLeaderDisk;
     constexpr std::int64_t kSlightPercent = 10;  // of the capacity; assumed
     const std::optional<cluster::CatchUp>& so_far = transfer.follower->catch_up;
-    const bool exceeds_cache = so_far && so_far->copied + so_far->backlog > model_.spec_->page_cache;
-    if (!is_network(kind) && kind != Kind::kLeaderDisk && (kind != Kind::kFollowerDisk || !exceeds_cache)) return false;
-    return progress_[index_of(model_.at(resource.broker))].leads || transfer.in_sync > 0 ||
+    if (!so_far || so_far->copied + so_far->backlog <= model_.spec_->page_cache) return false;
+    return progress_[index_of(*transfer.follower)].leads || transfer.in_sync > 0 ||
            resource.load + resource.awaited > cluster::scaled(resource.capacity(), kSlightPercent, 100);
   }
 

@@ -187,7 +187,7 @@ TEST_CASE("bandwidth") {
   (void)lab.world.damage_link(n(0), n(1), LinkDamage{.bandwidth_bytes_per_s = 100'000});
   lab.world.request(n(0), n(1), text("first", 1000));
   lab.world.request(n(0), n(1), text("second", 1000));
-  CHECK(lab.run(40ms) == Log{"21ms 1<-0 first", "31ms 1<-0 second"});
+  CHECK(lab.run(40ms) == Log{"21.52ms 1<-0 first", "32.04ms 1<-0 second"});
   Story story(R"({"at": "2s", "bad_link": {"from": "*", "to": "active_controller", "bandwidth": "1kB/s",
                  "for": "9s"}})");
   CHECK(story.end().executed().size() == 1);

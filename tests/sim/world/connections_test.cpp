@@ -268,14 +268,14 @@ TEST_CASE("a client that hung up waits as well; what it asks meanwhile waits too
 
 // ---- loss, cuts, bandwidth ------------------------------------------------------------------------------------------
 
-TEST_CASE("bandwidth: messages queue behind each other on the link") {
+TEST_CASE("bandwidth: messages queue behind each other on the link, with 52 bytes of headers for each segment") {
   Lab lab(2);
   lab.connect({{0, 1}});
   lab.world.set_link(n(0), n(1), {.latency = Quantiles(1ms), .bandwidth_bytes_per_s = 1'000'000});
   lab.world.request(n(0), n(1), text("a", 5000));
   lab.world.request(n(0), n(1), text("b", 5000));
   lab.world.request(n(0), n(1), text("c", 1000));
-  CHECK(lab.run(100ms) == Log{"16ms 1<-0 a", "21ms 1<-0 b", "22ms 1<-0 c"});
+  CHECK(lab.run(100ms) == Log{"16.208ms 1<-0 a", "21.416ms 1<-0 b", "22.468ms 1<-0 c"});
 }
 
 TEST_CASE("a crash takes what it had queued on the wire with it") {
@@ -288,7 +288,7 @@ TEST_CASE("a crash takes what it had queued on the wire with it") {
   lab.world.start(n(0));
   CHECK(lab.run(60s, [&](const What& what) {
     if (holds_alternative<Started>(what)) lab.world.request(n(0), n(1), text("a", 1'000));
-  }).back() == "1.013s 1<-0 a");
+  }).back() == "1.065s 1<-0 a");
 }
 
 TEST_CASE("order holds when a later message would be faster") {

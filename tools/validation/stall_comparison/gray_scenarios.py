@@ -82,10 +82,10 @@ def _generated_case(number: int, kinds: tuple[str, ...]) -> Case:
     return Case(kind, ("kraft", "zookeeper")[(number + number // 4) % 2], fault, 30, rate)
 
 
-def _nearly_full(number: int, kilobytes: int, percent: int) -> Case:
+def _nearly_full(kilobytes: int, percent: int) -> Case:
     """The bandwidth is `percent` of the values on a replication link, which are a third of those of both libraries."""
     fault = _bad_link("*", "broker:1", bandwidth=f"{kilobytes * 2 * percent // 300}kB/s")
-    return Case(f"{kilobytes}kB_at_{percent}", ("kraft", "zookeeper")[number % 2], fault, 35, f"{kilobytes}kB/s")
+    return Case(f"{kilobytes}kB_at_{percent}", "kraft", fault, 30, f"{kilobytes}kB/s")
 
 
 LOADS = [(200, 105), (200, 125), (200, 150), (600, 105), (600, 115), (600, 140), (1800, 105), (1800, 120)]
@@ -98,7 +98,7 @@ SETS = {
         for number in range(12, 18)
     ],
     "gray_held_out": [_generated_case(number, (*LINKS, "slow_broker")) for number in range(101, 109)],
-    "gray_loads": [_nearly_full(number, *load) for number, load in enumerate(LOADS)],
+    "gray_loads": [_nearly_full(*load) for load in LOADS],
 }
 
 

@@ -63,6 +63,12 @@ def _percentiles(by_producer: dict[str, list[float]]) -> Json:
     return {f"p{each}": ranked[math.ceil(len(ranked) * each / 100) - 1] for each in PERCENTILES if ranked}
 
 
+def _busiest_link(faults: list[Json]) -> Json:
+    """The highest rate of IP packets on a link while it was impaired."""
+    rates = [1000 * carried / each["duration_ms"] for each in faults for *_, carried in each.get("link_bytes", [])]
+    return {"link_bytes_per_s": round(max(rates))} if rates else {}
+
+
 def outcome_of_trial(scenario: Json, truth: Json) -> Json:
     observed = truth["observed"]
     brokers = [id for name, id in truth["nodes"].items() if name.startswith(("broker-", "node-"))]
@@ -82,6 +88,7 @@ def outcome_of_trial(scenario: Json, truth: Json) -> Json:
         "produce_latency_ms": {
             entry: _percentiles(each) for entry, each in observed.get("produce_latencies_ms", {}).items()
         },
+        **_busiest_link(truth["faults"]),
         "load": truth["load_average"][0],
     }
 
