@@ -13,6 +13,8 @@ namespace {
 /// outage would seem to last until the next write, however distant.
 constexpr Duration kProbeInterval = std::chrono::milliseconds(500);
 constexpr Duration kShortLinger = std::chrono::milliseconds(5);
+/// Until the Java sender wakes up again, if it has just missed a timeout.
+constexpr Duration kTimeoutRace = std::chrono::milliseconds(5);
 constexpr std::uint32_t kSenderWinsPercent = 25;        // estimated from real trials on two cores
 constexpr std::int64_t kSocketBufferBytes = 4 << 20;    // Linux's default net.ipv4.tcp_wmem maximum
 constexpr std::int64_t kMergedBatchBytes = 1 << 20;     // that one request carries of a backlog, if batches are quick
@@ -20,6 +22,12 @@ constexpr std::int64_t kMergedBatchBytes = 1 << 20;     // that one request carr
 using cluster::WriteOutcome;
 
 bool is_unsent(const Write& write) { return write.request == 0; }
+
+/// The same draws for the same instant.
+kraft::Rng rng_at(kraft::Rng source, Time instant, std::int32_t client, std::string_view purpose) {
+  return kraft::Rng::stream(source.next() + static_cast<std::uint64_t>(instant.time_since_epoch().count()), client,
+                            purpose);
+}
 
 }  // namespace
 
@@ -70,12 +78,19 @@ void Producers::tick(ClientStep& step) {
 /// blocked.
 Time Producers::timeouts_checked_at() const {
   const Time deadline = connections_.next_deadline();
+  if (last_woken_ >= deadline) return deadline + kTimeoutRace;
   const bool sleeps = !config_.behaviour.scans_for_timeouts && (these_.rate == 0 || blocked_since_);
   return sleeps ? std::max(deadline, last_woken_ + config_.response_timeout) : deadline;
 }
 
+/// The broker's timer has the same duration, so its REQUEST_TIMED_OUT races with the Java client's own timeout. The
+/// client must find the limit exceeded on a clock of whole milliseconds (InFlightRequests.hasExpiredRequest).
 void Producers::check_timeouts(ClientStep& step) {
-  last_woken_ = step.now;
+  const Time previous = std::exchange(last_woken_, step.now);
+  const Time deadline = connections_.next_deadline();
+  if (step.now < deadline) return;
+  const bool races = !config_.behaviour.scans_for_timeouts && step.now < deadline + kTimeoutRace;
+  if (races && (previous >= deadline || rng_.chance(1, 2))) return;
   while (const auto endpoint = connections_.overdue(step)) {
     connections_.close(step, *endpoint);
     fail(step, endpoint->broker, Disconnect::kRequestTimeout);  // with the connection go all its requests
@@ -243,7 +258,11 @@ void Producers::drain(ClientStep& step, NodeId leader, std::vector<PartitionInde
       send_request(step, leader, ready);
     } else {
       // rd_kafka_broker_produce_toppars begins with another partition each time, also when it finds nothing to send.
-      std::ranges::rotate(ready, ready.begin() + static_cast<std::ptrdiff_t>(rng_.below(ready.size())));
+      // Each write wakes it equally often, so the order of the partitions changes only after a response.
+      Time responded{};
+      for (const PartitionIndex index : ready) responded = std::max(responded, at(index).acknowledged_at);
+      const std::uint64_t first = rng_at(tail_rng_, responded, client_, "client.order").below(ready.size());
+      std::ranges::rotate(ready, ready.begin() + static_cast<std::ptrdiff_t>(first));
       for (const PartitionIndex& index : ready) {
         if (has_room(leader)) send_request(step, leader, {&index, 1});
       }
@@ -424,9 +443,7 @@ std::int64_t Producers::draw_unreplicated(PartitionIndex index, NodeId leader, T
       std::min<std::int64_t>(batch_records_ / these_.count, config_.batch.linger / per_record + 1);
   const BatchStream batches{.producers = these_.count, .interval = per_record * records, .records = records};
   // The partitions of one request share the outcome.
-  const kraft::Rng rng = kraft::Rng::stream(
-      kraft::Rng(tail_rng_).next() + static_cast<std::uint64_t>(partition.acknowledged_at.time_since_epoch().count()),
-      client_, "client.tail");
+  const kraft::Rng rng = rng_at(tail_rng_, partition.acknowledged_at, client_, "client.tail");
   // The sampled writes themselves wait for a longer cycle.
   return draw_unreplicated_records(batches, std::min(fetch_cycle, these_.every), rng);
 }
