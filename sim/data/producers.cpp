@@ -15,9 +15,10 @@ constexpr Duration kProbeInterval = std::chrono::milliseconds(500);
 constexpr Duration kShortLinger = std::chrono::milliseconds(5);
 /// Until the Java sender wakes up again, if it has just missed a timeout.
 constexpr Duration kTimeoutRace = std::chrono::milliseconds(5);
-constexpr std::uint32_t kSenderWinsPercent = 25;        // estimated from real trials on two cores
-constexpr std::int64_t kSocketBufferBytes = 4 << 20;    // Linux's default net.ipv4.tcp_wmem maximum
-constexpr std::int64_t kMergedBatchBytes = 1 << 20;     // that one request carries of a backlog, if batches are quick
+constexpr Duration kOrderLasts = std::chrono::seconds(1);  // estimated from real trials
+constexpr std::uint32_t kSenderWinsPercent = 25;           // estimated from real trials on two cores
+constexpr std::int64_t kSocketBufferBytes = 4 << 20;       // Linux's default net.ipv4.tcp_wmem maximum
+constexpr std::int64_t kMergedBatchBytes = 1 << 20;  // that one request carries of a backlog, if batches are quick
 
 using cluster::WriteOutcome;
 
@@ -258,10 +259,10 @@ void Producers::drain(ClientStep& step, NodeId leader, std::vector<PartitionInde
       send_request(step, leader, ready);
     } else {
       // rd_kafka_broker_produce_toppars begins with another partition each time, also when it finds nothing to send.
-      // Each write wakes it equally often, so the order of the partitions changes only after a response.
-      Time responded{};
-      for (const PartitionIndex index : ready) responded = std::max(responded, at(index).acknowledged_at);
-      const std::uint64_t first = rng_at(tail_rng_, responded, client_, "client.order").below(ready.size());
+      // Most writes wake it equally often, so the order of the partitions seldom changes without a response.
+      Time changed = step.now - step.now.time_since_epoch() % kOrderLasts;
+      for (const PartitionIndex index : ready) changed = std::max(changed, at(index).acknowledged_at);
+      const std::uint64_t first = rng_at(tail_rng_, changed, client_, "client.order").below(ready.size());
       std::ranges::rotate(ready, ready.begin() + static_cast<std::ptrdiff_t>(first));
       for (const PartitionIndex& index : ready) {
         if (has_room(leader)) send_request(step, leader, {&index, 1});

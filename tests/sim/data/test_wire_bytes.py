@@ -16,8 +16,9 @@ def narrowed(entries: list[dict], source: str, kilobytes: int, target: str = "br
 
 
 def p99(case: dict) -> dict[str, float]:
-    rows = table(case, "clients")
-    return {row["entry"]: int(row["latency_p99_ns"]) / SECOND for row in rows if row["role"] == "producers"}
+    """In seconds, and infinite if that record was never acknowledged."""
+    rows = [row for row in table(case, "clients") if row["role"] == "producers"]
+    return {row["entry"]: float(row["latency_p99_ns"] or "inf") / SECOND for row in rows}
 
 
 def test_a_link_with_a_tenth_to_spare_for_the_values_is_saturated():

@@ -50,9 +50,15 @@ def test_a_reassignment_at_the_limit_of_the_hardware_hides_the_impact_unless_it_
     assert not contention(throttled) and throttled["verdict"] == "held"
 
 
-def test_a_restarted_broker_contends_if_its_clients_need_much_of_its_interface():
+def test_a_restarted_broker_contends_if_it_saturates_its_interface():
     assert "network interface" in contention(run(restart(3, 20, produce_rate="30MB/s", network_bandwidth="1Gbit/s")))
     assert not contention(run(restart(3, 20, produce_rate="30MB/s")))
+
+
+def test_a_copy_to_an_empty_broker_contends_although_that_broker_leads_nothing():
+    case = reassignment("network interface")
+    case["cluster"]["topics"] = [TOPICS | {"partitions": 3, "size": "40GB", "assignment": "1:2:3,2:3:1,3:1:2"}]
+    assert "network interface" in contention(run(case))
 
 
 @pytest.mark.parametrize("seed", range(4))
