@@ -259,8 +259,9 @@ void Producers::drain(ClientStep& step, NodeId leader, std::vector<PartitionInde
       send_request(step, leader, ready);
     } else {
       // rd_kafka_broker_produce_toppars begins with another partition each time, also when it finds nothing to send.
-      // Most writes wake it equally often, so the order of the partitions seldom changes without a response.
-      Time changed = step.now - step.now.time_since_epoch() % kOrderLasts;
+      // If all writes wake it equally often, the order seldom changes without a response. Real runs are of both kinds.
+      const bool is_regular = rng_at(tail_rng_, Time{}, client_, "client.wakeups").chance(1, 2);
+      Time changed = is_regular ? step.now - step.now.time_since_epoch() % kOrderLasts : step.now;
       for (const PartitionIndex index : ready) changed = std::max(changed, at(index).acknowledged_at);
       const std::uint64_t first = rng_at(tail_rng_, changed, client_, "client.order").below(ready.size());
       std::ranges::rotate(ready, ready.begin() + static_cast<std::ptrdiff_t>(first));

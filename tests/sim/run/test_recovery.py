@@ -157,10 +157,10 @@ def test_the_slowest_resource_limits_a_catch_up(config, constants, extra, limit)
 
 @pytest.mark.parametrize("seed", ["1", "2", "3", "4"])
 def test_recovering_brokers_share_their_leader(seed):
-    """Broker 1 sends 6 GB at 106 MB/s, of which new records take 6 MB/s. With some seeds, the two brokers are not
-    fenced together, and one is elected while it is down."""
+    """Broker 1 sends 6 GB at 109.8 MB/s, of which TCP/IP headers take 3.8 MB/s and new records 6 MB/s. With some seeds,
+    the two brokers are not fenced together, and one is elected while it is down."""
     faults = [{"at": "5s", "crash": {"node": ["broker:2", "broker:3"], "wipe": True, "restart_after": "27s"}}]
-    catch_ups = entries(run(cluster(faults, network_bandwidth="106MB/s"), "--seed", seed), "catch_up")
+    catch_ups = entries(run(cluster(faults, network_bandwidth="109.8MB/s"), "--seed", seed), "catch_up")
     assert [seconds(entry) for entry in catch_ups] == pytest.approx([60, 60], abs=0.6)
     assert "the network interface of broker 1" in catch_ups[0]["text"]
 
@@ -211,9 +211,9 @@ def test_stopping_the_last_in_sync_replica_during_a_catch_up_is_named_as_the_cau
 
 
 def test_a_roll_that_waits_for_the_catch_up_takes_no_partition_offline():
-    """Each link carries 167 kB/s for 303 s of downtime, and has 1,083 kB/s to spare."""
+    """Each link carries 167 kB/s for 303 s of downtime, and has 1,040 kB/s to spare besides TCP/IP headers."""
     result = run(hasty_roll("kraft", "365s"))
-    assert seconds(entries(result, "catch_up")[0]) == pytest.approx(46.6, abs=1)
+    assert seconds(entries(result, "catch_up")[0]) == pytest.approx(48.6, abs=1)
     assert not {"left_during_recovery", "partitions_unserved"} & kinds(result)
 
 

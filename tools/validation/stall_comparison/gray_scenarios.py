@@ -85,10 +85,11 @@ def _generated_case(number: int, kinds: tuple[str, ...]) -> Case:
 def _nearly_full(kilobytes: int, percent: int) -> Case:
     """The bandwidth is `percent` of the values on a replication link, which are a third of those of both libraries."""
     fault = _bad_link("*", "broker:1", bandwidth=f"{kilobytes * 2 * percent // 300}kB/s")
-    return Case(f"{kilobytes}kB_at_{percent}", "kraft", fault, 30, f"{kilobytes}kB/s")
+    return Case(f"{kilobytes}kB_at_{percent}", "kraft", fault, 26, f"{kilobytes}kB/s")
 
 
-LOADS = [(200, 105), (200, 125), (200, 150), (600, 105), (600, 115), (600, 140), (1800, 105), (1800, 120)]
+# For each rate, one link is slightly too narrow for all packets, and one is slightly wider than they need.
+LOADS = [(150, 115), (150, 135), (300, 108), (300, 122), (600, 105), (600, 118), (1200, 103), (1200, 115)]
 LINKS = ("slow_link", "lossy_link", "narrow_link", "flapping_link")
 SETS = {
     "gray": CASES,
