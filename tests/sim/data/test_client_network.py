@@ -161,6 +161,7 @@ def test_a_rack_that_nothing_else_names_is_a_warning():
 def test_librdkafka_keeps_the_order_of_its_partitions_on_a_slow_link_only_in_some_runs():
     """A request takes 2.8 s. On Kafka 3.9.2, a partition waited for at most two in one trial, and three in another."""
     link = {"from": "*", "to": "broker:3", "both": True, "for": "35s", "latency": "700ms"}
-    case = scenario([{"library": "librdkafka", "consumers": 0, "every": "100ms"}], [{"at": "3s", "bad_link": link}], 40)
+    entries = [{"library": library, "consumers": 0, "every": "100ms"} for library in ("librdkafka", "java")]
+    case = scenario(entries, [{"at": "3s", "bad_link": link}], 40)
     longest = [max(lengths(stalls(case, "--seed", str(seed)), "1", "producers")) for seed in range(1, 17)]
     assert {round(each / 2.8) for each in longest} == {2, 3}
