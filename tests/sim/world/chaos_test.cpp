@@ -55,6 +55,7 @@ struct Chaos {
   std::array<Time, kNodes> busy_until{};
   std::array<bool, kNodes> writing{};
   std::array<bool, kNodes> running{};
+  std::array<bool, kNodes> lost_power{};  // since the last Crashed
   std::array<std::array<int, kNodes>, kNodes> cuts{};
   std::uint64_t told = 0;
 
@@ -95,7 +96,8 @@ struct Chaos {
                    [&](const ConnectionLost& e) { concerns(e.node), act(e.node, e.peer); },
                    [&](const HandedOver& e) { concerns(e.node), act(e.node, any_node()); },
                    [&](const Crashed& e) {
-                     RC_ASSERT(running[index(e.node)]);
+                     const bool loses_page_cache = std::exchange(lost_power[index(e.node)], false);
+                     RC_ASSERT(running[index(e.node)] || loses_page_cache);
                      running[index(e.node)] = false;
                      writing[index(e.node)] = false;
                      busy_until[index(e.node)] = {};
@@ -151,7 +153,12 @@ struct Chaos {
     const NodeId node = any_node();
     const NodeId peer = any_node();
     switch (rng.below(8)) {
-      case 0: world.crash(node, rng.chance(1, 2)); break;
+      case 0: {
+        const bool machine = rng.chance(1, 2);
+        lost_power[index(node)] |= machine;
+        world.crash(node, machine);
+        break;
+      }
       case 1:
         if (world.process(node) != ProcessState::kDown) {
           world.stop(node);
