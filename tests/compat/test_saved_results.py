@@ -11,6 +11,7 @@ import subprocess
 import tarfile
 import zlib
 from collections import Counter
+from itertools import pairwise, product
 from pathlib import Path
 from typing import Any
 
@@ -171,9 +172,14 @@ def assert_includes(found: Any, stored: Any, path: str = "") -> None:
         assert found == stored, path
 
 
-@pytest.mark.parametrize("kind", ["part", "swarm", "explore"])
-def test_released_shards_are_merged_as_their_release_did(released: Path, tmp_path: Path, kind: str) -> None:
-    saved = released / "b9e999cf/saved"
+@pytest.mark.parametrize(
+    ("release", "kind"),
+    [*product(["b9e999cf", "f33bde75"], ["part", "swarm", "explore"]), ("f33bde75", "forecast")],
+)
+def test_released_shards_are_merged_as_their_release_did(
+    released: Path, tmp_path: Path, release: str, kind: str
+) -> None:
+    saved = released / release / "saved"
     shards = [Path(shutil.copy(saved / f"{kind}{part}.runs", tmp_path)) for part in (1, 2)]
     for shard in shards:
         edit_header(shard, simulator="other")  # whether or not the simulator has changed since
@@ -183,9 +189,11 @@ def test_released_shards_are_merged_as_their_release_did(released: Path, tmp_pat
 
 
 def changed_files(released: Path, pattern: str) -> list[Path]:
-    """The files of b9e999cf that differ from those of the release before it."""
-    earlier = {path.read_bytes() for path in (released / "c5849e73").glob(pattern)}
-    paths = [path for path in sorted((released / "b9e999cf").glob(pattern)) if path.read_bytes() not in earlier]
+    """The files of the latest releases that differ from those of the release before."""
+    paths = []
+    for previous, release in pairwise(["c5849e73", "b9e999cf", "f33bde75"]):
+        earlier = {path.read_bytes() for path in (released / previous).glob(pattern)}
+        paths += [path for path in sorted((released / release).glob(pattern)) if path.read_bytes() not in earlier]
     assert paths
     return paths
 
@@ -206,7 +214,7 @@ def test_changed_replay_files_run(released: Path) -> None:
     assert all(": passed" in line or "cannot keep a leader" in line for line in lines)
 
 
-@pytest.mark.parametrize(("name", "releases"), [("assessed", 3), ("incident", 2)])
+@pytest.mark.parametrize(("name", "releases"), [("assessed", 4), ("incident", 3)])
 def test_scenarios_that_released_commands_wrote_run(released: Path, name: str, releases: int) -> None:
     paths = sorted(released.glob(f"*/saved/{name}.json"))
     assert [kraftsim("run", path).returncode for path in paths] == [0] * releases
