@@ -40,6 +40,9 @@ class Consumers {
 
   // ---- skipped time ----
   [[nodiscard]] Steadiness steadiness(const world::World& world, Time now) const;
+  /// They are a group whose commits succeed.
+  [[nodiscard]] bool commits() const { return group_ && group_->is_served(); }
+  [[nodiscard]] const std::vector<Offset>& positions() const { return positions_; }
   [[nodiscard]] ClientMetadata& metadata() { return metadata_; }
   [[nodiscard]] const ClientMetadata& metadata() const { return metadata_; }
 

@@ -146,6 +146,7 @@ template <class Act> void DataPlane::at_client(world::World& world, NodeId host,
   for (const ClientEffects::Acknowledged& records : step.fx.read) {
     lost(read_.acknowledged(records), records.partition, /*read=*/true);
   }
+  if (!skipped_reads_.empty()) count_skipped_rereads(host.value() - cluster::kFirstDataClient, step.fx);
   for (cluster::Fact& fact : step.fx.facts) to_world_time(facts_.emplace_back(std::move(fact)));
   if (have_clients_begun_ && world.process(host) != world::ProcessState::kDown) world.set_timer({host, kThread}, wake);
 }

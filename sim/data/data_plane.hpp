@@ -35,6 +35,7 @@
 #include "sim/data/producers.hpp"
 #include "sim/data/replica_manager.hpp"
 #include "sim/data/request_queues.hpp"
+#include "sim/data/skipped_records.hpp"
 #include "sim/data/traffic.hpp"
 #include "sim/data/write_tracker.hpp"
 #include "sim/engine/reseed.hpp"
@@ -222,6 +223,10 @@ class DataPlane {
   /// Those of the present suspension.
   [[nodiscard]] std::vector<WriteTracker::SkippedWrites> skipped_writes(Time now) const;
   void end_suspension(world::World& world);
+  /// The log of the partition's latest leader, which must have had one.
+  [[nodiscard]] const PartitionLog& leader_log(PartitionIndex partition) const;
+  void attach_for_groups(PartitionIndex partition, std::int64_t records);
+  void count_skipped_rereads(std::int32_t client, const ClientEffects& fx);
   void add_recovery_model(const cluster::ClusterSpec& spec);
   void apply(world::World& world, NodeId broker, const News& news);
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);
@@ -280,6 +285,7 @@ class DataPlane {
   Time suspended_at_ = kraft::kNever;
   Duration skipped_{};                         // by the suspensions that have ended
   std::map<Time, Duration> skipped_by_;  // that sum after each of them, by the clients' time from which it applies
+  std::map<std::int32_t, SkippedRecords> skipped_reads_;  // by group; it has read the records that they are attached to
   std::vector<std::int32_t> running_when_suspended_;  // clients
   std::vector<NodeId> listed_when_suspended_;  // in a Metadata response; empty if the brokers disagreed
   bool disks_forgot_ = false;

@@ -105,6 +105,31 @@ std::vector<cluster::RecordsFailed> DataPlane::failed_while_suspended(Time now) 
   return failures;
 }
 
+const PartitionLog& DataPlane::leader_log(PartitionIndex partition) const {
+  return at(latest_[static_cast<std::size_t>(partition.value())].leader).log(partition);
+}
+
+/// A group whose commits succeed would have committed them, so it reads them again only if it loses its last commit.
+void DataPlane::attach_for_groups(PartitionIndex partition, std::int64_t records) {
+  const auto index = static_cast<std::size_t>(partition.value());
+  if (latest_[index].leader == kNobody) return;
+  for (const auto& [client, group] : groups_) {
+    const auto& consumers = get<Consumers>(clients_[static_cast<std::size_t>(client)]);
+    const std::vector<Offset> ends =
+        consumers.commits() ? group_store_.load(client, leader_log(group.partition)).committed : consumers.positions();
+    if (index < ends.size()) skipped_reads_[client].add(partition, leader_log(partition), ends[index], records);
+  }
+}
+
+void DataPlane::count_skipped_rereads(std::int32_t client, const ClientEffects& fx) {
+  const auto skipped = skipped_reads_.find(client);
+  if (skipped == skipped_reads_.end()) return;
+  for (const ClientEffects::Acknowledged& read : fx.read) {
+    const std::int64_t records = skipped->second.within(read.partition, read.from, {read.epoch, read.records});
+    if (records > 0) facts_.emplace_back(cluster::RecordsReread{.client = client, .records = records});
+  }
+}
+
 void DataPlane::end_suspension(world::World& world) {
   const Time now = client_time(world.now());
   const Duration length = world.now() - suspended_at_;
@@ -114,6 +139,7 @@ void DataPlane::end_suspension(world::World& world) {
   for (const WriteTracker::SkippedWrites& each : writes) {
     acknowledged_.add_skipped(each.partition, each.acks, each.records.completed);
     read_.add_skipped(each.partition, Acks::kAll, each.records.completed);
+    if (each.records.completed > 0) attach_for_groups(each.partition, each.records.completed);
   }
   for (const cluster::RecordsFailed& failed : failed_while_suspended(world.now())) facts_.emplace_back(failed);
   suspended_at_ = kraft::kNever;

@@ -71,8 +71,6 @@ void ReplicaManager::skip(Time now, Duration length, Time steady_since) {
   };
   for (std::int32_t i = 0; Partition& partition : partitions_) {
     const PartitionIndex index(i++);
-    age(partition.fetched_at);
-    age(partition.asked_at);
     for (auto& [node, follower] : partition.followers) {
       // A follower that waits in a long Fetch request would have renewed it.
       if (holds_fetch_of(node) && !is_behind(index, node)) continue;

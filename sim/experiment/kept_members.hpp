@@ -38,10 +38,11 @@ KRAFTSIM_KEPT(measure::Asked, at, took, error, answered);
 KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses, controller_offline, served_while_offline,
               longest_at_least);
 KRAFTSIM_KEPT(measure::AvailabilitySample, at, partitions);
-KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at);
+KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at, lingered_tail,
+              leader_durable_tail, replicated_tail, total_tail);
 KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors, impacts, stalls,
               produce_latencies, end_to_end_latencies, intervals);
-KRAFTSIM_KEPT(measure::LatencyQuantiles, client, end, latency, outcome);
+KRAFTSIM_KEPT(measure::LatencyQuantiles, client, end, latency, outcome, is_unsampled);
 KRAFTSIM_KEPT(measure::LatencyInterval, client, from, to, completed, pending, failed, mean, longest, peak_lag);
 KRAFTSIM_KEPT(measure::ClientImpact, longest, open, partitions, failed, rebalances, reread, commits_longest,
               commits_open, records, pending, undelivered, blocked, peak_lag);

@@ -140,7 +140,8 @@ std::string latency_text(const Data& data, std::int32_t client) {
   const auto text = [&](std::uint32_t millionths) {
     const LatencyQuantiles& quantile = *latency_of(data, client, millionths);
     if (quantile.outcome == WriteOutcome::kFailed) return std::string("failed");
-    return (quantile.outcome == WriteOutcome::kPending ? "at least " : "") + about(quantile.latency);
+    const bool is_open = quantile.outcome == WriteOutcome::kPending || quantile.is_unsampled;
+    return (is_open ? "at least " : "") + about(quantile.latency);
   };
   return fmt::format("p50 {}, p99 {}, max {}", text(500'000), text(990'000), text(1'000'000));
 }

@@ -89,6 +89,8 @@ struct CommitStages {
   std::vector<std::int64_t> lingered_ns, leader_durable_ns, replicated_ns, total_ns;
   std::vector<When> when;
   std::vector<Time> at;  // when it was known to be committed
+  /// The ascending rows of each stage, and of the total, that are lower bounds because time was skipped.
+  std::vector<std::int64_t> lingered_tail, leader_durable_tail, replicated_tail, total_tail;
 };
 
 /// The time that a committed metadata change took to reach every live broker.
@@ -215,6 +217,7 @@ struct LatencyQuantiles {
   std::int32_t end = 0;  // the row after the last of them, counted over all clients of that role
   Duration latency{};    // a lower bound, unless the record completed
   cluster::WriteOutcome outcome{};
+  bool is_unsampled = false;  // also a lower bound: skipped time has too many records for the sample to show this rank
 };
 
 /// The records that were written in one interval: by the producers of an entry, or for its consumers.

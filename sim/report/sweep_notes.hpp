@@ -13,8 +13,8 @@
 namespace kraftsim::report {
 
 inline constexpr std::string_view kLowerBoundNote =
-    "\">\" marks a lower bound: the outage outlasted its run or depends on behaviour that is not modelled. More seeds "
-    "will not resolve this; a longer duration may.";
+    "\">\" marks a lower bound: the outage outlasted its run, or the value depends on skipped time or on behaviour "
+    "that is not modelled. More seeds will not resolve this; a longer duration may.";
 
 /// `title_of`, for prose: the unchanged scenario, labelled "as it is" in JSON and saved results, is "baseline".
 [[nodiscard]] std::string shown_title(const Side& side);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/data/client_effects.hpp"
 #include "sim/data/config.hpp"
 #include "sim/run/reaction_time.hpp"
 
@@ -11,13 +12,14 @@ namespace kraftsim::scenario {
 namespace skip_rules {
 namespace {
 
+constexpr std::uint32_t kMaximum = 1'000'000;
+
 template <class Predicate> bool any_node(const cluster::ClusterSpec& spec, const Predicate& matches) {
   return std::ranges::any_of(spec.coordinators, matches) || std::ranges::any_of(spec.brokers, matches);
 }
 
 /// The slowest write, with two round trips, takes half of the time after which a leader is replaced.
 bool has_tail_near_timeout(const cluster::ClusterSpec& spec) {
-  constexpr std::uint32_t kMaximum = 1'000'000;
   return std::ranges::any_of(spec.coordinators, [&](const cluster::NodeSpec& node) {
     const Duration timeout =
         spec.coordination == Coordination::kKraft
@@ -27,6 +29,15 @@ bool has_tail_near_timeout(const cluster::ClusterSpec& spec) {
                 4 * spec.link.latency.quantile(kMaximum)) >=
            timeout;
   });
+}
+
+/// However rare the slowest message of a link is, it could stall a client in skipped time.
+bool has_tail_near_stall(const cluster::ClusterSpec& spec) {
+  const auto stalls = [](const world::LinkProfile& link) {
+    return 2 * (link.latency.quantile(kMaximum) - link.latency.quantile(kMaximum / 2)) >= data::kStallThreshold;
+  };
+  return !spec.workload.data_clients.empty() &&
+         (stalls(spec.link) || std::ranges::any_of(spec.links, stalls, &cluster::LinkSpec::link));
 }
 
 }  // namespace
@@ -52,6 +63,7 @@ std::optional<std::string> obstacle_to_skipping(const Scenario& scenario, const 
     return "a clock that drifts or is stepped";
   }
   if (skip_rules::has_tail_near_timeout(spec)) return "latencies near a timeout";
+  if (skip_rules::has_tail_near_stall(spec)) return "latencies that can stall a client";
   return std::nullopt;
 }
 
@@ -66,9 +78,14 @@ bool has_short_metadata_retention(const cluster::ClusterSpec& spec) {
 
 Duration longest_wait(const cluster::ClusterSpec& spec) {
   Duration longest = reaction_time(spec);
+  for (const cluster::NodeSpec& broker : spec.brokers) {
+    const data::ReplicaConfig config = data::replica_config(broker.config);
+    longest = std::max(longest, config.request_timeout + config.socket_timeout + config.fetch_backoff);
+  }
   for (const cluster::DataClients& clients : spec.workload.data_clients) {
-    const data::ClientConfig config = data::client_config(clients);
-    longest = std::max(longest, config.metadata_max_age + config.response_timeout);
+    const data::ClientConfig config = data::client_config(clients, spec.brokers.front().config);
+    const Duration session = clients.is_group() ? config.group.session_timeout : Duration{};
+    longest = std::max(longest, std::max(config.metadata_max_age, session) + config.response_timeout);
     // A client before Kafka 4.0 has no such trigger, which shows as a very long one.
     if (config.rebootstraps && config.rebootstrap_trigger < std::chrono::days(1)) {
       longest = std::max(longest, config.rebootstrap_trigger + config.response_timeout);

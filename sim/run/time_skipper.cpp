@@ -3,6 +3,7 @@
 #include "sim/run/time_skipper.hpp"
 
 #include <algorithm>
+#include <numeric>
 
 #include "sim/cluster/timer_phases.hpp"
 #include "sim/data/config.hpp"
@@ -12,6 +13,7 @@
 #include "sim/run/due.hpp"
 #include "sim/run/reaction_time.hpp"
 #include "sim/run/skip_rules.hpp"
+#include "sim/run/unsampled_tails.hpp"
 #include "sim/zookeeper/cluster.hpp"
 
 namespace kraftsim::scenario {
@@ -110,6 +112,26 @@ std::vector<NodeId> servers_of(const cluster::ClusterSpec& spec) {
 
 Time before(Time time, Duration lead) { return time == kraft::kNever ? time : time - lead; }
 
+/// A suspension of whole periods keeps the schedule of a full buffer, and of the commits and heartbeats of groups.
+/// A timer is left out if it would make the period too long. 0: there is no such timer.
+Duration common_period(std::optional<Duration> buffer_cycle, std::span<const cluster::DataClients> all,
+                       const cluster::ClusterSpec& spec) {
+  Duration period = buffer_cycle.value_or(Duration{});
+  const Duration longest = std::max(period, kRetryPeriods);
+  const auto include = [&](Duration timer) {
+    if (timer <= Duration{} || timer > longest) return;
+    const std::int64_t factor = period == Duration{} ? 1 : period.count() / std::gcd(period.count(), timer.count());
+    if (factor <= longest / timer) period = factor * timer;
+  };
+  for (const cluster::DataClients& clients : all) {
+    if (!clients.is_group()) continue;
+    const data::GroupConfig group = data::client_config(clients, spec.brokers.front().config).group;
+    if (group.commit == cluster::OffsetCommit::kAuto) include(group.auto_commit_interval);
+    include(group.heartbeat_interval);
+  }
+  return period;
+}
+
 void copy_commit(const measure::CommitStages& from, std::size_t index, Time at, measure::CommitStages& to) {
   to.lingered_ns.push_back(from.lingered_ns[index]);
   to.leader_durable_ns.push_back(from.leader_durable_ns[index]);
@@ -127,6 +149,7 @@ void TimeSkipper::begin(const Scenario& scenario, const cluster::ClusterSpec& sp
   if (!scenario.skip_settled || obstacle_to_skipping(scenario, spec)) return;
   spec_ = &spec;
   rng_ = kraft::Rng::stream(seed, 0, "skipped time");
+  least_sample_ = sample_for_expectations(scenario, spec);
   start_ = disturbed_at_ = start;
   check_at(world, start);
 }
@@ -142,7 +165,7 @@ void TimeSkipper::disturb(cluster::ControlPlane& plane) {
   if (world.now() < start_) return;
   if (is_control_suspended()) resume_control(plane);
   time_skipping::data_of(plane, *spec_).resume(world);
-  is_data_suspended_ = false;
+  if (is_data_suspended()) data_gaps_.back().to = world.now();
   disturbed_at_ = world.now();
   sampled_since_ = confirmed_at_ = kraft::kNever;
   const Time next = std::max(world.now() + time_skipping::kAfterChange, start_ + kFirstSkipCheck);
@@ -155,7 +178,7 @@ void TimeSkipper::before_due(std::uint32_t kind, cluster::ControlPlane& plane) {
 
 void TimeSkipper::after_event(const std::vector<cluster::Observation>& observations, std::size_t faults,
                               cluster::ControlPlane& plane) {
-  const bool has_resumed = is_data_suspended_ && !time_skipping::data_of(plane, *spec_).is_suspended();
+  const bool has_resumed = is_data_suspended() && !time_skipping::data_of(plane, *spec_).is_suspended();
   if (std::exchange(faults_, faults) != faults || has_resumed ||
       !std::ranges::all_of(observations, time_skipping::is_routine)) {
     disturb(plane);
@@ -166,14 +189,14 @@ void TimeSkipper::check(cluster::ControlPlane& plane, const RunState& run) {
   using namespace time_skipping;
   world::World& world = plane.world();
   timer_at_ = kraft::kNever;
-  if (is_data_suspended_ && world.now() >= data_resumes_at_) return disturb(plane);
+  if (is_data_suspended() && world.now() >= data_resumes_at_) return disturb(plane);
   Time next = world.now() + 2 * kLead;  // an election has then had its effect
   if (is_control_suspended()) {
     resume_control(plane);
   } else {
-    next = is_data_suspended_ ? suspend_control(plane, run) : suspend_data(plane, run);
+    next = is_data_suspended() ? suspend_control(plane, run) : suspend_data(plane, run);
   }
-  check_at(world, is_data_suspended_ ? std::min(next, data_resumes_at_) : next);
+  check_at(world, is_data_suspended() ? std::min(next, data_resumes_at_) : next);
 }
 
 Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run) {
@@ -198,14 +221,17 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
   const world::World::Outlook outlook = world.outlook(is_change);
   Duration sample = outlook.next_change - now > kLongGap && !data.is_recovering() ? kLongSample : kShortSample;
   std::vector<NodeId> nodes = cluster::ids_of(spec_->brokers);
-  Duration commit_interval{};  // the records that a group reads again after a fault must have been simulated
+  // A group commits before and after the suspension, so that its commits tell whether it has read the skipped records.
+  Duration commit_interval{};
+  Duration write_interval{};
   for (std::int32_t index = 0; const cluster::DataClients& clients : plane.data_clients()) {
     if (data.exists()) nodes.push_back(cluster::data_client_id(index++));
     if (clients.commit == cluster::OffsetCommit::kAuto) {
       commit_interval = std::max(commit_interval, data::client_config(clients).group.auto_commit_interval);
     }
-    if (!clients.reads) sample = std::max(sample, 2 * clients.every);
+    if (!clients.reads) write_interval = std::max(write_interval, clients.every);
   }
+  sample = std::max({sample, least_sample_, commit_interval + 2 * write_interval});
   if (now < sampled_since_ + sample) return sampled_since_ + sample;
   const Steadiness steadiness = std::min(of_data, steadiness_among(nodes, world));
   const bool waits = steadiness == Steadiness::kWaiting;
@@ -217,12 +243,13 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
   Duration lead = kLead + commit_interval + (loses_power ? Duration(data::kWritebackDelay) : Duration{});
   lead += waits ? rng_.between(kRetryPeriods, 2 * kRetryPeriods) : rng_.between({}, kLead);
   data_resumes_at_ = before(outlook.next_change, lead);
-  if (const std::optional<Duration> cycle = data.cycle(); cycle && data_resumes_at_ != kraft::kNever) {
-    data_resumes_at_ -= (data_resumes_at_ - now) % *cycle;
+  if (const Duration period = common_period(data.cycle(), plane.data_clients(), *spec_);
+      period > Duration{} && data_resumes_at_ != kraft::kNever) {
+    data_resumes_at_ -= (data_resumes_at_ - now) % period;
   }
   if (data_resumes_at_ < now + kShortestSkip) return kraft::kNever;
   data.suspend(plane);
-  is_data_suspended_ = true;
+  data_gaps_.push_back({.sample_from = sampled_since_, .sample_to = now, .from = now});
   return now + kAfterChange;
 }
 
@@ -316,6 +343,7 @@ void TimeSkipper::complete(const cluster::ControlPlane& plane, measure::Measures
     return static_cast<std::size_t>(std::ranges::lower_bound(simulated.at, at - zero) - simulated.at.begin());
   };
   std::size_t next = 0;
+  std::int64_t unsampled_commits = 0;
   const auto copy_until = [&](std::size_t end) {
     for (; next < end; ++next) time_skipping::copy_commit(simulated, next, simulated.at[next], measures.commit);
   };
@@ -330,8 +358,17 @@ void TimeSkipper::complete(const cluster::ControlPlane& plane, measure::Measures
     for (Time at = gap.from + step; at < std::min(gap.to, now); at += step) {
       time_skipping::copy_commit(simulated, first + repeated++ % count, at - zero, measures.commit);
     }
+    unsampled_commits += static_cast<std::int64_t>((repeated + count - 1) / count);
   }
   copy_until(simulated.at.size());
+  mark_unsampled_commits(unsampled_commits, measures.commit);
+
+  std::int64_t unsampled_writes = 0;
+  for (const Gap& gap : data_gaps_) {
+    const Duration sample = gap.sample_to - gap.sample_from;
+    unsampled_writes += (std::min(gap.to, now) - gap.from + sample - Duration(1)) / sample;
+  }
+  mark_unsampled_writes(unsampled_writes, now - start_, measures.data);
 }
 
 }  // namespace kraftsim::scenario

@@ -42,11 +42,11 @@ class TimeSkipper {
   void check(cluster::ControlPlane& plane, const RunState& run);
   /// The facts that the present suspension has yet to report.
   [[nodiscard]] std::vector<cluster::RecordsFailed> unreported(const cluster::ControlPlane& plane) const;
-  /// Adds the skipped time, and commit latencies that represent it.
+  /// Adds the skipped time and commit latencies that represent it, and marks the latencies that are lower bounds.
   void complete(const cluster::ControlPlane& plane, measure::Measures& measures) const;
 
  private:
-  /// A suspension of the control plane, and the steady time before it that represents it.
+  /// A suspension, and the steady time before it that represents it.
   struct Gap {
     Time sample_from{};
     Time sample_to{};
@@ -54,6 +54,7 @@ class TimeSkipper {
     Time to = kraft::kNever;
   };
 
+  [[nodiscard]] bool is_data_suspended() const { return !data_gaps_.empty() && data_gaps_.back().to == kraft::kNever; }
   [[nodiscard]] bool is_control_suspended() const { return !gaps_.empty() && gaps_.back().to == kraft::kNever; }
   [[nodiscard]] std::vector<world::ThreadOf> control_threads() const;
   void check_at(world::World& world, Time at);
@@ -66,6 +67,7 @@ class TimeSkipper {
 
   const cluster::ClusterSpec* spec_ = nullptr;
   kraft::Rng rng_{0};
+  Duration least_sample_{};
   Time start_{};
   engine::Handle timer_{};
   Time timer_at_ = kraft::kNever;
@@ -74,10 +76,11 @@ class TimeSkipper {
   Time disturbed_at_{};
   Time sampled_since_ = kraft::kNever;
   Time confirmed_at_ = kraft::kNever;  // the control plane was found settled
-  bool is_data_suspended_ = false;
   Time data_resumes_at_ = kraft::kNever;
   Time control_resumes_at_ = kraft::kNever;
-  std::vector<Gap> gaps_;
+  // ---- of the whole run ----
+  std::vector<Gap> data_gaps_;
+  std::vector<Gap> gaps_;  // of the control plane
 };
 
 }  // namespace kraftsim::scenario

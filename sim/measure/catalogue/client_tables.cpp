@@ -28,10 +28,11 @@ bool is_open(const Measures& measures, std::size_t client) {
          hidden_by(measures, Subject::kClients);
 }
 
-/// Missing unless the record at that rank completed.
+/// Missing if it is only a lower bound.
 template <std::uint32_t kMillionths> Number latency(const Measures& measures, std::size_t client) {
   const LatencyQuantiles* const quantile = latency_of(measures.data, static_cast<std::int32_t>(client), kMillionths);
-  if (quantile == nullptr || quantile->outcome != cluster::WriteOutcome::kCompleted) return std::nullopt;
+  if (quantile == nullptr || quantile->outcome != cluster::WriteOutcome::kCompleted || quantile->is_unsampled)
+    return std::nullopt;
   return quantile->latency.count();
 }
 
@@ -102,7 +103,7 @@ TableCard clients_table() {
                        }},
                       {"latency_p50_ns", Unit::kNanoseconds,
                        "median produce_latency of producers, or end_to_end_latency of consumers; missing if the record "
-                       "at that rank failed or was pending at the end",
+                       "at that rank failed or was pending at the end, or if too much time was skipped to show it",
                        &latency<500'000>},
                       {"latency_p90_ns", Unit::kNanoseconds, "its 90th percentile", &latency<900'000>},
                       {"latency_p99_ns", Unit::kNanoseconds, "its 99th percentile", &latency<990'000>},

@@ -68,6 +68,10 @@ template <When kWhen> Value commit_median(const Measures& measures, std::size_t)
   return select_quantile(commit_latencies(measures, kWhen), 500'000);
 }
 
+template <std::vector<std::int64_t> CommitStages::* kTail> Value in_tail(const Measures& measures, std::size_t batch) {
+  return std::ranges::binary_search(measures.commit.*kTail, static_cast<std::int64_t>(batch)) ? Value(0) : Value();
+}
+
 Value ensemble_failover(const Measures& measures, std::size_t) {
   Samples samples;
   for (const Failover& failover : measures.ensemble) {
@@ -82,7 +86,7 @@ template <std::vector<LatencyQuantiles> Data::* kRows> struct RecordLatency {
   static Value value(const Measures& m, std::size_t row) { return at(m, row).latency.count(); }
   static Value client(const Measures& m, std::size_t row) { return at(m, row).client; }
   static Value so_far(const Measures& m, std::size_t row) {
-    return at(m, row).outcome == cluster::WriteOutcome::kCompleted ? Value() : Value(0);
+    return at(m, row).outcome == cluster::WriteOutcome::kCompleted && !at(m, row).is_unsampled ? Value() : Value(0);
   }
   static Value failed(const Measures& m, std::size_t row) {
     return at(m, row).outcome == cluster::WriteOutcome::kFailed ? Value(1) : Value();
@@ -179,22 +183,23 @@ constexpr std::array kMetrics{
            Unit::kNanoseconds, "batch",
            "time from append to commit, per batch (Kafka's metric divides by the number of records)",
            "kafka.server:type=raft-metrics commit-latency-avg, commit-latency-max",
-           [](const Measures& m, std::size_t i) { return Value(m.commit.total_ns[i]); }},
+           [](const Measures& m, std::size_t i) { return Value(m.commit.total_ns[i]); }}
+        .open_if(in_tail<&CommitStages::total_tail>),
     Metric{"commit_lingered", "commit stage: linger", kLatency, kLatencies, kNoEvent,
            Unit::kNanoseconds, "batch",
            "commit stage: waiting for more records, up to the append linger time", "",
            [](const Measures& m, std::size_t i) { return Value(m.commit.lingered_ns[i]); }}
-        .stage_of("commit_latency"),
+        .open_if(in_tail<&CommitStages::lingered_tail>).stage_of("commit_latency"),
     Metric{"commit_leader_durable", "commit stage: leader fsync", kLatency, kLatencies, kNoEvent,
            Unit::kNanoseconds, "batch",
            "commit stage: write and fsync on the leader; 0 if ZooKeeper's followers form a majority first", "",
            [](const Measures& m, std::size_t i) { return Value(m.commit.leader_durable_ns[i]); }}
-        .stage_of("commit_latency"),
+        .open_if(in_tail<&CommitStages::leader_durable_tail>).stage_of("commit_latency"),
     Metric{"commit_replicated", "commit stage: replication", kLatency, kLatencies, kNoEvent,
            Unit::kNanoseconds, "batch",
            "commit stage: fetch, fsync and acknowledgement by a majority", "",
            [](const Measures& m, std::size_t i) { return Value(m.commit.replicated_ns[i]); }}
-        .stage_of("commit_latency"),
+        .open_if(in_tail<&CommitStages::replicated_tail>).stage_of("commit_latency"),
     Metric{"metadata_propagation", "metadata propagation", kLatency, kLatencies, kNoEvent,
            Unit::kNanoseconds, "propagation",
            "time from the commit of a metadata change until every live broker has applied it", "",

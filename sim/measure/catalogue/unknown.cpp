@@ -56,4 +56,15 @@ bool is_lower_bound(const Metric& metric, const Measures& measures) {
   return measures.is_incomplete() || hidden_by(measures, metric.subject) || may_lack_a_row(metric, measures);
 }
 
+bool lacks_only_tail(const Metric& metric, const Measures& measures, std::string_view entry) {
+  if (metric.role != Role::kLatency || metric.client == nullptr) return metric.per == "batch";
+  const Data& data = measures.data;
+  const auto is_open = [&](const LatencyQuantiles& each) {
+    return each.outcome != cluster::WriteOutcome::kCompleted &&
+           (entry.empty() || data.clients.at(static_cast<std::size_t>(each.client)).name == entry);
+  };
+  const bool reads = metric.clients == ClientRole::kConsumers;
+  return std::ranges::none_of(reads ? data.end_to_end_latencies : data.produce_latencies, is_open);
+}
+
 }  // namespace kraftsim::measure

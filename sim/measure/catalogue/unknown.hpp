@@ -8,6 +8,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "sim/measure/catalogue/metrics.hpp"
 
@@ -21,5 +22,9 @@ namespace kraftsim::measure {
 
 /// Whether the metric's true value may be higher than the run's samples of it show, even if none of them is open.
 [[nodiscard]] bool is_lower_bound(const Metric& metric, const Measures& measures);
+
+/// The only open samples of this entry, or of all if it is empty, are the highest latencies of a run that skipped time.
+/// Those do not make the mean a lower bound.
+[[nodiscard]] bool lacks_only_tail(const Metric& metric, const Measures& measures, std::string_view entry = {});
 
 }  // namespace kraftsim::measure

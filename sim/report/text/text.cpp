@@ -179,10 +179,13 @@ std::string impact_section(const scenario::Scenario& scenario, const RunResult& 
 
 /// "commit latency: p50 26.6 ms, p99 30.8 ms"
 std::string commit_latency_text(const measure::Measures& measures) {
-  const measure::Sorted samples(measures.commit.total_ns);
+  const measure::Censored samples(measure::find_metric("commit_latency")->observed(measures));
   if (samples.count() == 0) return {};
-  return fmt::format("  commit latency: p50 {}, p99 {}\n", duration_text(samples.quantile(500'000)),
-                     duration_text(samples.quantile(990'000)));
+  const auto text = [&](std::uint32_t millionths) {
+    const measure::Sample sample = *samples.quantile(millionths);
+    return (sample.open ? "at least " : "") + duration_text(sample.value);
+  };
+  return fmt::format("  commit latency: p50 {}, p99 {}\n", text(500'000), text(990'000));
 }
 
 /// The time that was skipped, or that could have been.
@@ -197,9 +200,9 @@ std::string skipped_text(const scenario::Scenario& scenario, const RunResult& ru
   }
   if (obstacle) return "  no time was skipped, because of " + *obstacle + "\n";
   return paragraph(
-      fmt::format(
-          "skipped as settled: {} of the whole cluster, {} of clients and replication; maxima cover only the rest",
-          duration_text(measures.skipped.count()), duration_text(measures.skipped_data.count())),
+      fmt::format("skipped as settled: {} of the whole cluster, {} of clients and replication{}",
+                  duration_text(measures.skipped.count()), duration_text(measures.skipped_data.count()),
+                  measures.skipped_data > kraft::Duration{} ? "; the highest latencies are lower bounds" : ""),
       2);
 }
 
