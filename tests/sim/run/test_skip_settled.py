@@ -1,32 +1,31 @@
 """Skipping settled time changes the cost of a run, but not the distribution of its results."""
 
+import csv
 import json
 import math
 import random
+import re
 import statistics
+import tempfile
+from collections import Counter
 
 import pytest
 from degraded_cases import MODES, action, cluster, fault
-from scenario_cli import on_scenario, run, samples
+from scenario_cli import kraftsim, on_scenario, run, samples, table
 
 SKIP = {"skip_settled": True}
-# By metric, the difference that is too small to matter: a write interval, a histogram bucket, or a few writes.
-METRICS = {
+# The difference that is too small to matter: a write interval, a histogram bucket, or a few writes.
+RESOLUTION_BY_UNIT = {"ns": 5e8, "partition ns": 3e8, "count": 0}
+RESOLUTION_BY_PREFIX = {
     "unavailable_controller": 1e8,
-    "unavailable_partitions": 3e8,
     "unavailable_acks_all_longest": 1e8,
-    "unavailable_writing_longest": 5e8,
-    "unavailable_reading_longest": 5e8,
-    "commit_latency": 3e5,
+    "commit_": 3e5,
+    "metadata_propagation": 1e6,
     "produce_latency": 2e5,
     "end_to_end_latency": 2e5,
-    "brokers_fenced": 0,
-    "partitions_with_loss": 0,
-    "records_lost": 5,
-    "records_failed": 5,
 }
-
-
+WRITES_RESOLVED = 5
+OUTAGES = ("controller", "changes", "partitions", "acks_all", "writing", "reading")
 RECORDS_PER_WRITE = {None: 1, "100kB/s": 33, "2MB/s": 667}  # to one of three partitions
 
 
@@ -49,7 +48,7 @@ def generated_fault(at, dice):
 
 
 def generated(seed):
-    """Three faults within half an hour, of which the long ones can overlap."""
+    """Three faults within half an hour, of which the long ones can overlap. Every third seed adds a stop of an hour."""
     dice = random.Random(seed)
     faults = [generated_fault(dice.randint(*times), dice) for times in ((60, 300), (400, 700), (800, 1100))]
     replication = dice.randint(1, 3)
@@ -66,6 +65,9 @@ def generated(seed):
     ):
         if dice.random() < 0.4:
             place[key] = value
+    if seed % 3 == 0:
+        stop = fault(dice.randint(5, 50), "stop", dice.choice(["broker:3", "coordinator:3"]), restart_after="1h")
+        scenario |= {"faults": [stop, *faults], "duration": "3800s"}
     return scenario
 
 
@@ -78,15 +80,47 @@ def distance(first, second, resolution):
     ) / len(first)
 
 
+def resolution_of(metric, unit, scenario):
+    if metric.startswith("records_") or metric == "consumer_lag":
+        return WRITES_RESOLVED * RECORDS_PER_WRITE[scenario["workload"][0]["clients"].get("rate")]
+    if metric == "failed_writes_ppm":
+        return WRITES_RESOLVED * 1e6 / int(scenario["duration"].removesuffix("s"))
+    named = (value for prefix, value in RESOLUTION_BY_PREFIX.items() if metric.startswith(prefix))
+    return next(named, RESOLUTION_BY_UNIT[unit])
+
+
+def distributions(scenario, seeds):
+    """For every metric, and the number of outages of each kind: its unit, and the sorted medians of the runs."""
+    with tempfile.TemporaryDirectory() as folder:
+        saved = f"{folder}/saved.runs"
+        options = ("--seeds", f"1-{seeds}", "--jobs", "1", "--format", "json", "--samples", "--quiet", "--save", saved)
+        [side] = json.loads(on_scenario("sweep", scenario, *options))["sides"]
+        rows = csv.DictReader(kraftsim("merge", saved, "--table", "unavailable").splitlines())
+    outages = Counter((row["what"], int(row["seed"])) for row in rows)
+    assert {what for what, _ in outages} <= set(OUTAGES)
+    return {
+        name: (metric["unit"], sorted(statistics.median(each or [0]) for each in metric["samples"]))
+        for name, metric in side["metrics"].items()
+    } | {f"outages of {what}": ("count", sorted(outages[what, seed + 1] for seed in range(seeds))) for what in OUTAGES}
+
+
 def assert_same_distributions(scenario, seeds):
     """Equal distributions fail with a probability below 0.5 %."""
-    critical = math.sqrt(math.log(2 * len(METRICS) / 0.005) / seeds)
-    assert run(scenario | SKIP)["skipped_ns"] > 0
-    whole, skipping = samples(scenario, seeds, *METRICS), samples(scenario | SKIP, seeds, *METRICS)
-    for (metric, resolution), *sides in zip(METRICS.items(), whole, skipping, strict=True):
-        first, second = (sorted(statistics.median(each or [0]) for each in side) for side in sides)
-        unit = RECORDS_PER_WRITE[scenario["workload"][0]["clients"].get("rate")] if metric.startswith("records") else 1
-        assert distance(first, second, resolution * unit) <= critical, (metric, first, second)
+    assert run(scenario | SKIP)["skipped_data_plane_ns"] > 0
+    whole, skipping = distributions(scenario, seeds), distributions(scenario | SKIP, seeds)
+    critical = math.sqrt(math.log(2 * len(whole) / 0.005) / seeds)
+    different = {
+        metric: (first, skipping[metric][1])
+        for metric, (unit, first) in whole.items()
+        if distance(first, skipping[metric][1], resolution_of(metric, unit, scenario)) > critical
+    }
+    assert different == {}
+
+
+def test_every_metric_of_the_catalogue_is_compared():
+    compared = {metric for mode in MODES for metric in distributions(cluster(mode, seconds=2), 1)}
+    catalogue = {each["name"] for each in json.loads(kraftsim("list", "metrics", "--format", "json"))}
+    assert catalogue - compared <= {"zookeeper_behind", "topics_lost"}  # a migration skips no time
 
 
 @pytest.mark.parametrize(
@@ -130,6 +164,83 @@ def test_skipped_records_are_lost_and_fail_like_others(mode):
     metrics = ("records_lost", "records_failed", "unavailable_writing_longest")
     assert run(scenario | SKIP)["skipped_ns"] > 1400e9
     assert values(scenario | SKIP, *metrics) == pytest.approx(values(scenario, *metrics), rel=0.01)
+
+
+@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize("kind", ["stop", "crash"])
+def test_a_follower_that_returns_is_not_awaited(mode, kind):
+    """It has been out of sync for longer than replica.lag.time.max.ms, although little of that time is simulated."""
+    scenario = cluster(mode, [fault(5, kind, "broker:1", restart_after="250s")], min_isr=2, seconds=300)
+    scenario["workload"][0]["clients"]["every"] = "100ms"
+    for seed in "123":
+        stalls = table(scenario | SKIP | {"recovery": {}}, "client_stalls", "--seed", seed)
+        assert [row for row in stalls if int(row["from_ns"]) > 250e9 and int(row["duration_ns"]) > 2e9] == []
+
+
+@pytest.mark.parametrize("commit", ["auto", "sync"])
+def test_a_group_that_loses_its_commits_reads_the_skipped_records_again(commit):
+    faults = [fault(300, "crash", "group_coordinator:app", restart_after="30s", wipe=True)]
+    scenario = cluster("zookeeper", faults, seconds=400)
+    scenario["cluster"]["brokers"]["config"] = {"offsets.topic.replication.factor": 1}
+    scenario["workload"][0]["clients"] |= {"name": "app", "consumers": 1, "commit": commit}
+    assert run(scenario | SKIP)["skipped_data_plane_ns"] > 250e9
+    [whole] = values(scenario, "records_reread")
+    assert whole > 900 and values(scenario | SKIP, "records_reread") == [pytest.approx(whole, abs=6)]
+
+
+def test_so_does_a_group_that_could_not_commit_them():
+    """The offsets topic is below min.insync.replicas until the clients have lost their session."""
+    isolation = {"at": "900s", "partition": {"isolate": "clients", "for": "60s"}}
+    scenario = cluster("zookeeper", [fault(10, "stop", "broker:3", restart_after="920s"), isolation], seconds=1050)
+    scenario["cluster"]["brokers"]["config"] = {"min.insync.replicas": 3}
+    scenario["workload"][0]["clients"] |= {"consumers": 1, "commit": "auto"}
+    assert run(scenario | SKIP)["skipped_data_plane_ns"] > 400e9
+    [whole] = values(scenario, "records_reread")
+    assert whole > 2500 and values(scenario | SKIP, "records_reread") == [pytest.approx(whole, abs=15)]
+
+
+def test_a_group_that_keeps_its_commits_does_not():
+    isolation = {"at": "300s", "partition": {"isolate": "clients", "for": "60s"}}
+    scenario = cluster(faults=[isolation], seconds=420)
+    scenario["workload"][0]["clients"] |= {"consumers": 1, "commit": "auto"}
+    assert run(scenario | SKIP)["skipped_data_plane_ns"] > 250e9
+    assert values(scenario | SKIP, "records_reread") == pytest.approx(values(scenario, "records_reread"), abs=3)
+
+
+def test_a_long_session_expires_in_skipped_time():
+    """The coordinator does not wait for the member that a power loss ended half an hour earlier."""
+    scenario = cluster(faults=[fault(20, "crash", "rack:apps", machine=True, restart_after="30m")], seconds=1900)
+    scenario["cluster"]["controllers"] = {"count": 3, "racks": ["apps", "b", "c"]}
+    scenario["workload"][0]["clients"] |= {"consumers": 1, "commit": "auto", "rack": "apps"}
+    scenario["workload"][0]["clients"]["config"] = {"session.timeout.ms": 900_000}
+    metric = "unavailable_reading_longest"
+    assert run(scenario | SKIP)["skipped_ns"] > 500e9
+    assert values(scenario | SKIP, metric) == pytest.approx(values(scenario, metric), abs=5e9)
+
+
+def with_limit(metric, **limit):
+    scenario = cluster(seconds=3600) | SKIP | {"expect": [{"metric": metric, **limit}]}
+    scenario["workload"][0]["clients"] |= {"consumers": 1, "every": "100ms"}
+    return scenario
+
+
+@pytest.mark.parametrize("metric", ["produce_latency", "end_to_end_latency", "commit_latency", "commit_replicated"])
+def test_a_maximum_over_simulated_time_is_a_lower_bound(metric):
+    result = run(with_limit(metric, max={"below": "1s"}))
+    assert result["verdict"] == "inconclusive" and metric in result["lower_bounds"]
+    assert run(with_limit(metric, max={"below": "1us"}))["verdict"] == "violated"
+    for quantile in ("p50", "p99"):
+        result = run(with_limit(metric, **{quantile: {"below": "1s"}}))
+        assert result["verdict"] == "held" and result["skipped_ns"] > 3000e9
+
+
+def test_reports_show_the_maximum_as_a_lower_bound():
+    scenario = with_limit("produce_latency", p50={"below": "1s"})
+    assert re.search(r"produce latency: p50 \d.*max at least", on_scenario("run", scenario))
+    [side] = json.loads(on_scenario("sweep", scenario, "--seeds", "1-2", "--format", "json"))["sides"]
+    for metric in ("produce_latency", "commit_latency"):
+        bounds = side["metrics"][metric]["at_least"]
+        assert bounds["max"] == side["metrics"][metric]["max"] and bounds["p50"] is None
 
 
 def test_records_without_keys_avoid_an_offline_partition():
@@ -182,6 +293,8 @@ def test_a_full_buffer_limits_the_records_that_fail(library, rate):
 
 def test_nothing_is_skipped_where_chance_can_end_the_calm():
     assert run(cluster(seconds=600) | SKIP | {"network": {"loss": 0.01}})["skipped_data_plane_ns"] == 0
+    rare_stall = {"network": {"latency": {"p50": "1ms", "p99.99": "5ms", "p99.999": "150ms"}}}
+    assert "because of latencies that can stall" in on_scenario("run", cluster(seconds=600) | SKIP | rare_stall)
     assert "because of JMX samples" in on_scenario("run", cluster(seconds=600) | SKIP | {"jmx": "10s"})
 
 
