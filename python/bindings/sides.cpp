@@ -315,6 +315,7 @@ std::unique_ptr<Sides::WithRuns> Sides::with_runs(const py::list& sides) const {
         samples.entries.push_back(read_samples(sides[i], metric, entry));
       }
     }
+    mark_exact_means(summary);
   }
   return all;
 }

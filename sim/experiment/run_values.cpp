@@ -48,6 +48,9 @@ MetricMeans plain_means_of(const measure::Metric& metric, const measure::Measure
 
 MetricMeans means_of(const measure::Metric& metric, const measure::Measures& measures, std::string_view entry = {}) {
   MetricMeans means = plain_means_of(metric, measures, entry);
+  if (means.observed && means.compared && lacks_only_tail(metric, measures, entry)) {
+    means.observed->open = means.compared->open = false;
+  }
   if (missing_input(metric, measures)) means.compared.reset();
   if (means.compared && is_lower_bound(metric, measures)) means.compared->open = true;
   return means;

@@ -56,12 +56,13 @@ std::string mean_data(double mean) {
   return fmt::format("{}", rounded == 0 ? 0.0 : rounded);  // no "-0"
 }
 
-std::vector<AtLeast> lower_bounds_of(const measure::Censored& observed) {
+std::vector<AtLeast> lower_bounds_of(const Samples& samples) {
+  const measure::Censored& observed = samples.observed;
   const auto quantile = [&](std::uint32_t millionths) {
     const auto sample = observed.quantile(millionths);
     return sample && sample->open ? std::optional(static_cast<double>(sample->value)) : std::nullopt;
   };
-  return {{"mean", observed.open() > 0 ? observed.lower_bounds().mean() : std::nullopt},
+  return {{"mean", observed.open() > 0 && !samples.is_mean_exact ? observed.lower_bounds().mean() : std::nullopt},
           {"p50", quantile(500'000)},
           {"p90", quantile(900'000)},
           {"p99", quantile(990'000)},
@@ -233,7 +234,21 @@ Summary summarise(const Side& side) {
     for (const std::string& entry : listed_entries(summary, metric))
       samples.entries.push_back(samples_on(side, metric, entry));
   }
+  mark_exact_means(summary);
   return summary;
+}
+
+void mark_exact_means(Summary& summary) {
+  const auto mark = [&](Samples& samples) {
+    samples.is_mean_exact = std::ranges::none_of(summary.values, [&](const RunValues& run) {
+      const std::optional<measure::RunValue>& mean = run.of(*samples.metric, samples.entry).observed;
+      return mean && mean->open;
+    });
+  };
+  for (Samples& samples : summary.metrics) {
+    mark(samples);
+    std::ranges::for_each(samples.entries, mark);
+  }
 }
 
 std::vector<check::Marker> unmet_markers(const Side& side, const check::MarkerCounts& hits) {

@@ -75,6 +75,7 @@ struct Samples {
   std::string entry{};         // empty: the whole run (entries.hpp)
   /// Of a metric that has rows for each `clients` entry, if several have samples.
   std::vector<Samples> entries{};
+  bool is_mean_exact = false;  // although some samples may be open; see measure::lacks_only_tail
 
   /// The samples of that entry if they are listed, and otherwise these.
   [[nodiscard]] const Samples& of(std::string_view name) const;
@@ -85,7 +86,7 @@ struct AtLeast {
   std::string_view statistic;   // "mean", "p50", "p90", "p99", "max"
   std::optional<double> bound;  // none: the statistic is exact
 };
-[[nodiscard]] std::vector<AtLeast> lower_bounds_of(const measure::Censored& observed);
+[[nodiscard]] std::vector<AtLeast> lower_bounds_of(const Samples& samples);
 
 /// How often a kind of thing happened on one side.
 struct Happened {
@@ -116,6 +117,8 @@ struct Summary {
   [[nodiscard]] scenario::Evidence evidence() const;
 };
 [[nodiscard]] Summary summarise(const Side& side);
+/// Sets Samples::is_mean_exact from Summary::values.
+void mark_exact_means(Summary& summary);
 /// Of all runs, expectations and required coverage markers. Each side must pass by itself.
 [[nodiscard]] scenario::Conclusion sweep_conclusion(const std::vector<Summary>& sides, const scenario::PassRule& rule);
 /// Summary::unmet.

@@ -37,7 +37,7 @@ std::string qualifiers(const Samples& samples, const Side& side) {
   if (is_of_other_mode(*samples.metric, side.coordination)) {
     fields = fmt::format(",{},{}", missing_label(Missing::kOtherMode), open);
   }
-  for (const AtLeast& one : lower_bounds_of(samples.observed)) fields += "," + (one.bound ? mean_data(*one.bound) : "");
+  for (const AtLeast& one : lower_bounds_of(samples)) fields += "," + (one.bound ? mean_data(*one.bound) : "");
   return fields;
 }
 

@@ -274,7 +274,7 @@ Json metric_json(const Samples& samples, const Side& side, bool raw) {
             {"max", or_null(samples.all.max())},
             {"recorded", samples.recorded},
             {"open", samples.observed.open()}};
-  for (const auto& [statistic, bound] : lower_bounds_of(samples.observed)) {
+  for (const auto& [statistic, bound] : lower_bounds_of(samples)) {
     if (samples.observed.open() > 0) json["at_least"][statistic] = mean_json(bound);
   }
   if (raw) {

@@ -243,6 +243,14 @@ def test_reports_show_the_maximum_as_a_lower_bound():
         assert bounds["max"] == side["metrics"][metric]["max"] and bounds["p50"] is None
 
 
+def test_a_mean_is_not_a_lower_bound():
+    scenario = with_limit("produce_latency", p50={"below": "1s"})
+    [side] = json.loads(on_scenario("sweep", scenario, "--seeds", "1-2", "--format", "json"))["sides"]
+    assert [side["metrics"][metric]["at_least"]["mean"] for metric in ("produce_latency", "commit_latency")] == [
+        None
+    ] * 2
+
+
 def test_records_without_keys_avoid_an_offline_partition():
     faults = [fault(60, "crash", "broker:1", restart_after="1000s", wipe=True)]
     scenario = cluster(faults=faults, replication=1, seconds=1100)
