@@ -83,7 +83,8 @@ Steadiness steadiness_among(const std::vector<NodeId>& nodes, const world::World
       }
       const world::LinkCondition link = world.link_condition(node, peer);
       const bool is_erratic = 4 * (link.tail_latency - link.latency) >= data::kStallThreshold;
-      if (!world.is_whole(node, peer) || link.loss_millionths > 0 || is_erratic) return Steadiness::kChanging;
+      const bool is_lossy = link.loss_millionths > 0 && world.exists(node) && world.exists(peer);
+      if (!world.is_whole(node, peer) || is_lossy || is_erratic) return Steadiness::kChanging;
     }
   }
   return lowest;
