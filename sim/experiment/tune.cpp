@@ -129,6 +129,7 @@ class Tuner {
       faults_begin_ = std::max({faults_begin_, fault.at.time_since_epoch(), fault.latest.time_since_epoch()});
     }
     options_.overrides.push_back({"/expect", "[]"});
+    if (!scenario.doubts.empty()) not_modelled_ = scenario.doubts.front() + ".";
     hours_ = static_cast<std::uint64_t>(std::ceil(kMostOfThree / how.wanted_per_hour));
   }
 

@@ -14,10 +14,10 @@ namespace {
 
 constexpr std::uint32_t kMaximum = 1'000'000;
 
-/// The worst of a cluster's links, disks and pauses.
+/// The worst of a cluster's links, nodes and pauses.
 struct Noise {
   Duration network{};  // what the tails add to two round trips
-  Duration disk{};     // the slowest synced write
+  Duration commit{};   // the slowest synced write, with the slowest work of a node
   Duration pause{};
   double loss = 0;  // of a segment
 };
@@ -30,8 +30,14 @@ Noise noise_of(const cluster::ClusterSpec& spec) {
   };
   add_link(spec.link);
   for (const cluster::LinkSpec& each : spec.links) add_link(each.link);
-  for (const cluster::NodeSpec& node : spec.coordinators)
-    noise.disk = std::max(noise.disk, node.disk.write.quantile(kMaximum) + node.disk.fsync.quantile(kMaximum));
+  Duration work{};
+  for (const auto* const nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      noise.commit = std::max(noise.commit, node.disk.write.quantile(kMaximum) + node.disk.fsync.quantile(kMaximum));
+      for (const auto& [name, time] : node.service) work = std::max(work, time.quantile(kMaximum));
+    }
+  }
+  noise.commit += work;
   for (const cluster::PauseSpec& pause : spec.pauses) noise.pause = std::max(noise.pause, pause.length);
   return noise;
 }
@@ -96,13 +102,13 @@ Values unseen_background(const Configuration& configuration, const Settings& set
     return events(needed, usual) * 2 * in_seconds(std::max(needed, measure::kNoticed));
   };
   const double of_pauses = sampled_once * in_seconds(noise.pause);  // a paused leader is unavailable at once
-  const double of_sessions = seconds(timeouts.broker, noise.disk);
+  const double of_sessions = seconds(timeouts.broker, noise.commit);
   double partitions = 0;
   for (const cluster::TopicSpec& topics : spec.topics)
     partitions += static_cast<double>(topics.count) * topics.partitions;
 
   Values most{};
-  most[kController] = std::max(of_pauses, seconds(timeouts.controller, noise.disk));
+  most[kController] = std::max(of_pauses, seconds(timeouts.controller, noise.commit));
   most[kLeaderless] = std::max(of_pauses, of_sessions) * partitions;
   most[kAcksAll] = most[kWriting] = std::max({of_pauses, of_sessions, seconds(measure::kNoticed, idle.slowest_write)});
   most[kLateWrites] = std::max(of_sessions, seconds(settings.objective, idle.slowest_write));
@@ -111,7 +117,7 @@ Values unseen_background(const Configuration& configuration, const Settings& set
     return !clients.reads && clients.acks != cluster::Acks::kAll;
   };
   if (std::ranges::any_of(spec.workload.data_clients, loses_with_leader))
-    most[kLoss] = most[kPartitionsWithLoss] = events(timeouts.broker, noise.disk);
+    most[kLoss] = most[kPartitionsWithLoss] = events(timeouts.broker, noise.commit);
   return most;
 }
 

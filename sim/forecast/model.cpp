@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/rng.hpp"
 #include "sim/assess/assessment.hpp"
 #include "sim/assess/evidence_gaps.hpp"
 #include "sim/assess/subject.hpp"
@@ -56,17 +57,28 @@ std::vector<Unit> racks_of(const cluster::ClusterSpec& spec, bool assumes_racks)
   return units;
 }
 
-/// The combinations of `count` racks, repeated so that every configuration has equally many units.
+/// Combinations of `count` racks, equally many for every configuration: all in turn, and the remainder at random.
 std::vector<Unit> combinations(const std::vector<Unit>& racks, std::size_t count) {
   constexpr std::size_t kUnits = 2520;  // a multiple of the usual numbers of combinations
   std::vector<Unit> units(racks.empty() ? 0 : kUnits);
   std::vector<int> is_chosen(racks.size());
   std::fill_n(is_chosen.begin(), std::min(count, racks.size()), 1);
-  for (Unit& unit : units) {
+  const auto chosen = [&] {
+    Unit unit;
     for (std::size_t i = 0; i < racks.size(); ++i) {
       if (is_chosen[i] != 0) unit.push_back(racks[i].front());
     }
-    std::ranges::prev_permutation(is_chosen);
+    return unit;
+  };
+  std::size_t in_whole_turns = 0;
+  for (std::size_t i = 0; i < units.size(); ++i) {
+    units[i] = chosen();
+    if (!std::ranges::prev_permutation(is_chosen).found) in_whole_turns = i + 1;
+  }
+  kraft::Rng rng(0);
+  for (std::size_t i = in_whole_turns; i < units.size(); ++i) {
+    rng.shuffle(is_chosen);
+    units[i] = chosen();
   }
   return units;
 }

@@ -146,7 +146,7 @@ ObjectType scenario() {
                    "profile."},
           {.name = "cluster", .kind = Kind::kObject, .of = "cluster", .what = "Nodes and topics."},
           {.name = "deployment", .kind = Kind::kObject, .of = "deployment",
-           .what = "How the real cluster is deployed. `kraftsim import` writes it, and `kraftsim assess` reads it."},
+           .what = "How the real cluster is deployed, and what its import left open. `kraftsim import` writes it."},
           {.name = "network", .kind = Kind::kObject, .of = "network",
            .what = "Overrides the profile's network settings."},
           {.name = "disk", .kind = Kind::kObject, .of = "disk", .what = "Overrides the profile's disk settings."},

@@ -152,7 +152,7 @@ def test_a_bad_rate_is_refused(rate, message):
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("check", ["brute-force", "coverage"])
+@pytest.mark.parametrize("check", ["brute-force", "coverage", "background"])
 def test_the_validation_passes(repository, check):
     done = subprocess.run(
         [sys.executable, repository / "tools/validation/forecasts", check], capture_output=True, text=True, check=False

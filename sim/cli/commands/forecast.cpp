@@ -107,7 +107,7 @@ Command forecast_command() {
           "'kraftsim merge' combines shards.\n\n"
           "  kraftsim forecast cluster.json --html year.html\n"
           "  kraftsim forecast cluster.json --variant \"five: /cluster/controllers/count=5\"\n"
-          "  kraftsim forecast kafka.yaml --limit unavailable_acks_all=1h --limit loss_probability=0.1%",
+          "  kraftsim forecast kafka.yaml --limit unavailable_acks_all=24h --limit loss_probability=10%",
       .options = forecast_verb::add_all_options,
       .run = forecast_verb::run_verb,
       .takes_scenarios = true,
