@@ -98,8 +98,9 @@ Values unseen_background(const Configuration& configuration, const Settings& set
     return std::min(sampled_once, delays_per_year(spec, noise, needed - usual - noise.network - 2 * noise.pause));
   };
   // One that just has the needed length is the most likely, and it is allowed to last twice as long.
+  const Duration shortest = std::max(noise.pause, noise.loss > 0 ? spec.connection.retransmission_timeout : Duration{});
   const auto seconds = [&](Duration needed, Duration usual) {
-    return events(needed, usual) * 2 * in_seconds(std::max(needed, measure::kNoticed));
+    return events(needed, usual) * 2 * in_seconds(std::max(needed, shortest));
   };
   const double of_pauses = sampled_once * in_seconds(noise.pause);  // a paused leader is unavailable at once
   const double of_sessions = seconds(timeouts.broker, noise.commit);

@@ -83,6 +83,12 @@ std::vector<Unit> combinations(const std::vector<Unit>& racks, std::size_t count
   return units;
 }
 
+bool is_of_links(const cluster::FaultAction& action) {
+  using namespace cluster;
+  return holds_alternative<PartitionFault>(action) || holds_alternative<CutFault>(action) ||
+         holds_alternative<FlakyFault>(action) || holds_alternative<BadLinkFault>(action);
+}
+
 bool is_same_rate(const FailureRate& a, const FailureRate& b) {
   return a.each == b.each && a.racks == b.racks && a.per_year == b.per_year && a.action == b.action;
 }
@@ -241,6 +247,7 @@ class Reader {
     if (rate.each == Each::kRacks) return racks_of(spec, uses_defaults_);
     if (rate.each != Each::kSite) return nodes_of(rate.each, is_of_nodes, spec);
     if (rate.racks > 0) return combinations(racks_of(spec, /*assumes_racks=*/false), rate.racks);
+    if (is_of_links(rate.action)) return {Unit{{.kind = Target::Kind::kAllClients}}};  // the links out of the site
     return {Unit{{.kind = Target::Kind::kAllBrokers}, {.kind = Target::Kind::kAllCoordinators}}};
   }
 

@@ -16,6 +16,7 @@ using forecast::Scale;
 
 /// A value that is so far below its upper bound would only mislead.
 constexpr double kVaguestRatio = 100;
+constexpr double kLeastElasticity = 0.1;  // of a rate that is worth naming
 
 std::string number_text(double number) {
   return std::abs(number) >= 10 ? fmt::format("{:.0f}", number) : fmt::format("{:.2g}", number);
@@ -215,7 +216,7 @@ std::vector<std::string> remarks(const Report& report, std::size_t configuration
   const forecast::YearlyEstimate& controller = year.estimates[forecast::kController];
   std::vector<std::string> texts;
   if (const forecast::YearlyEstimate& downtime = writes.is_observed ? writes : controller;
-      !downtime.main_rate.empty()) {
+      downtime.elasticity >= kLeastElasticity) {
     texts.push_back(fmt::format("The time without {} depends most on the rate of {}: 10% more adds {:.0f}%.",
                                 writes.is_observed ? "writes" : "a controller", downtime.main_rate,
                                 10 * downtime.elasticity));

@@ -47,7 +47,7 @@ def in_racks(count: int) -> Json:
 
 @pytest.mark.long
 def test_packet_loss_stalls_producers_without_a_failure(tmp_path: Path) -> None:
-    """A plain run of three hours has about 20 stalls of 0.2 s."""
+    """A lost segment stalls a producer for 0.2 s, many times an hour."""
     year = Forecast(tmp_path, {"network": {"loss": 1e-4}}, "--limit=unavailable_writing=10m", "--format=json")
     assert year.done.returncode == 1
     assert year.row("parts", "unavailable_writing", part="background")["low"] > HOUR_NS
@@ -97,12 +97,21 @@ def test_another_application_does_not_turn_a_failure_into_a_pass(tmp_path: Path,
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 def test_a_failure_of_the_site_has_its_own_row(tmp_path: Path, mode: str) -> None:
     site = {"each": "site", "rate": "0.5/year", "crash": {"machine": True, "restart_after": "4h"}}
-    year = Forecast(tmp_path, {"failure_rates": [CRASH, site], "coordination": mode}, "--format=json")
+    cluster = {"topics": [TOPIC], "supervision": {"manager": "kubernetes"}}
+    changes = {"failure_rates": [CRASH, site], "coordination": mode, "cluster": cluster}
+    year = Forecast(tmp_path, changes, "--format=json")
     of_site = year.row("parts", "unavailable_acks_all", part="site_failures")["value"]
     others = year.row("parts", "unavailable_acks_all", part="other_failures")["value"]
     assert of_site == pytest.approx(2 * HOUR_NS, rel=0.05) and others < HOUR_NS / 10
     assert year.row("estimates", "unavailable_acks_all")["value"] == pytest.approx(of_site + others)
     assert year.row("estimates", "loss_probability")["value"] == pytest.approx(-math.expm1(-0.5), rel=0.1)
+
+
+@pytest.mark.parametrize("fault", ["partition", "cut", "block_port"])
+def test_a_network_failure_of_the_site_stalls_its_clients(tmp_path: Path, fault: str) -> None:
+    rate = {"each": "site", "rate": "1/year", fault: {"for": "2m"}}
+    stalled = Forecast(tmp_path, {"failure_rates": [rate]}, "--format=json").row("estimates", "unavailable_writing")
+    assert 110e9 < stalled["value"] < 180e9
 
 
 @pytest.mark.parametrize(("racks", "together"), [(3, 1), (3, 2), (5, 2), (3, 4)])

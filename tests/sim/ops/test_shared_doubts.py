@@ -40,6 +40,7 @@ COMMANDS = [
     ["sweep", "--seeds", "1-2", "--jobs", "1"],
     ["swarm", "--seeds", "1-2", "--faults", "crash", "--jobs", "1"],
     ["explore", "--faults", "crash", "--from", "1s", "--to", "1001ms", "--jobs", "1"],
+    ["compare", "--seeds=1-40", "--jobs=1", "--variant=/network/latency=0.3ms", "--limit=unavailable_controller=10m"],
     FORECAST,
 ]
 
