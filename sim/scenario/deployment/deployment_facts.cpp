@@ -155,8 +155,8 @@ std::vector<std::string> doubts_of(const DeploymentFacts& facts, const cluster::
   }
   if (alternatives == Alternatives::kSimulated) return texts;
   for (const Alternative& each : facts.alternatives) {
-    texts.push_back(fmt::format("{}; the result is for {}, and may differ with {} (deployment.alternatives)",
-                                each.doubt, each.assumed, each.other));
+    texts.push_back(
+        fmt::format("{}, and the result may differ with {} (deployment.alternatives)", each.doubt, each.other));
   }
   return texts;
 }
