@@ -49,6 +49,11 @@ def read(*arguments):
     return result
 
 
+def printable_text(draw):
+    """A message that kraftsim does not know, of words that it prints."""
+    return " ".join(draw.sample(["audit", "bucket", "chain", "delta", "engine", "filter", "image", "monitor"], 4))
+
+
 def moment(text):
     return datetime.datetime.fromisoformat(text)
 

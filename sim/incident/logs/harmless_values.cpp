@@ -3,6 +3,7 @@
 #include "sim/incident/logs/harmless_values.hpp"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "sim/incident/logs/known_words.hpp"
@@ -20,6 +21,7 @@ constexpr std::string_view kHidden = "<hidden>";
 constexpr std::string_view kDelimiters = " \"'`=,;()[]{}<>";
 constexpr std::string_view kDigits = "0123456789";
 constexpr std::size_t kMostFreeDigits = 3;  // a longer number can be a PIN
+constexpr std::size_t kLongestNumber = 20;  // of 64 bits, with a sign
 
 bool is_capital(char c) { return c >= 'A' && c <= 'Z'; }
 bool is_alphanumeric(char c) { return is_letter(c) || is_digit(c); }
@@ -28,6 +30,15 @@ bool has_only(std::string_view text, std::string_view allowed) {
   return !text.empty() && text.find_first_not_of(allowed) == kNowhere;
 }
 bool is_in(std::string_view list, std::string_view word) { return contains(list, " " + support::lower(word) + " "); }
+
+bool is_known_word(std::string_view word) {
+  static const std::set<std::string_view> kSet = [] {
+    std::set<std::string_view> words;
+    for (std::string_view rest = trim(kWords); !rest.empty();) words.insert(take_until(rest, ' '));
+    return words;
+  }();
+  return kSet.contains(support::lower(word));
+}
 
 /// "SSLEngine.max_age2" has "SSL", "Engine", "max" and "age2".
 std::vector<std::string_view> parts_of(std::string_view token) {
@@ -49,7 +60,14 @@ bool is_exception(std::string_view token) {
 
 /// "10.0.0.1", "10.0.0.1:9092", or a connection id that joins two of them.
 bool is_ip_address(std::string_view token) {
-  return has_only(token, "0123456789.:-") && std::ranges::count(token, '.') >= 3;
+  constexpr std::size_t kLongestPort = 5;
+  if (!has_only(token, "0123456789.:-")) return false;
+  std::string_view address = token.substr(0, token.find_first_of(":-"));
+  if (std::ranges::count(address, '.') != 3) return false;
+  while (!address.empty()) {
+    if (take_until(address, '.').size() > kMostFreeDigits) return false;
+  }
+  return std::ranges::all_of(parts_of(token), [](std::string_view part) { return part.size() <= kLongestPort; });
 }
 
 /// "kafka-0:9092" or "kafka-0/10.0.0.1:9092". The ports are the usual ones of Kafka and ZooKeeper.
@@ -90,7 +108,8 @@ struct Token {
 
   [[nodiscard]] bool is_quantity() const {
     std::string_view number = text;
-    if (consume(number, "0x")) return has_only(number, "0123456789abcdef") && is_in(kQuantities, label());
+    if (number.size() > kLongestNumber) return false;
+    if (consume(number, "0x")) return has_only(number, "0123456789abcdef") && is_in(kHexadecimalIds, label());
     consume(number, "-");
     const std::string_view digits = number.substr(0, number.find_first_not_of("0123456789."));
     if (digits.empty() || digits.starts_with('.')) return false;
@@ -106,7 +125,8 @@ struct Token {
     const auto is_allowed = [](char c) { return is_host_character(c) || c == '$'; };
     const auto is_known = [&](std::string_view part) {
       const bool is_numbered = part.data() != token.data() && *(part.data() - 1) == '-';
-      return is_in(kWords, part) ? part.size() > 1 || token.size() == 1
+      if (is_in(kVendors, part)) return contains(token, ".");
+      return is_known_word(part) ? part.size() > 1 || token.size() == 1
                                  : is_numbered && part.size() <= kMostFreeDigits && has_only(part, kDigits);
     };
     const std::vector<std::string_view> parts = parts_of(token);
@@ -130,8 +150,9 @@ struct Token {
 
   /// The number of leading characters that can be printed. Only a path or a URL is printed in part.
   [[nodiscard]] std::size_t known_length() const {
-    if (is_quantity() || is_exception(text) || is_ip_address(text) || is_endpoint(text) || fills_place() ||
-        is_name(text) || text == "-" || text == "Input/output")
+    const bool is_class = is_exception(text) && (contains(text, ".") || before.empty() || after.starts_with(": "));
+    if (is_quantity() || is_class || is_ip_address(text) || is_endpoint(text) || fills_place() || is_name(text) ||
+        text == "-" || text == "Input/output")
       return text.size();
     if (text.starts_with('/') || contains(text, "://")) return known_path_length();
     const bool is_constant = std::ranges::all_of(text, [](char c) { return is_capital(c) || c == '_'; });
@@ -146,7 +167,8 @@ struct Token {
       if (length == 0 && name.ends_with(':')) name.remove_suffix(1);
       const bool is_segment = name.starts_with("000000") && is_identifier(tools::lines::after(name, "."));
       const bool is_id = has_only(name, kDigits) && name.size() <= kMostFreeDigits;
-      if (!name.empty() && !is_identifier(name) && !is_name(name) && !is_segment && !is_id && !is_endpoint(name))
+      if (!name.empty() && !is_identifier(name) && !is_name(name) && !is_segment && !is_id && !is_endpoint(name) &&
+          !is_in(kVendors, name))
         return length;
     }
     return text.size();

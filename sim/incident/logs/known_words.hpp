@@ -12,14 +12,18 @@ namespace kraftsim::incident::known_words {
 /// A long number that follows one of these is a quantity or an identifier.
 inline constexpr std::string_view kQuantities =
     " attempts broker bytes controller count delay epoch generation id index leader length limit line max millis ms"
-    " node number offset offsets owner partition port position replica seq sequence session sessionid size time timeout"
-    " timestamp version watermark xid zxid ";
-/// So is one that precedes one of these.
+    " node offset offsets partition port position replica seq sequence size time timeout timestamp version watermark"
+    " xid zxid ";
+/// ZooKeeper logs these in hexadecimal.
+inline constexpr std::string_view kHexadecimalIds = " id session sessionid xid zxid ";
+/// A number that precedes one of these is a quantity.
 inline constexpr std::string_view kUnits =
     " b byte bytes entries gb gib kb kib mb messages mib milliseconds minutes ms ns partitions records s sec seconds ";
 /// A password can itself be a known word, so nothing is printed after one of these.
 inline constexpr std::string_view kCredentials =
     " bearer credential credentials digest jaas key pass passphrase passwd password pin pwd secret token ";
+/// These are usual default passwords, so they are known only within a path or a dotted name.
+inline constexpr std::string_view kVendors = " bitnami confluent ";
 /// In these phrases of Kafka and the JDK, no credential follows.
 inline constexpr std::string_view kPhrases[] = {"password was incorrect", "credentials with SASL mechanism", "apiKey"};
 
@@ -36,7 +40,7 @@ inline constexpr std::string_view kWords =
     "attribute attributes audit auth authenticate authenticated authenticating authentication authorization "
     "authorized authorizer auto autopurge available await awaiting aware away b back backing backoff bad base based "
     "batch batches be bean bearer because become becoming been before begin beginning behind being below between "
-    "beyond big bin bind binding bit bitnami bits blank block blocked blocking body boolean boot bootstrap both bound "
+    "beyond big bin bind binding bit bits blank block blocked blocking body boolean boot bootstrap both bound "
     "bounds breach broken broker brokers bucket buffer buffers bug build builder building built busy but by byte "
     "bytes cache cached call callback called can cancel canceled cancelled cancelling candidate cannot canonical "
     "canonicalize capacity case catching caught cause caused causing certificate certificates certification chain "
@@ -46,7 +50,7 @@ inline constexpr std::string_view kWords =
     "colon com combination combined command commit committed committing common communication compact compacted "
     "compaction complete completed completely completing completion component compressed compression compute computed "
     "concurrent condition conf config configs configuration configurations configure configured configuring "
-    "conflicting confluent connect connected connecting connection connections connector consider considered "
+    "conflicting connect connected connecting connection connections connector consider considered "
     "construct constructor consumer consumers contain contained container containers containing contains context "
     "continue continuing control controlled controller controllers conversion convert coordinator copied copy correct "
     "correlation corresponding corrupt corrupted corruption could couldn count crc create created creating creation "

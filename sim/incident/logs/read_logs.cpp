@@ -165,6 +165,7 @@ class LogReader {
       has_server_lines_ |= each.stream.is_kafka || each.stream.is_zookeeper;
       adopt(each);
     }
+    adopt_earlier_settings();
     for (const auto& [node, settings] : configured_)
       logs_.nodes[node].settings.insert(settings.begin(), settings.end());
     put_in_order(logs_);
@@ -196,6 +197,9 @@ class LogReader {
     source.finish(has_name_of_server_log(file.path));
     if (const auto& own = source.span)
       span_ = span_ ? std::pair(std::min(span_->first, own->first), std::max(span_->second, own->second)) : own;
+    for (auto& [node, stated] : std::move(source.earlier).finish()) {
+      if (stated.at >= earlier_[node].at) earlier_[node] = std::move(stated);
+    }
     std::ranges::copy(source.other_errors.runs, std::back_inserter(logs_.errors));
     for (Stream* const stream : {&source.kafka, &source.zookeeper}) {
       if (stream->size() > 0 || !stream->writers.empty())
@@ -372,10 +376,26 @@ class LogReader {
     log.settings.insert(stream.log.settings.begin(), stream.log.settings.end());
     for (; !stream.log.activity.empty(); stream.log.activity.pop_front())
       log.activity.push_back(stream.log.activity.front());
-    if (stream.release && !logs_.release && !writer.is_zookeeper) {
-      const bool is_confluent = contains(*stream.release, "-c");  // "7.6.1-ccs"
-      const auto release = (is_confluent ? tools::release_of_confluent : tools::parse_release)(*stream.release, {});
-      if (release) logs_.release = release->text();
+    if (!writer.is_zookeeper) note_release(stream.release);
+  }
+
+  void note_release(const std::optional<std::string>& stated) {
+    if (!stated || logs_.release) return;
+    const bool is_confluent = contains(*stated, "-c");  // "7.6.1-ccs"
+    const auto release = (is_confluent ? tools::release_of_confluent : tools::parse_release)(*stated, {});
+    if (release) logs_.release = release->text();
+  }
+
+  /// Only of the nodes of the period, and only what no start within the period states.
+  void adopt_earlier_settings() {
+    for (const auto& [node, stated] : earlier_) {
+      const auto log = logs_.nodes.find(node);
+      if (!node.is_known()) {
+        logs_.ensemble_settings.insert(stated.values.begin(), stated.values.end());
+      } else if (log != logs_.nodes.end()) {
+        log->second.settings.insert(stated.values.begin(), stated.values.end());
+        note_release(stated.release);
+      }
     }
   }
 
@@ -404,6 +424,7 @@ class LogReader {
   std::vector<StatedClusterId> cluster_ids_;
   std::optional<std::pair<Millis, Millis>> span_;  // of all records, also outside the period
   std::vector<Place> empty_server_logs_;
+  std::map<Node, StatedSettings> earlier_;
   std::map<Node, keys::Values> configured_;  // by files, which may be newer than the logs
   std::map<Node, std::string> named_by_path_;
   std::map<bool, bool> only_places_;  // by is_zookeeper
@@ -416,18 +437,21 @@ class KeptInput {
  public:
   /// Returns the same chunks, which must be consumed before the next call.
   Chunks keep(const InputFile& file, const Chunks& bytes) {
-    constexpr std::size_t kMostBytes = 64 << 20;
     if (!is_complete()) return bytes;
     files_.emplace_back(file, std::string());
     return [this, &bytes] {
       const std::string_view chunk = bytes();
-      is_complete_ &= (size_ += chunk.size()) <= kMostBytes;
-      is_complete_ ? void(files_.back().second += chunk) : files_.clear();
+      size_ += chunk.size();
+      if (is_complete()) {
+        files_.back().second += chunk;
+      } else {
+        files_.clear();
+      }
       return chunk;
     };
   }
 
-  [[nodiscard]] bool is_complete() const { return is_complete_; }
+  [[nodiscard]] bool is_complete() const { return size_ <= kMostBytes; }
 
   void replay(LogReader& reader) const {
     for (const auto& [file, text] : files_) {
@@ -440,9 +464,10 @@ class KeptInput {
   std::vector<std::pair<std::string, std::string>> problems;  // by path
 
  private:
+  static constexpr std::size_t kMostBytes = std::size_t{64} << 20U;
+
   std::vector<std::pair<InputFile, std::string>> files_;
   std::size_t size_ = 0;
-  bool is_complete_ = true;
 };
 
 bool is_readable_once(const InputFile& file) {

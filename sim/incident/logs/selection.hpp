@@ -1,5 +1,5 @@
 // Selects the lines of the newest cluster, if the logs have several cluster ids.
-// A line that is not selected is treated as if it were not in its file.
+// A line that is not selected is treated as if it were not in its file, except for the settings that it states.
 #pragma once
 
 #include <limits>

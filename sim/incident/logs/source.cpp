@@ -12,14 +12,16 @@ Stream* Source::stream_of(Process process) {
 }
 
 bool Source::selects(const LogLine& line) {
-  if (!line.stamp) return is_selected_;
-  const Millis at = zone_->to_utc(*line.stamp, now_);
-  const bool is_inside = at >= period_.since && at <= period_.until;
-  // What precedes the first record belongs to it.
-  if (!is_inside && !span) *this = Source(*logs_, *catalog_, *zone_, period_);
-  span = span ? std::pair(std::min(span->first, at), std::max(span->second, at)) : std::pair(at, at);
-  is_selected_ = is_inside;
-  if (!is_selected_) now_ = at;
+  if (line.stamp) {
+    const Millis at = zone_->to_utc(*line.stamp, now_);
+    const bool is_inside = at >= period_.since && at <= period_.until;
+    // What precedes the first record belongs to it.
+    if (!is_inside && !span) *this = Source(*logs_, *catalog_, *zone_, period_);
+    span = span ? std::pair(std::min(span->first, at), std::max(span->second, at)) : std::pair(at, at);
+    is_selected_ = is_inside;
+    if (!is_selected_) now_ = at;
+  }
+  if (!is_selected_ && now_ < period_.since && period_.since != ClusterSelection::kExcluded) earlier.add(line, now_);
   return is_selected_;
 }
 

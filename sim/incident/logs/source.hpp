@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/incident/logs/client_sessions.hpp"
+#include "sim/incident/logs/earlier_settings.hpp"
 #include "sim/incident/logs/errors.hpp"
 #include "sim/incident/logs/stream.hpp"
 
@@ -30,6 +31,7 @@ class Source {
   Stream kafka;
   Stream zookeeper;
   ErrorRuns other_errors;
+  EarlierSettings earlier;
   std::uint64_t records = 0;
   std::uint64_t undated_records = 0;              // lines with a level, but no date that can be read
   std::optional<std::pair<Millis, Millis>> span;  // of all records, also outside the period

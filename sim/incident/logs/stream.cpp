@@ -217,9 +217,11 @@ void Stream::add_match(const Match& match, const Context& context) {
               .detail = pattern.detail,
               .is_of_fetcher = context.is_fetcher};
   if (is(event, kUncleanElection)) {
-    // Before Kafka 4.1, this line also reports an added replica that joins the ISR and becomes leader in one record.
+    // Before Kafka 4.1, this line reports every new leader that was not in the ISR. That includes an eligible leader
+    // replica, and an added replica that joins the ISR in the same record.
     if (std::ranges::count(ids_in(match.kept), match.peer) > 0) return;
     event.peer_id = kUnknownId;
+    event.value = 0;
   }
   if (match.self != kUnknownId) event.node = {of_zookeeper, match.self};
   if (event.node.is_known()) writers.insert(event.node);

@@ -9,7 +9,19 @@ import re
 import shutil
 
 import pytest
-from incident_logs import RECORD, command, conclusions, moment, nodes, read, records, rewrite, stamp, stock
+from incident_logs import (
+    RECORD,
+    command,
+    conclusions,
+    moment,
+    nodes,
+    printable_text,
+    read,
+    records,
+    rewrite,
+    stamp,
+    stock,
+)
 
 SAMPLES = [
     "4.1.1-combined-pause-active",
@@ -38,7 +50,7 @@ def with_lines(incident, target, draw, lines_at):
 def test_an_error_with_an_unknown_text_appears_in_the_report(incidents, tmp_path):
     for number, incident in enumerate(sorted(incidents.iterdir())[::2]):
         draw = random.Random(incident.name)
-        text = " ".join("".join(draw.choices("ghijklmnopqrstuvwxyz", k=6)) for _ in range(4))
+        text = printable_text(draw)
         level = draw.choice(["ERROR", "FATAL"])
         logs = with_lines(
             incident,

@@ -5,16 +5,10 @@ import random
 import shutil
 
 import pytest
-from incident_logs import NAMES, moment, nodes, read, records, stock
+from incident_logs import NAMES, moment, nodes, read, records
+from server_logs import at, write
 
-START = datetime.datetime(2026, 3, 2, 10)
 CLIENT = "org.apache.zookeeper.ClientCnxn"
-
-
-def write(path, entries):
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text("".join(line + "\n" for entry in sorted(entries, key=lambda e: e[0]) for line in stock(*entry)))
-    return path
 
 
 def merged(incident, sharing, target):
@@ -50,10 +44,6 @@ def test_merging_files_gives_no_other_definite_answer(name, incidents, tmp_path)
         assert result["final_state"] in (clean["final_state"], "unknown"), context
         for fault in result["faults"]:
             assert any(is_same_fault(fault, each) for each in clean["faults"]), (fault["text"], context)
-
-
-def at(seconds, level, message, logger, *more):
-    return (START + datetime.timedelta(seconds=seconds), level, message, logger, list(more))
 
 
 def session(seconds, broker, number):
