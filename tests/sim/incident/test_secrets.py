@@ -93,7 +93,7 @@ def test_a_known_word_is_hidden_where_it_can_be_a_password(message: str, shown: 
     [
         "The broker's log (orders-0) in dir='/var/lib/kafka' of kafka-1.example.com:9092 can't use \"log.dirs\"",
         "Failed after 9000ms: error=NOT_LEADER_OR_FOLLOWER, session=0x10a3, 2 partition(s), KafkaStorageException",
-        "Error while appending records to orders-0 in dir /mnt/fast1/orders-0/00000000000000001234.log at offset 123456",
+        "Error while appending to orders-0 in dir /mnt/fast1/orders-0/00000000000000001234.log at offset 123456",
         "Connection to node 1001 (/10.0.0.1:9092) failed in /opt/bitnami/kafka",
     ],
 )
