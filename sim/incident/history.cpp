@@ -65,8 +65,13 @@ Terms quorum_terms(const Logs& logs, std::optional<std::string>& conflict) {
            (event.epoch < terms[1].epoch || (event.epoch == terms[1].epoch && !is(event, kFollower, kLeaderKnown)));
   };
   const auto would_be_logged = [&](const Term& term) {
-    const NodeLog& log = logs.nodes.at(term.leader);
-    return log.is_quiet || log.server_log_from.value_or(kNever) < term.elected;
+    const auto is_witness = [&](const auto& each) {
+      const auto& [node, log] = each;
+      return log.is_voter && node != terms.front().leader &&
+             (log.is_quiet || log.server_log_from.value_or(kNever) < term.elected);
+    };
+    const NodeLog& winner = logs.nodes.at(term.leader);
+    return (winner.is_quiet || winner.server_log_from) && std::ranges::any_of(logs.nodes, is_witness);
   };
   while (terms.size() > 1 && would_be_logged(terms[1]) && first_event(logs, 0, kNever, is_of_election) == nullptr)
     terms.erase(terms.begin())->elected.reset();

@@ -156,7 +156,8 @@ struct Token {
       return text.size();
     if (text.starts_with('/') || contains(text, "://")) return known_path_length();
     const bool is_constant = std::ranges::all_of(text, [](char c) { return is_capital(c) || c == '_'; });
-    const bool may_be_value = is_constant || contains(text, ".") || is_in(" true false null none ", text);
+    const bool may_be_value = is_constant || contains(text, ".") || is_in(" true false null none ", text) ||
+                              before.ends_with("KeeperErrorCode = ");
     return is_identifier(text) && (may_be_value || !is_value()) ? text.size() : 0;
   }
 

@@ -44,6 +44,7 @@ Millis beginning_of(const Logs& logs, const Statements& own, const std::string& 
 
 /// Whether a node that never has the newest id runs when that is first stated, or later.
 bool runs_with_other_id(const Logs& logs, const std::vector<StatedClusterId>& stated) {
+  constexpr std::uint8_t kLastStepBeforeId = 3;
   const std::string& newest = stated.back().id;
   const Millis first = std::ranges::find(stated, newest, &StatedClusterId::id)->at;
   std::map<Node, Millis> others;
@@ -52,9 +53,11 @@ bool runs_with_other_id(const Logs& logs, const std::vector<StatedClusterId>& st
     if (each.id == newest) others.erase(each.node);
   }
   for (const Event& event : logs.events) {
-    const auto own =
-        is(event, EventType::kShuttingDown, EventType::kFatalError) ? others.find(event.node) : others.end();
-    if (own != others.end() && event.at >= own->second) others.erase(own);
+    // The line with the id of a later start may name no node.
+    const bool ends = is(event, EventType::kShuttingDown, EventType::kFatalError) ||
+                      (is(event, EventType::kStarting) && event.detail <= kLastStepBeforeId);
+    const auto own = ends ? others.find(event.node) : others.end();
+    if (own != others.end() && event.at > own->second) others.erase(own);
   }
   return std::ranges::any_of(std::views::keys(others), [&](Node node) {
     const auto log = logs.nodes.find(node);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <ranges>
 
 namespace kraftsim::incident {
 namespace {
@@ -83,6 +84,41 @@ void forget_ambiguous_sessions(std::deque<Event>& events) {
   }
 }
 
+/// The lines of a start belong to the node that becomes ready next, if no other start is under way.
+void attribute_single_starts(std::deque<Event>& events) {
+  constexpr Millis kLongestStart = 10 * kMinute;
+  std::vector<Event*> lines;  // since the last start ended
+  std::map<std::uint8_t, int> steps;
+  int unfinished = 0;  // of the starts before those lines
+  Millis last_step = 0;
+  for (Event& event : events) {
+    if (!is(event, kStarting, kListening, kReady, kFatalError)) continue;
+    if (event.at > last_step + kLongestStart) {
+      lines.clear();
+      steps.clear();
+      unfinished = 0;
+    }
+    if (is(event, kStarting)) {
+      ++steps[event.detail];
+      last_step = event.at;
+    }
+    if (is(event, kStarting, kListening)) {
+      lines.push_back(&event);
+      continue;
+    }
+    const int begun = steps.empty() ? 0 : std::ranges::max(std::views::values(steps));
+    const auto is_of_other = [&](const Event* each) { return each->node.is_known() && each->node != event.node; };
+    const bool is_single = begun == 1 && unfinished == 0 && std::ranges::none_of(lines, is_of_other);
+    if (is_single && is(event, kReady)) {
+      for (Event* const each : lines) each->node = event.node;
+    }
+    // One failure can log several fatal lines.
+    unfinished = std::max(0, unfinished + begun - (is_single || is(event, kReady) ? 1 : 0));
+    lines.clear();
+    steps.clear();
+  }
+}
+
 void attribute_events(std::deque<Event>& events, const Lifetimes& lifetimes) {
   std::map<std::int64_t, Node> owners;
   const auto has_session = [](const Event& event) {
@@ -112,6 +148,7 @@ void attribute_events(std::deque<Event>& events, const Lifetimes& lifetimes) {
 }  // namespace
 
 void attribute_shared_lines(Stream& stream, std::map<Node, NodeLog>& logs) {
+  attribute_single_starts(stream.events);
   const Lifetimes lifetimes(stream);
   forget_ambiguous_sessions(stream.events);
   attribute_events(stream.events, lifetimes);

@@ -123,6 +123,7 @@ def test_a_failed_start_without_an_id_matters_until_a_start_succeeds(attempts: i
         return [launch, fatal]
 
     running = Server(1, kraft=False).start(0) + Server(2, kraft=False).start(20, epoch=None)
+    running = [record for record in running if not record[2].startswith("KafkaConfig")]  # which has the id
     earlier = [record for index in range(attempts) for record in failed(-10_000 + 200 * index)]
     result = read(write(tmp_path / "server.log", earlier + running))
     assert (result["verdict"], [each["status"] for each in result["errors"]]) == ("all_clear", ["exit"])

@@ -3,7 +3,6 @@
 import datetime
 import json
 import random
-import shutil
 
 import pytest
 from incident_logs import NAMES, OVERLAPPING, command, conclusions, moment, nodes, read, rewrite, stock
@@ -167,13 +166,11 @@ def test_clock_skew_is_reported_and_corrected(incidents, tmp_path, skewed, secon
     assert conclusions(result) == conclusions(read(incident))
 
 
-def test_logs_of_two_clusters_are_inconclusive(incidents, tmp_path):
-    shutil.copytree(incidents / "4.4.0-dedicated-no-fault", tmp_path / "a")
-    shutil.copytree(incidents / "4.4.0-dedicated-partition-active", tmp_path / "b")
-    done = command(tmp_path, "--format", "json")
-    assert done.returncode == 4
-    assert json.loads(done.stdout)["faults"] == []
-    assert "different cluster ids" in json.loads(done.stdout)["summary"]
+def test_of_two_clusters_the_newer_is_analysed(incidents, tmp_path):
+    both = [incidents / "4.4.0-dedicated-no-fault", incidents / "4.4.0-dedicated-partition-active"]
+    result, newer = read(*both), max(map(read, both), key=lambda each: each["from"])
+    assert (result["verdict"], conclusions(result)) == (newer["verdict"], conclusions(newer))
+    assert "several cluster ids" in result["summary"]
 
 
 def test_a_storage_tool_before_the_server_is_not_a_crash(incidents, tmp_path):

@@ -79,7 +79,7 @@ def test_no_secret_in_a_random_message_is_printed(seed: int, tmp_path: Path) -> 
         ("Login failed using correct horse battery staple", "Login failed using correct <hidden>"),
         (
             "Invalid value cluster for configuration ssl.key.password: bad",
-            "Invalid value <hidden> for configuration ssl.key.password <hidden>",
+            "Invalid value <hidden> for configuration ssl.key.password: <hidden>",
         ),
     ],
 )
