@@ -1,6 +1,6 @@
 // The only words of a logged message that a report prints. They are the usual words of the messages of Kafka,
-// ZooKeeper, the JVM and Linux, and of their paths. A word that is mainly
-// known as a password, such as "admin" or "changeit", must not be added. Only harmless_values.cpp includes this file.
+// ZooKeeper, the JVM and Linux, and of their paths. A word that is mainly known as a password, such as "admin" or
+// "changeit", must not be added. Only harmless_values.cpp includes this file.
 #pragma once
 
 #include <string_view>

@@ -44,25 +44,29 @@ Millis beginning_of(const Logs& logs, const Statements& own, const std::string& 
 
 /// Whether a node that never has the newest id runs when that is first stated, or later.
 bool runs_with_other_id(const Logs& logs, const std::vector<StatedClusterId>& stated) {
+  using enum EventType;
   constexpr std::uint8_t kLastStepBeforeId = 3;
-  const std::string& newest = stated.back().id;
-  const Millis first = std::ranges::find(stated, newest, &StatedClusterId::id)->at;
+  const StatedClusterId& first = *std::ranges::find(stated, stated.back().id, &StatedClusterId::id);
   std::map<Node, Millis> others;
   for (const StatedClusterId& each : stated) others[each.node] = each.at;
   for (const StatedClusterId& each : stated) {
-    if (each.id == newest) others.erase(each.node);
+    if (each.id == first.id) others.erase(each.node);
   }
+  std::set<Node> active;
   for (const Event& event : logs.events) {
     // The line with the id of a later start may name no node.
-    const bool ends = is(event, EventType::kShuttingDown, EventType::kFatalError) ||
-                      (is(event, EventType::kStarting) && event.detail <= kLastStepBeforeId);
+    const bool ends = is(event, kSignalled, kShuttingDown, kShutDown, kFatalError) ||
+                      (is(event, kStarting) && event.detail <= kLastStepBeforeId);
     const auto own = ends ? others.find(event.node) : others.end();
     if (own != others.end() && event.at > own->second) others.erase(own);
+    if (event.at >= first.at) active.insert(event.node);
   }
   return std::ranges::any_of(std::views::keys(others), [&](Node node) {
     const auto log = logs.nodes.find(node);
-    return log != logs.nodes.end() && !log->second.activity.empty() &&
-           log->second.activity.back().to >= first - kMinute;
+    if (log == logs.nodes.end() || log->second.activity.empty()) return false;
+    // In a shared file, a process that died without a line is credited with the lines of others.
+    const Activity& last = log->second.activity.back();
+    return last.last.file == first.source.file ? active.contains(node) : last.to >= first.at - kMinute;
   });
 }
 
