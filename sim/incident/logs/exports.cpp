@@ -28,7 +28,15 @@ class CsvReader {
   CsvReader(char separator, const RowHandler& handler) : separator_(separator), handler_(handler) {}
 
   void add(std::string_view text) {
-    for (const char c : text) {
+    for (const char read : text) {
+      const char previous = std::exchange(previous_, read);
+      if (read == '\n' && previous == '\r') continue;
+      // A header such as "time, host" shows that a space follows each separator.
+      if (read == ' ' && previous == separator_ && !is_quoted_ && (is_padded_ || !has_header_)) {
+        is_padded_ = true;
+        continue;
+      }
+      const char c = read == '\r' ? '\n' : read;
       line_ += c == '\n' ? 1 : 0;
       if (c == '"' && (is_quoted_ || follows_quote_ || cell_.empty())) {
         if (follows_quote_) cell_ += c;
@@ -40,7 +48,7 @@ class CsvReader {
       if (!is_quoted_ && (c == separator_ || c == '\n')) {
         end_cell();
         if (c == '\n') end_row();
-      } else if (c != '\r' && cell_.size() < kLongestValue) {
+      } else if (cell_.size() < kLongestValue) {
         cell_ += c;
       }
     }
@@ -87,7 +95,9 @@ class CsvReader {
   std::size_t column_ = 0;
   std::uint32_t line_ = 1;
   std::uint32_t row_line_ = 1;
+  char previous_ = 0;
   bool has_header_ = false;
+  bool is_padded_ = false;
   bool is_quoted_ = false;
   bool follows_quote_ = false;
 };
@@ -213,7 +223,7 @@ std::string_view without_leading_space(std::string_view text) {
 }  // namespace
 
 std::optional<char> csv_separator(std::string_view start) {
-  const std::string_view header = take_until(start, '\n');
+  const std::string_view header = start.substr(0, start.find_first_of("\r\n"));
   if (header.starts_with('{') || header.starts_with('[') || contains(header, ":")) return std::nullopt;
   for (const char separator : {',', ';', '\t'}) {
     for (std::string_view rest = contains(header, {&separator, 1}) ? header : ""; !rest.empty();) {

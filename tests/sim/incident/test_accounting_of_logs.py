@@ -209,6 +209,15 @@ def test_exports_and_archives_give_the_clean_result(name, incidents, tmp_path):
         assert (conclusions(result), result["verdict"]) == (conclusions(clean), clean["verdict"]), form
 
 
+@pytest.mark.parametrize(("separator", "line_end"), [(", ", "\n"), (",", "\r"), ("; ", "\r\n")])
+def test_a_csv_export_with_other_spacing_gives_the_clean_result(separator, line_end, incidents, tmp_path):
+    rows = [(t.isoformat(), h, '"' + m.replace('"', '""') + '"') for t, h, m in entries(incidents / PAUSE)]
+    text = "".join(separator.join(row) + line_end for row in [("time", "host", "message"), *rows])
+    (tmp_path / "export.csv").write_bytes(text.encode())
+    result, clean = read(tmp_path / "export.csv"), read(incidents / PAUSE)
+    assert (conclusions(result), result["to"]) == (conclusions(clean), clean["to"])
+
+
 def test_a_zip_file_keeps_names_that_are_not_ascii(incidents, tmp_path):
     rewrite(incidents / PAUSE, tmp_path / "logs/Störung", plain)
     result = read(shutil.make_archive(str(tmp_path / "bundle"), "zip", tmp_path / "logs"))
