@@ -106,9 +106,22 @@ Millis last_recovery(const Findings& findings, const std::vector<Disruption>& di
   return last;
 }
 
+/// After a network fault or a pause, TCP still delivers a few old requests, which a server rejects in a short burst.
+bool may_be_late_requests(const Findings& findings, Millis from, Millis to, std::int64_t lines) {
+  constexpr std::int64_t kFewLines = 4;
+  constexpr Millis kBrief = 5 * kSecond;
+  return lines <= kFewLines && to < from + kBrief &&
+         std::ranges::any_of(
+             findings.faults,
+             [&](const InferredFault& fault) {
+               return fault.types.back() > FaultType::kStop && fault.until && to < *fault.until + kMinute / 2;
+             });
+}
+
 /// A message lasts if a node repeats it after the last recovery, and the logs end before the next one is overdue.
 /// Neither an earlier fault nor its brevity then excuses it.
-void mark_lasting(const Logs& logs, Millis recovery, std::vector<ClassifiedRun>& runs) {
+void mark_lasting(const Findings& findings, Millis recovery, std::vector<ClassifiedRun>& runs) {
+  const Logs& logs = findings.logs;
   constexpr Millis kLongestInterval = 2 * kMinute;
   constexpr Millis kShortestSilence = 5 * kSecond;
   struct Series {
@@ -132,11 +145,13 @@ void mark_lasting(const Logs& logs, Millis recovery, std::vector<ClassifiedRun>&
   }
   for (const auto& [key, series] : last) {
     const ErrorTemplate& error = logs.error_templates[key.first];
+    const Millis from = series.runs.front()->run->from;
     const Millis to = series.runs.back()->run->to;
     // Healthy servers log some failures at INFO, such as those of clients.
     const std::int64_t few_lines = error.kind == ErrorKind::kSymptom ? 1 : error.level < Level::kWarn ? 19 : 2;
-    if (series.lines <= few_lines || to < std::max(recovery, series.runs.front()->run->from) + kSecond ||
-        to + std::max(2 * series.interval, kShortestSilence) < logs.to)
+    if (series.lines <= few_lines || to < std::max(recovery, from) + kSecond ||
+        to + std::max(2 * series.interval, kShortestSilence) < logs.to ||
+        may_be_late_requests(findings, from, to, series.lines))
       continue;
     for (ClassifiedRun* const each : series.runs) each->status = ErrorGroup::Status::kUnexplained;
   }
@@ -183,7 +198,7 @@ std::vector<ErrorGroup> group_errors(const Findings& findings, const std::vector
     for (const ErrorRun& run : *logged) runs.push_back({.run = &run, .status = status_of(run)});
   }
   mark_isolated(logs, runs);
-  mark_lasting(logs, last_recovery(findings, disruptions), runs);
+  mark_lasting(findings, last_recovery(findings, disruptions), runs);
 
   std::vector<ErrorGroup> groups(2 * logs.error_templates.size());  // of servers, and of other processes
   for (const auto& [each, status] : runs) {

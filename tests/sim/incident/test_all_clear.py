@@ -59,6 +59,10 @@ def test_a_symptom_of_a_start_that_ends_is_an_all_clear(symptom: tuple[str, ...]
     )
 
 
+def test_old_requests_that_arrive_after_a_partition_do_not_prevent_a_recovery(incidents: Path) -> None:
+    assert read(incidents / "4.4.0-dedicated-partition-active-short")["final_state"] == "working"
+
+
 @pytest.mark.parametrize("seed", range(30))
 def test_a_second_process_is_not_a_crash_of_the_node_that_logs_later(seed: int, tmp_path: Path) -> None:
     draw = random.Random(seed)
