@@ -3,7 +3,6 @@
 #include "sim/incident/logs/harmless_values.hpp"
 
 #include <algorithm>
-#include <set>
 #include <vector>
 
 #include "sim/incident/logs/known_words.hpp"
@@ -31,13 +30,16 @@ bool has_only(std::string_view text, std::string_view allowed) {
 }
 bool is_in(std::string_view list, std::string_view word) { return contains(list, " " + support::lower(word) + " "); }
 
+/// A binary search, because the list is long.
 bool is_known_word(std::string_view word) {
-  static const std::set<std::string_view> kSet = [] {
-    std::set<std::string_view> words;
-    for (std::string_view rest = trim(kWords); !rest.empty();) words.insert(take_until(rest, ' '));
-    return words;
-  }();
-  return kSet.contains(support::lower(word));
+  const std::string wanted = support::lower(word);
+  for (std::string_view list = kWords; list.size() > 1;) {
+    const std::size_t from = list.rfind(' ', (list.size() - 1) / 2) + 1;
+    const std::string_view middle = list.substr(from, list.find(' ', from) - from);
+    if (middle == wanted) return true;
+    list = wanted < middle ? list.substr(0, from) : list.substr(from + middle.size());
+  }
+  return false;
 }
 
 /// "SSLEngine.max_age2" has "SSL", "Engine", "max" and "age2".

@@ -28,6 +28,7 @@ inline constexpr std::string_view kVendors = " bitnami confluent ";
 inline constexpr std::string_view kPhrases[] = {"password was incorrect", "credentials with SASL mechanism", "apiKey",
                                                 "ReplicaKey("};
 
+/// In alphabetical order.
 inline constexpr std::string_view kWords =
     " "
     "a abandon able abnormally abort abortable aborted aborting about above absent accept acceptable accepted "
