@@ -48,7 +48,9 @@ std::vector<std::string_view> parts_of(std::string_view token) {
   for (std::size_t from = 0, at = 0; at <= token.size(); ++at) {
     const bool is_inside = at < token.size() && is_alphanumeric(token[at]);
     const bool precedes_small = at + 1 < token.size() && is_letter(token[at + 1]) && !is_capital(token[at + 1]);
-    if (is_inside && !(at > from && is_capital(token[at]) && (!is_capital(token[at - 1]) || precedes_small))) continue;
+    const bool begins_word =
+        is_inside && at > from && is_capital(token[at]) && (!is_capital(token[at - 1]) || precedes_small);
+    if (is_inside && !begins_word) continue;
     if (at > from) parts.push_back(token.substr(from, at - from));
     from = is_inside ? at : at + 1;
   }

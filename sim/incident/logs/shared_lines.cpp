@@ -22,7 +22,8 @@ class Lifetimes {
     const auto only = [&] { return running.size() == 1 ? *running.begin() : Node{}; };
     only_from_[std::numeric_limits<Millis>::min()] = only();
     for (const Event& event : stream.events) {
-      if (!is(event, kStarting) && !(is(event, kShutDown) && event.detail == 0)) continue;
+      const bool ends_process = is(event, kShutDown) && event.detail == 0;
+      if (!is(event, kStarting) && !ends_process) continue;
       if (!event.node.is_known()) {
         unnamed_starts_.insert(event.at);
         continue;
