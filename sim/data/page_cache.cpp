@@ -20,14 +20,16 @@ kraft::Duration mean_unwritten(kraft::Duration after_disk) {
 }
 
 PageCache::PageCache(std::size_t logs, kraft::Rng rng)
-    : phase_(rng.between({}, kWritebackDelay) % kWritebackDelay), next_wakeup_(phase_ % kFlusherInterval), files_(logs) {
+    : phase_(rng.between({}, kWritebackDelay) % kWritebackDelay),
+      next_wakeup_(phase_ % kFlusherInterval),
+      files_(logs) {
   constexpr std::uint64_t kWakeups = kWritebackDelay / kFlusherInterval;
   for (File& file : files_) file.expiry = kFlusherInterval * static_cast<std::int64_t>(rng.below(kWakeups));
 }
 
 void PageCache::wake_up(kraft::Time until, ReplicaManager& replicas) {
   ENSURE_GE(until, next_wakeup_);
-  for (std::int32_t index = 0; File& file : files_) {
+  for (std::int32_t index = 0; File & file : files_) {
     PartitionLog& log = replicas.log(PartitionIndex(index++));
     const bool is_dirty = log.flushed() < log.end();
     if (is_dirty && file.due == kraft::kNever) file.due = next_wakeup_ + std::exchange(file.expiry, kDirtyExpiry);
@@ -43,7 +45,7 @@ kraft::Time PageCache::last_writeback(kraft::Time until) const {
 }
 
 void PageCache::sync(ReplicaManager& replicas) {
-  for (std::int32_t index = 0; File& file : files_) {
+  for (std::int32_t index = 0; File & file : files_) {
     replicas.log(PartitionIndex(index++)).flush();
     file.due = kraft::kNever;
   }
@@ -51,7 +53,7 @@ void PageCache::sync(ReplicaManager& replicas) {
 
 bool PageCache::drop(ReplicaManager& replicas) {
   bool has_lost = false;
-  for (std::int32_t index = 0; File& file : files_) {
+  for (std::int32_t index = 0; File & file : files_) {
     PartitionLog& log = replicas.log(PartitionIndex(index++));
     has_lost = has_lost || log.flushed() < log.end();
     log.truncate(log.flushed());
@@ -61,11 +63,11 @@ bool PageCache::drop(ReplicaManager& replicas) {
 }
 
 void PageCache::begin_sample(const ReplicaManager& replicas) {
-  for (std::int32_t index = 0; File& file : files_) file.end_at_sample = replicas.log(PartitionIndex(index++)).end();
+  for (std::int32_t index = 0; File & file : files_) file.end_at_sample = replicas.log(PartitionIndex(index++)).end();
 }
 
 void PageCache::skip(kraft::Time now, kraft::Duration length, ReplicaManager& replicas) {
-  for (std::int32_t index = 0; File& file : files_) {
+  for (std::int32_t index = 0; File & file : files_) {
     PartitionLog& log = replicas.log(PartitionIndex(index++));
     if (log.end() != file.end_at_sample || log.flushed() == log.end()) continue;
     if (file.due == kraft::kNever) file.due = next_wakeup_ + std::exchange(file.expiry, kDirtyExpiry);

@@ -49,8 +49,8 @@ class PageCache {
 
  private:
   struct File {
-    kraft::Duration expiry{};          // from the first wake-up that finds it dirty; random the first time
-    kraft::Time due = kraft::kNever;   // kNever: it was clean at the last wake-up
+    kraft::Duration expiry{};         // from the first wake-up that finds it dirty; random the first time
+    kraft::Time due = kraft::kNever;  // kNever: it was clean at the last wake-up
     kraft::Offset end_at_sample{0};
   };
 

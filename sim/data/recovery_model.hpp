@@ -81,8 +81,8 @@ class RecoveryModel {
     std::int64_t replicas = 0;
     // ---- its disk ----
     bool has_run = false;
-    bool is_clean = false;  // it has a clean shutdown marker
-    bool is_wiped = false;  // it has not caught up since it was emptied
+    bool is_clean = false;                        // it has a clean shutdown marker
+    bool is_wiped = false;                        // it has not caught up since it was emptied
     std::optional<kraft::Time> unsynced_until{};  // the end of a process that left appends in the page cache
     cluster::CrashFault next_crash{};
     // ---- its process ----

@@ -767,8 +767,8 @@ std::vector<ObjectType> expectation_objects() {
   expectation.fields.push_back({.name = "no_alert", .kind = Kind::kObject, .of = "alert",
                                 .what = "An alert rule that must not fire."});
   expectation.fields.push_back({.name = "verdict", .kind = Kind::kChoice, .choices = {"live", "healthy"},
-                                .what = "\"healthy\": nothing is degraded at the end of the run, no fault is in effect, "
-                                        "and every action has succeeded. "
+                                .what = "\"healthy\": nothing is degraded at the end of the run, no fault is in "
+                                        "effect, and every action has succeeded. "
                                         "\"live\": a record is committed, and every running voter that can reach the "
                                         "leader has caught up. An idle ZooKeeper-mode cluster commits nothing; it is "
                                         "live once its controller could commit a change. In a migration, a controller "

@@ -147,7 +147,9 @@ class World {
     running(thread.node).threads[thread.thread].timer_first_percent = percent;
   }
   /// The thread reads System.nanoTime(), which `jump_clock` does not affect. Call it before the thread sets a timer.
-  void use_monotonic_clock(ThreadOf thread, bool uses) { running(thread.node).threads[thread.thread].is_monotonic = uses; }
+  void use_monotonic_clock(ThreadOf thread, bool uses) {
+    running(thread.node).threads[thread.thread].is_monotonic = uses;
+  }
   /// When the node's last pause ended, or 0.
   [[nodiscard]] Time resumed_at(NodeId node) const { return at(node).resumed; }
   /// While a node does not listen, connections to it are refused. Every process listens at first.
@@ -170,7 +172,7 @@ class World {
   /// From now on a process stays kDown for this long after `start`, scaled by the speed of its CPU.
   void set_start_delay(Duration delay) { start_delay_ = delay; }
   [[nodiscard]] Duration start_delay() const { return start_delay_; }
-  /// The process has been launched and does not run yet. `crash` ends it as it ends one that runs, and `pause` delays it.
+  /// The process is launched and does not run yet. `crash` ends it as it ends one that runs, and `pause` delays it.
   [[nodiscard]] bool is_starting(NodeId node) const;
   /// The process runs, is paused or is starting.
   [[nodiscard]] bool exists(NodeId node) const;

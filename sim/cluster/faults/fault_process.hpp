@@ -282,9 +282,9 @@ struct ClockFault {
 
   static constexpr FaultCard kCard{
       .name = "clock",
-      .what = "Steps a machine's clock or makes it drift. Raft's timers use the wall clock: they all fire at once after "
-              "a forward step, and wait for the clock to catch up after a backward step. Broker sessions, heartbeats "
-              "and ZooKeeper use a monotonic clock, which can only drift.",
+      .what = "Steps a machine's clock or makes it drift. Raft's timers use the wall clock: they all fire at once "
+              "after a forward step, and wait for the clock to catch up after a backward step. Broker sessions, "
+              "heartbeats and ZooKeeper use a monotonic clock, which can only drift.",
       .example = R"({"node": "coordinator:leader", "forward": "5s", "for": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
