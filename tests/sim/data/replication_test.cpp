@@ -10,6 +10,7 @@
 #include "core/base/rng.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/data/ledger.hpp"
+#include "sim/data/page_cache.hpp"
 #include "sim/data/replica_manager.hpp"
 
 namespace kraftsim::data {
@@ -188,17 +189,24 @@ TEST_CASE("what was on the disk before one power failure is there after the next
   const NodeId node(101);
   const Time begin(1h);
   ReplicaManager broker(node, replica_config({}), 1);
+  PageCache cache(1, kraft::Rng(1));
   const auto runs_and_writes = [&](Time at, std::int64_t version, std::int64_t records) {
     ReplicaManager::Effects fx;
+    cache.write_back(at, broker);
     broker.start(at);
     broker.learn(at, kOnly, {.replicas = {node}, .isr = {node}, .now = {node, LeaderEpoch(0)}, .version = version}, fx);
     broker.receive(at, {.node = kClient}, {.id = 1, .body = ProduceRequest{Acks::kLeader, {{kOnly, records}}}}, fx);
   };
+  const auto loses_records = [&](Time at) {
+    broker.end();
+    cache.write_back(at, broker);
+    return cache.drop(broker);
+  };
   runs_and_writes(begin, 1, 5);
-  broker.end(begin + 10s);  // the kernel had written it back by then
+  CHECK_FALSE(loses_records(begin + kWritebackDelay));
   CHECK(broker.log(kOnly).end() == Offset(5));
   runs_and_writes(begin + 50s, 2, 3);
-  broker.end(begin + 30s);
+  CHECK(loses_records(begin + 50s + kDirtyExpiry - 1s));
   CHECK(broker.log(kOnly).end() == Offset(5));
 }
 
