@@ -37,8 +37,9 @@ class FakePlane final : public ControlPlane {
   }
 
   /// Lets everything due now happen.
-  void settle() {
-    while (world_.advance(world_.now()) != nullptr) {
+  void settle() { run_until(world_.now()); }
+  void run_until(Time time) {
+    while (world_.advance(time) != nullptr) {
     }
   }
 
@@ -175,6 +176,7 @@ TEST_CASE("a crash of a role is told with the name of the node that held it") {
   CHECK(length(active) == 20s);
 
   plane.leader = kC1;  // who holds the role now does not matter any more
+  plane.run_until(Time(20s));
   revert(plane, injected);
   plane.settle();
   CHECK(plane.world().process(kC2) == ProcessState::kUp);
@@ -208,6 +210,7 @@ TEST_CASE("a node that is down is neither struck again nor started by the end of
   Injected injected = inject(plane, all, rng);
   CHECK(injected.nodes == Nodes{kB2, kB3});
   CHECK(injected.text == "crash brokers restart after 1s");
+  plane.run_until(Time(1s));
   revert(plane, injected);
   plane.settle();
   CHECK(plane.world().process(kB1) == ProcessState::kDown);
@@ -264,6 +267,7 @@ TEST_CASE("a clean stop is the plane's to carry out; what has not stopped when t
   CHECK(plane.world().process(kB1) == ProcessState::kUp);  // the fake never stops
   SUBCASE("it hangs") {}
   SUBCASE("it stopped") { plane.world().stop(kB1); }
+  plane.run_until(Time(5s));
   revert(plane, injected);
   int started = 0;
   while (const auto* happening = plane.world().advance(plane.world().now())) {
@@ -280,6 +284,7 @@ TEST_CASE("of a process that has stopped in part the rest is killed when the res
   Injected injected = inject(plane, StopFault{.node = to(Kind::kBroker, 1), .restart_after = 5s}, rng);
   CHECK(injected.nodes == Nodes{kC1, kB1});
   plane.world().stop(kB1);
+  plane.run_until(Time(5s));
   revert(plane, injected);
   plane.settle();
   CHECK(plane.world().process(kC1) == ProcessState::kUp);
@@ -313,8 +318,9 @@ TEST_CASE("the end of an absence ends no other") {
   plane.settle();
   REQUIRE(plane.world().process(kB1) == ProcessState::kUp);
   Injected second = inject(plane, crash(to(Kind::kBroker, 1), 10s), rng);
+  plane.run_until(Time(4s));
   revert(plane, injected);
-  plane.settle();
+  plane.run_until(Time(10s));
   CHECK(plane.world().process(kB1) == ProcessState::kDown);
   revert(plane, second);
   plane.settle();

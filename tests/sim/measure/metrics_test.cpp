@@ -54,7 +54,11 @@ TEST_CASE("what the others extract") {
                      .replicated_ns = {3},
                      .total_ns = {6},
                      .when = {measure::When::kAfter},
-                     .at = {}};
+                     .at = {},
+                     .lingered_tail = {},
+                     .leader_durable_tail = {},
+                     .replicated_tail = {},
+                     .total_tail = {}};
   measures.operations = {.ok = 1,
                          .failed = 4,
                          .errors = {},

@@ -80,7 +80,11 @@ inline scenario::RunResult run(Coordination coordination, std::uint64_t seed) {
                            .replicated_ns = {500'000, 600'000},
                            .total_ns = {25'660'000, 20'800'000},
                            .when = {measure::When::kBefore, measure::When::kAfter},
-                           .at = {kraft::Time(10s), kraft::Time(40s)}};
+                           .at = {kraft::Time(10s), kraft::Time(40s)},
+                           .lingered_tail = {},
+                           .leader_durable_tail = {},
+                           .replicated_tail = {},
+                           .total_tail = {}};
     run.measures.propagations = {{.committed = kraft::Time(10s), .took = 2ms},
                                  {.committed = kraft::Time(40s), .took = 480ms}};
     run.measures.unavailable.controller = run.measures.unavailable.controller_longest = 2050ms + late + extra;
