@@ -870,9 +870,10 @@ class Expectation(SpecObject):
     - max: Bounds on this quantile.
     - most: For a count metric, the maximum for the whole run: {"metric": "records_lost", "most": 0}.
     - no_alert: An alert rule that must not fire.
-    - verdict: "healthy": nothing is degraded at the end of the run. "live": a record is committed, and every
-      running voter that can reach the leader has caught up. An idle ZooKeeper-mode cluster commits nothing; it is
-      live once its controller could commit a change. In a migration, a controller must also be active.
+    - verdict: "healthy": nothing is degraded at the end of the run, no fault is in effect, and every action has
+      succeeded. "live": a record is committed, and every running voter that can reach the leader has caught up. An
+      idle ZooKeeper-mode cluster commits nothing; it is live once its controller could commit a change. In a
+      migration, a controller must also be active.
     - within: Deadline for the verdict. Default: "30s".
     - after: The event from which `within` is measured. Default: "last_fault".
     """
@@ -1036,7 +1037,7 @@ class Recovery(SpecObject):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Deployment(SpecObject):
-    """Facts about the real cluster that only `kraftsim assess` uses.
+    """Facts about the real cluster that the rest of the scenario does not show.
 
     - format: The kind of files that define the cluster. Suggestions are worded in their terms. Default: "scenario".
     - settings_place: Where these files set Kafka's configuration.
@@ -1053,9 +1054,10 @@ class Deployment(SpecObject):
     - topic_parts: The real names of topics that had to be divided.
     - assumptions: Assumptions that the assessment lists with its verdict.
     - conditions: Assumptions on which a pass depends. They are printed in the line of the verdict.
-    - weaknesses: An assessment does not pass while this list has an entry.
-    - alternatives: An assessment is inconclusive if one of these gets another verdict. Remove an entry that you can
-      rule out.
+    - weaknesses: No assessment, forecast, limit or search for failures passes while this list has an entry.
+    - alternatives: An assessment or a forecast is inconclusive if one of these gets another verdict. The other
+      commands do not simulate them, so their limits and searches do not pass. Remove an entry that you can rule
+      out.
     """
 
     format: Literal["scenario", "properties", "compose", "kubernetes", "helm", "strimzi", "confluent_operator"] | None = None
@@ -1135,13 +1137,15 @@ class FailureRate(SpecObject):
 
     - name: Its name in reports. By default it is derived from the fault.
     - each: Each of these has the rate, and is the target of its own occurrences. `coordinators` are the controllers
-      or the ZooKeeper servers. With `cluster`, the fault names its target. Default: "cluster".
+      or the ZooKeeper servers. With `site`, all nodes fail together. With `cluster`, the fault names its target.
+      Default: "cluster".
+    - racks: With `site`, only this many racks fail together. They are chosen at random for each occurrence.
     - rate: The mean number of occurrences per year, month, week, day or hour, such as `4/year`.
     - source: Where the rate comes from, for the report.
     - pause: Pauses a process, as a long GC pause does.
     - crash: Kills a process (kill -9).
     - stop: Shuts a process down cleanly (SIGTERM). A supervised process is killed if it outlasts
-      `supervision.grace`.
+      `supervision.grace`. If the process is down, a restart that is planned waits for the end of this fault.
     - restart: Shuts a process down cleanly and restarts it, optionally with a different configuration or release.
     - replace: Replaces a broker, controller or ZooKeeper server, running or not, with one that has the same id and
       an empty disk (not in a migration).
@@ -1164,7 +1168,8 @@ class FailureRate(SpecObject):
     """
 
     name: str | None = None
-    each: Literal["brokers", "coordinators", "controllers", "zookeeper", "nodes", "racks", "cluster"] | None = None
+    each: Literal["brokers", "coordinators", "controllers", "zookeeper", "nodes", "racks", "site", "cluster"] | None = None
+    racks: int | None = None
     rate: str
     source: str | None = None
     pause: RatedPause | None = None
@@ -1209,11 +1214,13 @@ class RatedCrash(SpecObject):
 
     - node: The target nodes.
     - restart_after: Delay before the process is restarted. By default only a supervisor restarts it.
-    - machine: Fails the whole machine, so that peers receive no connection reset. With a rack as the target, the
-      clients in that rack also lose power. Default: false.
+    - machine: Cuts the power of the machine, whether or not its process runs. Peers receive no connection reset,
+      and writes that are only in the page cache are lost. With a rack as the target, the clients in that rack also
+      lose power. Default: false.
     - wipe: Restarts the node with an empty disk (not in a migration). Default: false.
-    - unsynced: The outcome of unsynced writes, including one in progress: all are lost, all are kept, the last is
-      torn, or a random subset is kept (kraft only). Default: "lost".
+    - unsynced: The outcome of unsynced metadata writes, including one in progress: all are lost, all are kept, the
+      last is torn, or a random subset is kept. By default they are lost with `machine`, and kept without it.
+      ZooKeeper mode has only the default and "lost".
     - subset: For "random": a bit mask of the writes to keep, lowest bit first. Random by default.
     - torn_at: For "torn": the number of bytes of the last write to keep. Random by default. A value beyond the end
       of the write wraps around to its start.
@@ -1230,7 +1237,8 @@ class RatedCrash(SpecObject):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class RatedStop(SpecObject):
-    """Shuts a process down cleanly (SIGTERM). A supervised process is killed if it outlasts `supervision.grace`.
+    """Shuts a process down cleanly (SIGTERM). A supervised process is killed if it outlasts `supervision.grace`. If
+    the process is down, a restart that is planned waits for the end of this fault.
 
     - node: The target nodes.
     - restart_after: Time from SIGTERM to the restart. A process that has not exited by then is killed. By default
@@ -1958,11 +1966,13 @@ class Crash(Fault):
 
     - node: The target nodes.
     - restart_after: Delay before the process is restarted. By default only a supervisor restarts it.
-    - machine: Fails the whole machine, so that peers receive no connection reset. With a rack as the target, the
-      clients in that rack also lose power. Default: false.
+    - machine: Cuts the power of the machine, whether or not its process runs. Peers receive no connection reset,
+      and writes that are only in the page cache are lost. With a rack as the target, the clients in that rack also
+      lose power. Default: false.
     - wipe: Restarts the node with an empty disk (not in a migration). Default: false.
-    - unsynced: The outcome of unsynced writes, including one in progress: all are lost, all are kept, the last is
-      torn, or a random subset is kept (kraft only). Default: "lost".
+    - unsynced: The outcome of unsynced metadata writes, including one in progress: all are lost, all are kept, the
+      last is torn, or a random subset is kept. By default they are lost with `machine`, and kept without it.
+      ZooKeeper mode has only the default and "lost".
     - subset: For "random": a bit mask of the writes to keep, lowest bit first. Random by default.
     - torn_at: For "torn": the number of bytes of the last write to keep. Random by default. A value beyond the end
       of the write wraps around to its start.
@@ -1990,7 +2000,8 @@ class Crash(Fault):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Stop(Fault):
-    """Shuts a process down cleanly (SIGTERM). A supervised process is killed if it outlasts `supervision.grace`.
+    """Shuts a process down cleanly (SIGTERM). A supervised process is killed if it outlasts `supervision.grace`. If
+    the process is down, a restart that is planned waits for the end of this fault.
 
     - node: The target nodes.
     - restart_after: Time from SIGTERM to the restart. A process that has not exited by then is killed. By default
@@ -2096,9 +2107,9 @@ class SlowCpu(Fault):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Clock(Fault):
-    """Steps a machine's clock or makes it drift. KRaft timers use the wall clock: they all fire at once after a
-    forward step, and wait for the clock to catch up after a backward step. ZooKeeper timers use a monotonic clock,
-    which can only drift.
+    """Steps a machine's clock or makes it drift. Raft's timers use the wall clock: they all fire at once after a
+    forward step, and wait for the clock to catch up after a backward step. Broker sessions, heartbeats and
+    ZooKeeper use a monotonic clock, which can only drift.
 
     - node: The target nodes.
     - forward: Size of the forward step.
@@ -2662,7 +2673,7 @@ class ScenarioFields(TypedDict, total=False):
     - profile: Profile of latencies and service times: profiles/<name>.json next to the scenario, or a built-in
       profile. Default: "lan".
     - cluster: Nodes and topics.
-    - deployment: How the real cluster is deployed. `kraftsim import` writes it, and `kraftsim assess` reads it.
+    - deployment: How the real cluster is deployed, and what its import left open. `kraftsim import` writes it.
     - network: Overrides the profile's network settings.
     - disk: Overrides the profile's disk settings.
     - service: Overrides the profile's service times (CPU time per operation).
