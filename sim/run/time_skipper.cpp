@@ -90,6 +90,15 @@ Steadiness steadiness_among(const std::vector<NodeId>& nodes, const world::World
   return lowest;
 }
 
+/// The queue of such a link can grow or shrink too slowly for a sample to show it. The margin allows for a sample that
+/// ends just before a write.
+bool has_nearly_full_link(const world::World& world, std::vector<Duration> busy_before, Duration sample) {
+  const std::vector<Duration> busy = world.link_busy_times();
+  busy_before.resize(busy.size());
+  return !std::ranges::equal(busy, busy_before,
+                             [&](Duration now, Duration then) { return now - then < sample / 10 * 9; });
+}
+
 Steadiness steadiness_of(const measure::Pending& item, bool is_recovering) {
   using enum measure::Pending::Kind;
   switch (item.kind) {
@@ -216,6 +225,7 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
   }
   if (sampled_since_ == kraft::kNever) {
     sampled_since_ = now;
+    busy_before_sample_ = world.link_busy_times();
     data.begin_sample(now);
   }
 
@@ -238,6 +248,7 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
   const bool waits = steadiness == Steadiness::kWaiting;
   if (run.awaits_condition || steadiness == Steadiness::kChanging || (waits && quiet < longest_wait(*spec_)))
     return later;
+  if (has_nearly_full_link(world, busy_before_sample_, now - sampled_since_)) return later;
 
   const bool loses_power =
       outlook.next_change != kraft::kNever && run.may_cut_power_by(outlook.next_change + data::kWritebackDelay);

@@ -75,7 +75,8 @@ class TimeSkipper {
   // ---- since the last change ----
   Time disturbed_at_{};
   Time sampled_since_ = kraft::kNever;
-  Time confirmed_at_ = kraft::kNever;  // the control plane was found settled
+  std::vector<Duration> busy_before_sample_;  // World::link_busy_times
+  Time confirmed_at_ = kraft::kNever;         // the control plane was found settled
   Time data_resumes_at_ = kraft::kNever;
   Time control_resumes_at_ = kraft::kNever;
   // ---- of the whole run ----

@@ -258,6 +258,12 @@ void Network::carry_acknowledgements(std::uint32_t link, Time departs, const Str
   for (const auto& [id, damage] : damaged.damages) occupy(damaged.wire, damage.bandwidth_bytes_per_s);
 }
 
+std::vector<Duration> Network::busy_times() const {
+  std::vector<Duration> times;
+  for (const Link& each : links_.items()) times.push_back(each.wire.total_work());
+  return times;
+}
+
 std::int64_t Network::bandwidth(std::uint32_t link) const {
   std::int64_t least = profiles_[links_[link].profile].bandwidth_bytes_per_s;
   if (links_[link].damages == 0) return least;

@@ -128,6 +128,8 @@ class Network {
   [[nodiscard]] LinkCondition condition(NodeId from, NodeId to) const;
   DamageId damage(NodeId from, NodeId to, const LinkDamage& damage);
   void mend(NodeId from, NodeId to, DamageId damage);
+  /// For each link, the time that its traffic so far needs at its bandwidth. A link keeps its position.
+  [[nodiscard]] std::vector<Duration> busy_times() const;
   /// What the node had handed to its wires is gone with it.
   void clear_wires(NodeId from, Time now);
 

@@ -16,6 +16,7 @@ class Pipe {
  public:
   /// Returns when the work is finished.
   kraft::Time add(kraft::Time at, kraft::Duration work, kraft::Duration spread = {}) {
+    total_work_ += work;
     idle_ += std::max(kraft::Duration{}, at - free_at_);
     if (spread > kraft::Duration{}) {
       const kraft::Duration done_earlier = std::min({idle_, spread, work});
@@ -31,8 +32,11 @@ class Pipe {
   }
   /// Discards the work that is queued.
   void clear(kraft::Time now) { free_at_ = std::min(free_at_, now); }
+  /// All that was ever added.
+  [[nodiscard]] kraft::Duration total_work() const { return total_work_; }
 
  private:
+  kraft::Duration total_work_{};
   kraft::Time free_at_{};
   kraft::Duration idle_{};
 };

@@ -216,6 +216,7 @@ class World {
     return !is_cut(client, server) && !is_cut(server, client) && !is_blocked(client, server);
   }
   [[nodiscard]] LinkCondition link_condition(NodeId from, NodeId to) const { return network_.condition(from, to); }
+  [[nodiscard]] std::vector<Duration> link_busy_times() const { return network_.busy_times(); }
   /// Neither DNS nor a damage of the link keeps `client` from opening a connection. Cuts are not considered.
   [[nodiscard]] bool can_connect(NodeId client, NodeId server) const;
   /// Neither cut nor damaged, and `from` resolves the present address of `to`.

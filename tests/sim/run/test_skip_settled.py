@@ -306,6 +306,15 @@ def test_nothing_is_skipped_where_chance_can_end_the_calm():
     assert "because of JMX samples" in on_scenario("run", cluster(seconds=600) | SKIP | {"jmx": "10s"})
 
 
+@pytest.mark.parametrize(("rate", "skips"), [("200kB/s", True), ("270kB/s", False), ("285kB/s", False)])
+def test_nothing_is_skipped_while_a_link_is_nearly_full(rate, skips):
+    """Its queue can grow too slowly for a sample to show it."""
+    scenario = cluster(brokers=1, replication=1, seconds=300) | SKIP
+    scenario["network"] = {"links": [{"from": "clients", "to": "brokers", "bandwidth": "300kB/s"}]}
+    scenario["workload"][0]["clients"]["rate"] = rate
+    assert (run(scenario)["skipped_data_plane_ns"] > 0) == skips
+
+
 def test_a_long_run_suggests_it():
     assert "skip_settled" in on_scenario("run", {"duration": "1h"})
     assert "skip_settled" not in on_scenario("run", {"duration": "1m"})
