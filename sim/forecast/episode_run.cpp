@@ -72,6 +72,27 @@ struct Writes {
   [[nodiscard]] double late_share() const { return all > 0 ? late / all : 0; }
 };
 
+/// Whether the mean latency rises through ten consecutive periods, by a Mann-Kendall test. Without a trend, at most two
+/// of their 45 pairs are out of order in one run of 67,000.
+bool has_rising_latency(const cluster::WriteStatistics& writes) {
+  constexpr std::size_t kPeriods = 10;
+  constexpr int kMostOutOfOrder = 2;
+  const std::vector<cluster::WriteInterval>& intervals = writes.intervals();
+  std::array<cluster::WriteInterval, kPeriods> periods{};
+  for (std::size_t i = 0; i < intervals.size(); ++i) periods.at(i * kPeriods / intervals.size()).merge(intervals[i]);
+  const auto mean = [](const cluster::WriteInterval& period) {
+    return period.total_microseconds / std::max<std::int64_t>(1, period.completed);
+  };
+  int out_of_order = 0;
+  for (std::size_t later = 1; later < kPeriods; ++later) {
+    for (std::size_t earlier = 0; earlier < later; ++earlier) {
+      const bool rises = periods.at(later).pending > 0 && periods.at(later).completed == 0;
+      out_of_order += rises || mean(periods.at(later)) > mean(periods.at(earlier)) ? 0 : 1;
+    }
+  }
+  return out_of_order <= kMostOutOfOrder;
+}
+
 /// One run. Its arguments must outlive it.
 class Runner {
  public:
@@ -184,6 +205,10 @@ class Runner {
     };
     if (!has_failures && std::ranges::any_of(measures.disks, fills))
       outcome_.unrecovered = "a metadata disk fills up within a year";
+    if (!has_failures && outcome_.unrecovered.empty() &&
+        std::ranges::any_of(run_.plane().write_statistics(), has_rising_latency)) {
+      outcome_.unrecovered = "the latency of records keeps rising, because their rate exceeds a capacity";
+    }
     const bool has_settled = outcome_.unrecovered.empty();
     const Time end =
         has_settled
@@ -277,8 +302,9 @@ class Runner {
 
 std::optional<Outcome> simulate_idle(const Model& model, const Configuration& configuration, std::uint64_t seed,
                                      const KeepGoing& keep_going) {
-  return episode_run::Runner(model, configuration, configuration.scenario, seed, keep_going)
-      .run({}, std::chrono::minutes(1));
+  scenario::Scenario unskipped = configuration.scenario;
+  unskipped.skip_settled = false;
+  return episode_run::Runner(model, configuration, unskipped, seed, keep_going).run({}, std::chrono::minutes(1));
 }
 
 std::optional<Outcome> simulate(const Model& model, const Configuration& configuration,

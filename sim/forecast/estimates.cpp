@@ -39,6 +39,7 @@ class Estimator {
       highest_ = std::max(highest_, stratum_of(episode).hazards[configuration_]);
       if (outcome(episode).unrecovered.empty()) continue;
       unrecovered_ += per_year(episode);
+      degrades_by_itself_ = degrades_by_itself_ || stratum_of(episode).part == Part::kBackground;
       if (!unrecovered_example_ || per_year(episode) > per_year(*unrecovered_example_)) unrecovered_example_ = episode;
     }
   }
@@ -52,7 +53,10 @@ class Estimator {
 
   [[nodiscard]] YearlyEstimate estimate(Quantity quantity) const {
     YearlyEstimate result = estimate_of(quantity, highest_);
-    if (unrecovered_ >= kNegligiblePerYear && !plan_.settings.repair_time) {
+    if (degrades_by_itself_) {
+      result.at_most.reset();
+      result.gap = "the cluster degrades without a failure";
+    } else if (unrecovered_ >= kNegligiblePerYear && !plan_.settings.repair_time) {
       result.at_most.reset();
       result.gap = "some episodes leave the cluster degraded, and there is no repair time";
     }
@@ -228,7 +232,8 @@ class Estimator {
   Scope scope_;
   std::vector<std::uint64_t> episodes_;  // of the scope
   Hazard highest_ = Hazard::kNone;
-  double unrecovered_ = 0;  // episodes per year
+  double unrecovered_ = 0;           // episodes per year
+  bool degrades_by_itself_ = false;  // so no repair ends it
   std::optional<std::uint64_t> unrecovered_example_;
   double year_ = in_seconds(scenario::kYear);
 };

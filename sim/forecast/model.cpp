@@ -83,6 +83,12 @@ std::vector<Unit> combinations(const std::vector<Unit>& racks, std::size_t count
   return units;
 }
 
+/// Whether the racks that fail together have all nodes.
+bool covers_site(const FailureRate& rate, const cluster::ClusterSpec& spec) {
+  const std::size_t racks = racks_of(spec, /*assumes_racks=*/false).size();
+  return racks <= rate.racks && racks == racks_of(spec, /*assumes_racks=*/true).size();
+}
+
 bool is_of_links(const cluster::FaultAction& action) {
   using namespace cluster;
   return holds_alternative<PartitionFault>(action) || holds_alternative<CutFault>(action) ||
@@ -246,14 +252,33 @@ class Reader {
     if (rate.each == Each::kCluster) return {Unit{Target{}}};
     if (rate.each == Each::kRacks) return racks_of(spec, uses_defaults_);
     if (rate.each != Each::kSite) return nodes_of(rate.each, is_of_nodes, spec);
-    if (rate.racks > 0) return combinations(racks_of(spec, /*assumes_racks=*/false), rate.racks);
-    if (is_of_links(rate.action)) return {Unit{{.kind = Target::Kind::kAllClients}}};  // the links out of the site
-    return {Unit{{.kind = Target::Kind::kAllBrokers}, {.kind = Target::Kind::kAllCoordinators}}};
+    const Unit site = is_of_links(rate.action)  // the links out of the site
+                          ? Unit{{.kind = Target::Kind::kAllClients}}
+                          : Unit{{.kind = Target::Kind::kAllBrokers}, {.kind = Target::Kind::kAllCoordinators}};
+    if (rate.racks == 0) return {site};
+    const std::vector<Unit> racks = racks_of(spec, /*assumes_racks=*/false);
+    std::vector<Unit> units = combinations(racks, rate.racks);
+    if (covers_site(rate, spec)) std::ranges::fill(units, site);
+    return units;
   }
 
-  void add_rate(const FailureRate& rate) {
+  /// A rate for all racks of every configuration is one for the site.
+  void check_racks(FailureRate& rate) const {
+    std::size_t most = 0;
+    for (const Configuration& each : model_.configurations)
+      most = std::max(most, racks_of(each.spec(), /*assumes_racks=*/false).size());
+    if (most > 0 && rate.racks > most) {
+      throw NoForecast(fmt::format("failure_rates: expected at most the cluster's {} racks for '{}', got {}", most,
+                                   name_of(rate), rate.racks));
+    }
+    const auto is_covered = [&](const Configuration& each) { return covers_site(rate, each.spec()); };
+    if (std::ranges::all_of(model_.configurations, is_covered)) rate.racks = 0;
+  }
+
+  void add_rate(FailureRate rate) {
     model_.rates.push_back(describe(rate));
     if (rate.per_year < kLeastPerYear) return;
+    check_racks(rate);
     const bool is_of_nodes = rate.each == Each::kNodes;
     for (const Each each : is_of_nodes ? std::vector{Each::kBrokers, Each::kCoordinators} : std::vector{rate.each}) {
       const std::string role = rate.racks > 0 ? fmt::format("{} racks", rate.racks)

@@ -16,7 +16,12 @@ using forecast::Scale;
 
 /// A value that is so far below its upper bound would only mislead.
 constexpr double kVaguestRatio = 100;
+constexpr double kLeastPpm = 1e-5;        // a smaller share would be rounded to 100%
 constexpr double kLeastElasticity = 0.1;  // of a rate that is worth naming
+
+bool is_vague(const measure::Estimate& interval) {
+  return interval.high > kVaguestRatio * interval.mean && 2 * interval.low < interval.mean;
+}
 
 std::string number_text(double number) {
   return std::abs(number) >= 10 ? fmt::format("{:.0f}", number) : fmt::format("{:.2g}", number);
@@ -36,7 +41,7 @@ std::string amount_text(Scale scale, double amount) {
   switch (scale) {
     case Scale::kNanoseconds: return time_text(amount);
     case Scale::kPartsPerMillion:
-      return fmt::format("{:.{}f}%", 100 - amount / 1e4,
+      return fmt::format("{:.{}f}%", 100 - std::max(amount, kLeastPpm) / 1e4,
                          std::clamp(5 - static_cast<int>(std::floor(std::log10(amount + 1e-6))), 1, 9));
     case Scale::kProbability: return amount >= 0.0001 ? number_text(100 * amount) + "%" : fmt::format("{:.1e}", amount);
     case Scale::kCount: break;
@@ -133,7 +138,7 @@ std::string estimate_text(std::size_t quantity, const forecast::YearlyEstimate& 
   const auto [mean, low, high] = estimate.interval;
   const bool is_complement = scale == Scale::kPartsPerMillion;
   const std::string doubt = estimate.gap.empty() ? "" : " *";
-  if (estimate.is_observed && high > kVaguestRatio * mean && !is_complement)
+  if (estimate.is_observed && is_vague(estimate.interval) && !is_complement)
     return "below " + amount_text(scale, high) + " (rarely observed)" + doubt;
   if (!estimate.is_observed)
     return (is_complement ? "above " : "below ") + amount_text(scale, high) +
@@ -157,6 +162,8 @@ std::string limit_text(const Report& report, const forecast::LimitResult& limit)
                  ? fmt::format("{} ppm ({} to {})", number_text(mean), number_text(low), number_text(high))
                  : "below " + number_text(high) + " ppm (never observed)") +
             (limit.estimate.gap.empty() ? "" : " *");
+  } else if (limit.verdict == scenario::Verdict::kViolated && is_vague(limit.estimate.interval)) {
+    value = "at least " + amount_text(kQuantities[limit.limit.quantity].scale, limit.estimate.interval.low);
   }
   return fmt::format("Limit {} ({}): {} with {}", limit.text, limit_subject(report, limit), verdict, value);
 }

@@ -114,7 +114,7 @@ def test_a_network_failure_of_the_site_stalls_its_clients(tmp_path: Path, fault:
     assert 110e9 < stalled["value"] < 180e9
 
 
-@pytest.mark.parametrize(("racks", "together"), [(3, 1), (3, 2), (5, 2), (3, 4)])
+@pytest.mark.parametrize(("racks", "together"), [(3, 1), (3, 2), (5, 2), (3, 3)])
 def test_several_racks_fail_together(tmp_path: Path, racks: int, together: int) -> None:
     """The first three racks have the controllers, so the quorum is lost with two of those."""
     rate = {"each": "site", "racks": together, "rate": "1/year", "crash": {"restart_after": "1h"}}
@@ -122,6 +122,29 @@ def test_several_racks_fail_together(tmp_path: Path, racks: int, together: int) 
     expected = 0 if together == 1 else min(1, 3 / math.comb(racks, 2))
     downtime = year.row("estimates", "unavailable_controller")["value"]
     assert downtime == pytest.approx(expected * HOUR_NS, abs=HOUR_NS / 20)
+
+
+def test_all_racks_fail_as_the_site_does_and_more_are_refused(tmp_path: Path) -> None:
+    def forecast(**racks: int) -> Forecast:
+        rate = {"each": "site", "rate": "1/year", "partition": {"for": "2m"}} | racks
+        return Forecast(tmp_path, {"failure_rates": [rate], "cluster": in_racks(3)}, "--format=json")
+
+    assert forecast(racks=3).row("estimates", "unavailable_writing") == forecast().row(
+        "estimates", "unavailable_writing"
+    )
+    assert "expected at most the cluster's 3 racks" in forecast(racks=4).done.stderr
+
+
+@pytest.mark.parametrize("kilobytes", [285, 298])
+def test_a_growing_backlog_passes_no_limit(tmp_path: Path, kilobytes: int) -> None:
+    """The link to the only broker is a little too slow for the records and their headers."""
+    changes = {
+        "cluster": {"brokers": {"count": 1}, "topics": [{"partitions": 1, "replication": 1}]},
+        "network": {"links": [{"from": "clients", "to": "brokers", "bandwidth": "300kB/s"}]},
+        "workload": [{"clients": {"producers": 1, "every": "1s", "rate": f"{kilobytes}kB/s"}}],
+    }
+    done = Forecast(tmp_path, changes, "--objective=30s", "--limit=late_writes_ppm=1000").done
+    assert done.returncode != 0 and re.search(r"keeps\s+rising", done.stdout + done.stderr)
 
 
 @pytest.mark.parametrize(
