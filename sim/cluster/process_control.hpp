@@ -13,6 +13,17 @@ namespace kraftsim::cluster {
   return std::ranges::any_of(world.sharing(node), [&](NodeId each) { return world.exists(each); });
 }
 
+/// Whether the node was ever started. The controllers of a migration are not, until its operator provisions them.
+[[nodiscard]] inline bool is_installed(const world::World& world, NodeId node) {
+  return world.boot(node) > 0 || world.exists(node);
+}
+
+/// Starts the node, or leaves that to the end of the faults that keep it down.
+inline void start_when_possible(world::World& world, NodeId node) {
+  if (world.may_start(node)) return world.start(node);
+  if (!world.planned_start(node)) world.plan_start(node, world.now());
+}
+
 /// Sends SIGTERM. A JVM that is still starting has no shutdown hook yet and exits at once.
 inline void send_sigterm(ControlPlane& plane, NodeId node) {
   plane.world().abort_start(node);

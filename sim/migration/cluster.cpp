@@ -8,6 +8,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/machines.hpp"
+#include "sim/cluster/process_control.hpp"
 #include "sim/data/recovery_step.hpp"
 #include "sim/migration/process_layout.hpp"
 
@@ -205,7 +206,7 @@ void MigrationCluster::handle(const world::Happening& happening) {
                   if (zookeeper_.ready()) operator_.look(*this);
                   if (!operator_.is_done()) world_.schedule(world_.now() + kLookEvery, kDueLook, 0);
                 } else if (h.kind == kDueRestart) {
-                  world_.start(NodeId(static_cast<std::int32_t>(h.value)));
+                  cluster::start_when_possible(world_, NodeId(static_cast<std::int32_t>(h.value)));
                 } else if (h.kind == data::kDueRecovery) {
                   advance_recovery();
                 } else if (h.value == 0) {
@@ -391,6 +392,7 @@ void MigrationCluster::apply(NodeId controller, DriverHost::Output&& out) {
   observe(controller, cluster::GaveUp{out.fault});
   world_.crash(controller);
   if (world_.is_supervised(controller)) return;
+  world_.plan_start(controller, world_.now() + kSupervisor);
   world_.schedule(world_.now() + kSupervisor, kDueRestart, static_cast<std::uint64_t>(controller.value()));
 }
 

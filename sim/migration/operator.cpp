@@ -189,7 +189,7 @@ bool Operator::work(MigrationCluster& cluster, const Task& task) {
         if (!forgets(cluster.spec().coordinators, node)) {
           cluster.configure(node, {{keys::kMigrationEnable.name, 1}});
         }
-        cluster.world().start(node);
+        cluster::start_when_possible(cluster.world(), node);
       });
       return true;
     case What::kRestartBroker:

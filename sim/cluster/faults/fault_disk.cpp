@@ -38,9 +38,8 @@ void StallDiskFault::strike(Hand& hand) const {
 void FailDiskFault::set(ControlPlane& plane, NodeId node, const FailDiskFault* to) {
   plane.world().fail_disk(node, to == nullptr ? world::DiskError::kNone : to->error);
   if (to != nullptr) plane.disk_failed(node);
-  if (to == nullptr && plane.world().lacks_disk(node) && !plane.world().is_supervised(node)) {
-    plane.world().start(node);
-  }
+  world::World& world = plane.world();
+  if (to == nullptr && world.lacks_disk(node) && !world.is_supervised(node) && world.may_start(node)) world.start(node);
 }
 
 void FailLogDirFault::strike(Hand& hand) const {

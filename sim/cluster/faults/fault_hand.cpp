@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/cluster/process_control.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::cluster {
@@ -73,6 +74,7 @@ void end_absence(ControlPlane& plane, const Stroke& stroke) {
     world.restore_power(node);
     // As a service manager does it: what was told to stop and has not ended by now is killed, then started.
     if (world.boot(node) < boot) world.crash(node);
+    if (!is_installed(world, node) && !world.planned_start(node)) continue;
     if (world.boot(node) == boot && plane.is_member(node) && world.may_start(node)) world.start(node);
   }
 }

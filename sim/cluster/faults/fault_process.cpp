@@ -47,13 +47,14 @@ void cut_power(Hand& hand, const CrashFault& fault, const std::vector<NodeId>& n
   const Time ends = end_of(world, fault.restart_after);
   world.set_power_return(nodes.front(), std::max(ends, world.power_returns(nodes.front())));
   for (const NodeId each : nodes) {
-    if (!is_data_client(each)) hand.plane().before_crash(each, fault);
+    if (!is_data_client(each) && is_installed(world, each)) hand.plane().before_crash(each, fault);
   }
   world.crash(nodes.front(), /*machine=*/true);
   for (const NodeId each : nodes) {
     hand.stroke().absences.emplace_back(each, world.boot(each));
     world.hold(each);
-    if (ends != kraft::kNever) world.plan_start(each, std::max(ends, pending_start(world, each)));
+    if (ends != kraft::kNever && is_installed(world, each))
+      world.plan_start(each, std::max(ends, pending_start(world, each)));
   }
 }
 
@@ -63,7 +64,7 @@ void stop_processes(Hand& hand, const Whom& whom, const Span& restart_after) {
   for (std::vector<NodeId>& nodes : hand.sharing(whom)) {
     const Time pending = pending_start(world, nodes.front());
     std::erase_if(nodes, [&](NodeId each) {
-      return !world.exists(each) && !world.awaits_restart(each) && pending == Time{};
+      return !world.exists(each) && !world.awaits_restart(each) && !world.lacks_disk(each) && pending == Time{};
     });
     if (nodes.empty()) continue;
     for (const NodeId each : nodes) {
@@ -152,8 +153,7 @@ void CrashFault::strike(Hand& hand) const {
   world::World& world = hand.world();
   if (machine) {
     for (std::vector<NodeId>& nodes : hand.sharing(node, machine)) {
-      // A node that has yet to be installed is not started when the power returns.
-      std::erase_if(nodes, [&](NodeId each) { return world.boot(each) == 0 && !world.exists(each); });
+      std::erase_if(nodes, [&](NodeId each) { return !is_installed(world, each) && !hand.plane().is_member(each); });
       if (nodes.empty()) continue;
       cut_power(hand, *this, nodes);
       hand.struck(nodes);
@@ -171,9 +171,16 @@ void CrashFault::strike(Hand& hand) const {
     for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, world.boot(each));
     if (!restarts) return;
     world.hold(nodes.front());
-    world.plan_start(nodes.front(), end_of(world, restart_after));
+    world.plan_start(nodes.front(), std::max(pending_start(world, nodes.front()), end_of(world, restart_after)));
   };
-  hand.each_running(node, kill, /*or_awaited=*/restarts || wipe);
+  if (!wipe) return hand.each_running(node, kill, /*or_awaited=*/restarts);
+  // A disk is erased whether or not its process runs.
+  for (std::vector<NodeId>& nodes : hand.sharing(node)) {
+    std::erase_if(nodes, [&](NodeId each) { return !is_installed(world, each); });
+    if (nodes.empty()) continue;
+    kill(nodes);
+    hand.struck(nodes);
+  }
 }
 
 void CrashFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }

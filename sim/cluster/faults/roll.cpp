@@ -180,8 +180,8 @@ Roll::Action Roll::continue_restart(ControlPlane& plane) {
     // The grace period and the downtime end by themselves, so the timeout does not apply to them.
     obstacle_ = {.kind = restart_->has_exited() ? Obstacle::Kind::kDowntime : Obstacle::Kind::kShutdown, .nodes = node};
   } else {
-    is_held_up({.kind = restart_->has_exited() ? Obstacle::Kind::kNoPower : Obstacle::Kind::kShutdown, .nodes = node},
-               now);
+    const auto absence = plane.world().has_power(node.front()) ? Obstacle::Kind::kDown : Obstacle::Kind::kNoPower;
+    is_held_up({.kind = restart_->has_exited() ? absence : Obstacle::Kind::kShutdown, .nodes = node}, now);
   }
   return Action::kNone;
 }

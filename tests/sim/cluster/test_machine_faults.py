@@ -9,6 +9,7 @@ from scenario_cli import run, samples
 
 SECOND = 1e9
 REPLICATED = {"topics": [{"partitions": 3, "replication": 3}]}
+WRITES = [{"clients": {"producers": 1, "every": "100ms"}}]
 
 
 def one_replica(mode, faults, seconds=70):
@@ -17,7 +18,7 @@ def one_replica(mode, faults, seconds=70):
         "coordination": mode,
         "duration": f"{seconds}s",
         "cluster": {"brokers": {"count": 1}, "topics": [{"partitions": 1, "replication": 1}]},
-        "workload": [{"clients": {"producers": 1, "every": "100ms"}}],
+        "workload": WRITES,
         "faults": faults,
     }
 
@@ -71,10 +72,11 @@ def test_a_power_loss_takes_nothing_that_was_written_back_or_synced(mode, earlie
         fault(5, "crash", "broker:1", restart_after="15s"),
         fault(5, "stop", "broker:1", restart_after="15s"),
         fault(5, "rolling_restart", "broker:1", downtime="15s"),
+        fault(5, "fail_disk", "broker:1", error="eio_write", **{"for": "15s"}),
     ],
 )
 def test_no_restart_starts_a_machine_without_power(mode, earlier):
-    scenario = {"coordination": mode, "cluster": REPLICATED, "faults": [earlier, power_loss(12)]}
+    scenario = {"coordination": mode, "cluster": REPLICATED, "workload": WRITES, "faults": [earlier, power_loss(12)]}
     assert starts(run(scenario)) == []
     scenario["faults"][1] = power_loss(12, restart_after="30s")
     assert starts(run(scenario)) == [pytest.approx(44, abs=2)]
@@ -89,6 +91,27 @@ def test_a_stop_is_not_undone_by_an_earlier_restart(mode, earlier, at):
     assert "node_down" in [item["kind"] for item in result["timeline"]["degraded"]]
 
 
+@pytest.mark.parametrize("mode", MODES)
+def test_a_stop_is_not_undone_by_the_repair_of_a_disk(mode):
+    failure = fault(5, "fail_disk", "broker:1", error="eio_write", **{"for": "25s"})
+    scenario = {"coordination": mode, "cluster": REPLICATED, "workload": WRITES}
+    assert starts(run(scenario | {"faults": [failure]})) != []
+    assert starts(run(scenario | {"faults": [failure, fault(12, "stop", "broker:1")]})) == []
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_a_wipe_erases_the_disk_of_a_stopped_broker(mode):
+    faults = [fault(20, "stop", "broker:1"), fault(30, "crash", "broker:1", wipe=True), fault(35, "start", "broker:1")]
+    assert min(lost(one_replica(mode, faults), seeds=2)) > 190
+
+
+@pytest.mark.parametrize(("end", "is_migrated"), [({}, False), ({"restart_after": "20s"}, True)])
+def test_a_migration_starts_no_controller_without_power(end, is_migrated):
+    faults = [power_loss(0.001, ["controller:1", "controller:2"], **end)]
+    result = run({"coordination": "migration", "duration": "4m", "cluster": REPLICATED, "faults": faults})
+    assert result["summary"].startswith("the migration is complete") == is_migrated
+
+
 @pytest.mark.parametrize("seed", range(12))
 def test_a_kill_just_before_a_power_loss_never_improves_the_outcome(seed):
     dice = random.Random(seed)
@@ -99,7 +122,7 @@ def test_a_kill_just_before_a_power_loss_never_improves_the_outcome(seed):
         "coordination": MODES[seed % 2],
         "duration": "100s",
         "cluster": {"brokers": {"count": brokers}, "topics": [{"partitions": 1, "replication": brokers}]},
-        "workload": [{"clients": {"producers": 1, "every": "100ms"}}],
+        "workload": WRITES,
     }
     kill = fault(at - 0.001, "crash", node, **dice.choice([{}, {"restart_after": "2s"}]))
     metrics = ("records_lost", "partitions_with_loss")
