@@ -205,6 +205,13 @@ bool ends_before_an_action(const cluster::Workload& workload, const RunResult& r
          std::ranges::any_of(workload.quorum_changes, is_too_late);
 }
 
+bool has_restarted_nobody(const Scenario& scenario, const RunResult& run) {
+  return std::ranges::any_of(run.measures.faults, [&](const measure::Struck& fault) {
+    return fault.nodes.empty() && fault.planned.value_or(scenario.faults.size()) < scenario.faults.size() &&
+           holds_alternative<cluster::RestartFault>(scenario.faults[*fault.planned].action);
+  });
+}
+
 /// A healthy final state is evidence only if the faults are over, and the operator's actions have taken effect.
 void discount_if_unproven(const Scenario& scenario, const Expectation& expected, const RunResult& run,
                           ExpectationResult& result) {
@@ -212,7 +219,7 @@ void discount_if_unproven(const Scenario& scenario, const Expectation& expected,
   const std::string state = result.observed + ", but ";
   if (const std::optional<std::string> fault = lasting_fault(scenario, run)) {
     leave_undecided(result, ReasonCode::kFaultInEffect, state + "'" + *fault + "' has not ended");
-  } else if (run.measures.admin_changes_failed > 0) {
+  } else if (run.measures.admin_changes_failed > 0 || has_restarted_nobody(scenario, run)) {
     leave_undecided(result, ReasonCode::kActionNotDone, state + "an operator's action did not succeed");
   } else if (ends_before_an_action(scenario.spec(run.coordination).workload, run)) {
     leave_undecided(result, ReasonCode::kActionNotDone, state + "the run ended before an operator's action");

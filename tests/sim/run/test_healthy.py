@@ -77,3 +77,10 @@ def test_the_summary_names_a_refused_action() -> None:
     assert outcome(refused) == "action_not_done"
     summary = run(refused)["summary"]
     assert "did not succeed" in summary and "no client-visible impact" not in summary
+
+
+def test_a_restart_must_have_hit_a_node() -> None:
+    outage = fault(1, "crash", "coordinators", restart_after="10s")
+    for at, expected in ((5, "action_not_done"), (30, "held")):
+        restart = fault(at, "restart", "active_controller", restart_after="1s")
+        assert outcome(cluster(faults=[outage, restart])) == expected
