@@ -67,8 +67,10 @@ constexpr std::array kRows{
         "a broker with an empty disk, or before Kafka 2.4, starts with an empty ZooKeeper ensemble"},
     Gap{kCopyContention, "copy_contention", kData,
         "for over a second, a catch-up or a reassignment saturates a link, an interface or a disk that clients need"},
+    Gap{kWritebackBacklog, "writeback_backlog", Subjects{kRecords},
+        "a broker loses power while its slow disk lags behind its appends, or during a stall in which it shut down"},
 };
-static_assert(kRows.size() == static_cast<std::size_t>(kCopyContention) + 1);
+static_assert(kRows.size() == static_cast<std::size_t>(kWritebackBacklog) + 1);
 static_assert(std::ranges::adjacent_find(kRows, std::greater_equal(), &Gap::id) == kRows.end());
 
 }  // namespace

@@ -38,6 +38,7 @@ enum class GapId : std::uint8_t {
   kGroupLoading,
   kNewCluster,
   kCopyContention,
+  kWritebackBacklog,
 };
 
 /// One row for each GapId, in that order. Names appear in JSON and in saved results, and must not change.

@@ -102,15 +102,41 @@ const Episode* contending_copy(const Episodes& episodes, Time end, Period period
   return found;
 }
 
+/// The stall of a broker's disk during which it made this clean exit; null if there is none.
+const FaultSeen* stall_at_shutdown(const RunInputs& seen, const Episode& down) {
+  if (!cluster::is_broker(down.node) || down.as<ExitType>() != ExitType::kClean) return nullptr;
+  const auto stall = std::ranges::find_if(seen.faults, [&](const FaultSeen& fault) {
+    return fault.action && is_one_of<cluster::StallDiskFault>(fault) && fault.at <= down.at &&
+           down.at < fault.ended.value_or(kraft::kNever) && std::ranges::count(fault.nodes, down.node) > 0;
+  });
+  return stall != seen.faults.end() ? &*stall : nullptr;
+}
+
 std::vector<NodeId> brokers_stopped_during_stall(const RunInputs& seen, const Episodes& episodes) {
   std::vector<NodeId> brokers;
   for (const Episode& down : episodes.of(Kind::kProcessDown)) {
-    const auto stalls_then = [&](const FaultSeen& fault) {
-      return fault.action && is_one_of<cluster::StallDiskFault>(fault) && fault.at <= down.at &&
-             down.at < fault.ended.value_or(kraft::kNever) && std::ranges::count(fault.nodes, down.node) > 0;
+    if (stall_at_shutdown(seen, down) != nullptr) brokers.push_back(down.node);
+  }
+  return brokers;
+}
+
+/// The brokers that lose power before their disk has written what the simulated page cache takes for written back.
+std::vector<NodeId> brokers_with_lost_backlog(const RunInputs& seen, const Episodes& episodes) {
+  std::vector<NodeId> brokers;
+  const auto add_if_power_fails = [&](NodeId broker, Time from, std::optional<Time> to) {
+    const auto cuts_power = [&](const FaultSeen& fault) {
+      const auto* const crash = fault.action ? get_if<cluster::CrashFault>(&*fault.action) : nullptr;
+      return crash != nullptr && crash->loses_page_cache() && from <= fault.at &&
+             fault.at <= to.value_or(kraft::kNever) && std::ranges::count(fault.nodes, broker) > 0;
     };
-    if (!cluster::is_broker(down.node) || down.as<ExitType>() != ExitType::kClean) continue;
-    if (std::ranges::any_of(seen.faults, stalls_then)) brokers.push_back(down.node);
+    if (std::ranges::any_of(seen.faults, cuts_power)) brokers.push_back(broker);
+  };
+  for (const Episode& overload : episodes.of(Kind::kWritesCached)) {
+    if (overload.as<Overload>().disk.disk_rate > 0) add_if_power_fails(overload.node, overload.at, overload.to);
+  }
+  for (const Episode& down : episodes.of(Kind::kProcessDown)) {
+    if (const FaultSeen* const stall = stall_at_shutdown(seen, down))
+      add_if_power_fails(down.node, down.at, stall->ended);
   }
   return brokers;
 }
@@ -244,6 +270,8 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
        "A combined node's roles have separate simulated disks. To impair both, name the broker in the fault too.");
   note(GapId::kDataDisk, brokers_stopped_during_stall(seen, episodes),
        "the flush to a stalled disk at the shutdown of ", "A real broker does not exit until its logs are flushed.");
+  note(GapId::kWritebackBacklog, brokers_with_lost_backlog(seen, episodes),
+       "the backlog of the disk at the power loss of ", "A real broker also loses the records in that backlog.");
   std::vector<NodeId> limited = seen.with_slow_disks;
   if (seen.models_recovery) {
     note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end, period), "segment rolls on ",

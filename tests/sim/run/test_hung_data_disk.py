@@ -130,3 +130,20 @@ def test_without_the_recovery_model_the_keys_are_named():
     del scenario["recovery"]
     assert "recovery.page_cache" in gaps(run(scenario))["data_disk"]
     assert "recovery.produce_rate" in warnings(scenario)["/faults/0/slow_disk/node"]
+
+
+@pytest.mark.parametrize(("at", "is_unknown"), [("12s", True), ("60s", False)])
+def test_a_power_loss_takes_an_unknown_backlog_of_a_slow_disk(at, is_unknown):
+    slow = {"at": "5s", "slow_disk": {"node": "broker:2", "bandwidth": "12MB/s", "for": "10s"}}
+    power_loss = {"at": at, "crash": {"node": "broker:2", "machine": True, "restart_after": "5s"}}
+    assert ("writeback_backlog" in gaps(run(cluster([slow, power_loss])))) == is_unknown
+
+
+@pytest.mark.parametrize(("at", "is_unknown"), [("12s", True), ("20s", False)])
+def test_a_shutdown_on_a_stalled_disk_does_not_save_records_from_a_power_loss(at, is_unknown):
+    faults = [
+        {"at": "5s", "stall_disk": {"node": "broker:2", "for": "9s"}},
+        {"at": "6s", "stop": {"node": "broker:2"}},
+        {"at": at, "crash": {"node": "broker:2", "machine": True, "restart_after": "5s"}},
+    ]
+    assert ("writeback_backlog" in gaps(run(cluster(faults, duration="40s")))) == is_unknown
