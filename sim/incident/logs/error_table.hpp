@@ -30,7 +30,7 @@ inline constexpr KnownError kErrors[] = {
     {"Cannot assign requested address", kSerious, "a listener's address is not one of this machine"},
     {"being used by another process", kSerious, "Windows does not allow Kafka to rename or delete an open file"},
     {"AccessDeniedException", kSerious, "the process may not access a file; on Windows, because it is open"},
-    {"InconsistentClusterIdException", kSerious, "the log directory belongs to another cluster"},
+    {"InconsistentClusterIdException", kOtherCluster, "the log directory belongs to another cluster"},
     {"INCONSISTENT_CLUSTER_ID", kSerious, "the nodes were formatted with different cluster ids"},
     {"InconsistentBrokerIdException", kSerious, "the log directory belongs to another broker"},
     {"InconsistentNodeIdException", kSerious, "the log directory belongs to another node"},

@@ -34,9 +34,10 @@ std::string shown(std::string_view text, const KnownNames& names) {
 /// Whether an INFO message has a word for a failure before its details.
 bool reports_failure(std::string_view text) {
   constexpr std::size_t kSearched = 200;
-  constexpr std::array<std::string_view, 13> kWords{"failed",    "failure",       "fails",   "unable",  "error",
-                                                    "cannot",    "could not",     "denied",  "refused", "rejected",
-                                                    "timed out", "disconnecting", "retrying"};
+  // A request to create a topic automatically is repeated for as long as the creation fails.
+  constexpr std::array<std::string_view, 15> kWords{
+      "failed",  "failure",  "fails",     "unable",        "error",        "cannot",   "could not",    "denied",
+      "refused", "rejected", "timed out", "disconnecting", "disconnected", "retrying", "auto-creation"};
   constexpr auto kIsInitial = [&] {
     std::array<bool, 256> is_initial{};
     for (const std::string_view word : kWords) is_initial.at(static_cast<unsigned char>(word.front())) = true;

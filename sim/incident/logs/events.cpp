@@ -104,6 +104,7 @@ void shift_times(Logs& logs, const std::map<Node, Millis>& shifts) {
 Millis longest_exit(const Event& exit) {
   // A KRaft broker waits five minutes for a controlled shutdown.
   if (!is(exit, EventType::kShutDown, EventType::kFatalError)) return 6 * kMinute;
+  if (is(exit, EventType::kFatalError) && exit.detail == 1) return 10 * kSecond;
   return is(exit, EventType::kShutDown) && exit.detail == 0 ? 5 * kSecond : 30 * kSecond;
 }
 

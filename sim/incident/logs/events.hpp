@@ -42,8 +42,8 @@ enum class EventType : std::uint8_t {
   kReady,
   kSignalled,
   kShuttingDown,
-  kShutDown,  // detail: 1 for a KRaft broker, whose process can still run a controller
-  kFatalError,
+  kShutDown,       // detail: 1 for a KRaft broker, whose process can still run a controller
+  kFatalError,     // detail: 1 if only the shutdown hook runs after it
   kSecondProcess,  // fails to start beside the node; detail: 1 if no earlier line shows the node running
   kCleanStart,
   kUncleanStart,
@@ -171,6 +171,7 @@ enum class ErrorKind : std::uint8_t {
   kSerious,  // it impairs the process, or keeps it from starting
   kPortInUse,
   kDirectoryInUse,
+  kOtherCluster,  // the log directory has another cluster id
 };
 
 /// The first of the warnings, errors or exceptions that differ only in numbers and identifiers.

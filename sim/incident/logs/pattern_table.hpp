@@ -39,7 +39,7 @@ inline constexpr Pattern kPatterns[] = {
     {kZookeeperBroker, kOld, 309, kShutDown, "[KafkaServer id=*] shut down completed"},
     {kZookeeperBroker, kOld, 309, kShutDown, "[Kafka Server *], shut down completed"},
     {kKraft, kOld, kNew, kShutDown, "[BrokerServer id=*] shut down completed", 1},
-    {kKafka, kOld, kNew, kFatalError, "Exiting Kafka"},
+    {kKafka, kOld, kNew, kFatalError, "Exiting Kafka", 1},
     {kKafka, kOld, kNew, kFatalError, "Halting Kafka"},
     {kKafka, kOld, kNew, kFatalError, "Halting broker because"},
     {kKafka, kOld, kNew, kFatalError, "Halting because"},

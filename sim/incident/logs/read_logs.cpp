@@ -171,6 +171,7 @@ class LogReader {
     put_in_order(logs_);
     const auto has_log = [](const auto& each) { return !each.second.activity.empty(); };
     if (std::ranges::none_of(logs_.nodes, has_log) && (logs_.errors.empty() || !has_server_lines_)) refuse(paths);
+    std::erase_if(cluster_ids_, [&](const StatedClusterId& each) { return is_rejected(logs_, each); });
     std::ranges::stable_sort(cluster_ids_, {}, &StatedClusterId::at);
     std::optional<ClusterSelection> newest = select_newest_cluster(logs_, cluster_ids_, options_.zone);
     const auto change = std::ranges::adjacent_find(cluster_ids_, std::not_equal_to(), &StatedClusterId::id);

@@ -79,6 +79,18 @@ Millis ClusterSelection::since_of(const Origin& file, const Origin& directory) c
   return of_file != since.end() && of_file->second == kExcluded ? kExcluded : of_directory->second;
 }
 
+bool is_rejected(const Logs& logs, const StatedClusterId& stated) {
+  constexpr Millis kLongestCheck = 5 * kSecond;
+  for (auto run = std::ranges::lower_bound(logs.errors, stated.at - kLongestErrorRun, {}, &ErrorRun::from);
+       run != logs.errors.end() && run->from <= stated.at + kLongestCheck; ++run) {
+    const bool is_its = run->node.is_known() && stated.node.is_known() ? run->node == stated.node
+                                                                       : run->source.file == stated.source.file;
+    if (is_its && run->to >= stated.at && logs.error_templates[run->template_index].kind == ErrorKind::kOtherCluster)
+      return true;
+  }
+  return false;
+}
+
 std::optional<ClusterSelection> select_newest_cluster(const Logs& logs, const std::vector<StatedClusterId>& stated,
                                                       const TimeZone& zone) {
   std::set<std::string_view> ids;

@@ -42,6 +42,9 @@ struct ClusterSelection {
   [[nodiscard]] Millis since_of(const Origin& file, const Origin& directory) const;
 };
 
+/// Whether the server exited because its log directory has another id. It then never ran with the stated one.
+[[nodiscard]] bool is_rejected(const Logs& logs, const StatedClusterId& stated);
+
 /// None if there is one id, or if a node keeps running with another id beside the newest, which is an error of the
 /// deployment. `stated` must be in order of time.
 [[nodiscard]] std::optional<ClusterSelection> select_newest_cluster(const Logs& logs,

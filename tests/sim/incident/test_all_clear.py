@@ -50,6 +50,23 @@ def test_a_symptom_that_lasts_to_the_last_line_rules_out_a_working_cluster(seed:
     assert result["final_state"] != "working", result["summary"]
 
 
+@pytest.mark.parametrize(
+    ("message", "logger"),
+    [
+        ("[NodeToControllerChannelManager id=1 name=forwarding] Node 1 disconnected.", NETWORK),
+        (
+            "Sent auto-creation request for Set(__consumer_offsets) to the active controller.",
+            "kafka.server.DefaultAutoTopicCreationManager",
+        ),
+    ],
+)
+def test_so_does_one_that_kafka_logs_at_info(message: str, logger: str, tmp_path: Path) -> None:
+    start = Server(1, kraft=True).start(0)
+    lasting = [at(100 + seconds / 2, "INFO", message, logger) for seconds in range(400)]
+    assert read(write(tmp_path / "server.log", start + lasting))["verdict"] != "all_clear"
+    assert read(write(tmp_path / "server.log", start + lasting[::150]))["verdict"] == "all_clear"
+
+
 @pytest.mark.parametrize("symptom", SYMPTOMS[:4])
 def test_a_symptom_of_a_start_that_ends_is_an_all_clear(symptom: tuple[str, ...], tmp_path: Path) -> None:
     server = Server(1, kraft=False)
@@ -69,7 +86,7 @@ def test_a_second_process_is_not_a_crash_of_the_node_that_logs_later(seed: int, 
     server, exception = Server(draw.randrange(5), kraft=draw.random() < 0.5), START_FAILURES[seed % len(START_FAILURES)]
     times = [180 + index * draw.choice([10, 100]) for index in range(draw.randint(1, 4))]
     attempts = [record for seconds in set(times) for record in server.failed_start(seconds, exception)]
-    records = server.start(0) + attempts + server.routine(max(times) + draw.uniform(40, 3000))
+    records = server.start(0) + attempts + server.routine(max(times) + draw.choice([12, 29, 100, 3000]))
     result = read(write(tmp_path / "server.log", records))
     assert (result["verdict"], result["faults"]) == ("all_clear", [])
     assert "A second process failed to start" in result["summary"]

@@ -62,6 +62,22 @@ def test_nodes_that_run_with_different_cluster_ids_are_inconsistent(tmp_path: Pa
     assert "different cluster ids" in result["summary"]
 
 
+@pytest.mark.parametrize("attempts", [1, 5])
+def test_an_id_that_a_server_rejects_is_not_the_newest_cluster(attempts: int, tmp_path: Path) -> None:
+    for number in range(2):
+        server = Server(number, kraft=False)
+        write(tmp_path / f"{number}/server.log", server.start(0, epoch=1 - number) + server.routine(90))
+    rejection = "kafka.common.InconsistentClusterIdException: The Cluster ID doesn't match stored clusterId"
+    misconfigured = Server(2, kraft=False, cluster="B" * 22)
+    failures = [
+        record for index in range(attempts) for record in misconfigured.failed_start(200 + 20 * index, rejection)
+    ]
+    write(tmp_path / "2/server.log", Server(2, kraft=False).start(0, epoch=None) + misconfigured.stop(100) + failures)
+    result = read(tmp_path)
+    assert (len(result["nodes"]), result["final_state"]) == (3, "degraded")
+    assert NEWEST not in result["summary"]
+
+
 def test_a_period_has_the_settings_of_the_last_earlier_start(tmp_path: Path) -> None:
     server = Server(1, kraft=True)
     write(tmp_path / "logs/server.log.1", server.start(0, "broker.session.timeout.ms = 11000") + server.stop(50))
