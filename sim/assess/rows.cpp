@@ -65,7 +65,9 @@ std::string doubt_of(const Row& row, const std::vector<const Outcome*>& outcomes
                            : "when the run ended, " + outcome->pending,
                        cluster::about(*limit));
   }
-  const std::string gap = first_text(outcomes, &Outcome::unmodelled);
+  std::string gap = first_text(outcomes, &Outcome::unmodelled);
+  if (gap.empty() && (thresholds.client_outage || thresholds.partition_outage))
+    gap = first_text(outcomes, &Outcome::contention);
   return gap.empty() ? gap : "not modelled: " + gap;
 }
 
