@@ -144,9 +144,12 @@ class Search {
     });
   }
 
-  /// An action is worth its trouble only if it takes at most half as long as waiting.
+  /// An action is worth its trouble only if it takes at most half as long as waiting, and saves more than the
+  /// backoffs that vary between runs.
   [[nodiscard]] Time deadline(std::optional<Time> by_waiting) const {
-    return start() + (by_waiting ? (*by_waiting - start()) / 2 : kLongestTrial);
+    constexpr Duration kLeastSaving = std::chrono::seconds(3);
+    if (!by_waiting) return start() + kLongestTrial;
+    return std::max(start(), *by_waiting - std::max((*by_waiting - start()) / 2, kLeastSaving));
   }
 
   void extend(const Sequence& earlier, RepairStep step) {

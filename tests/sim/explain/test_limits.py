@@ -61,7 +61,7 @@ def test_the_fix_lies_between_values_that_fail():
 def test_a_value_above_the_stated_one_is_found():
     clients = {"producers": 1, "every": "500ms", "rate": "90kB/s", "config": {"request.timeout.ms": 7000}}
     scenario = POWER_LOSS | {"duration": "28s", "workload": [{"clients": clients}]}
-    found = explain_with(8, scenario | below("unavailable_writing_longest", "12s"))
+    found = explain_with(16, scenario | below("unavailable_writing_longest", "12s"))
     (fix,) = [each for each in fixes(found) if each["text"] == "request.timeout.ms = 7000"]
     assert 9000 < int(fix["changed"].split()[-1]) < 12000
 
