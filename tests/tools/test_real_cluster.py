@@ -130,7 +130,7 @@ def test_a_network_fault_affects_the_links_that_the_simulator_would(tmp_path, ki
         yield impaired.update(f"{ids[source]}>{ids[target]}" for source, target in links)
 
     observer = SimpleNamespace(leader=lambda: [nodes[1]], active_controller=lambda: [nodes[1]])
-    injector = faults.Injector(nodes, SimpleNamespace(impair=impair), observer, None)
+    injector = faults.Injector(nodes, SimpleNamespace(impair=impair, carried=Counter()), observer, None)
     injector.inject(kind, action | {"for": "0s"})
     assert impaired == set(expected.split())
     assert ("skipped" in injector.records[0]) == (not expected)
@@ -165,7 +165,7 @@ def test_a_network_fault_reaches_clients_by_name_and_rack(tmp_path, kind, action
 
     leaders = {"offsets:0": 102, "my-topic:0": 101}
     observer = SimpleNamespace(groups={"near": "offsets:0"}, partition_leader=leaders.get)
-    injector = faults.Injector(nodes, SimpleNamespace(impair=impair), observer, None, clients)
+    injector = faults.Injector(nodes, SimpleNamespace(impair=impair, carried=Counter()), observer, None, clients)
     injector.inject(kind, action | {"for": "0s"})
     assert impaired == set(expected.split())
     assert [record["node_id"] for record in injector.records] == recorded

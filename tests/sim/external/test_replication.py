@@ -67,20 +67,25 @@ def engine(request):
     return request.param
 
 
+def losses(scenario, engine):
+    """The lost records of successive seeds. A writeback just before the power loss saves some in a few of them."""
+    return (result_of(scenario, engine, seed)["metrics"]["records_lost"] for seed in range(1, 9))
+
+
 @pytest.mark.parametrize("elr", [0, 1])
 def test_the_last_replica_loses_records_only_without_elr(engine, elr):
     faults = [fault(2, "pause", 2, **{"for": "9s"}), fault(5, "crash", 1, **POWER_LOSS)]
     scenario = cluster("1:2", faults, MIN_ISR | {"eligible.leader.replicas.version": elr}, MIN_ISR)
-    assert (result_of(scenario, engine)["metrics"]["records_lost"] > 0) == (elr == 0)
+    assert any(losses(scenario, engine)) == (elr == 0)
 
 
 def test_a_power_loss_discards_only_the_writes_since_a_clean_shutdown(engine):
     def lost(first_fault):
         faults = [fault(10, first_fault, 1, restart_after="3s"), fault(16, "crash", 1, **POWER_LOSS)]
-        return result_of(cluster("1", faults, NO_ELR, duration="21s"), engine)["metrics"]["records_lost"]
+        return losses(cluster("1", faults, NO_ELR, duration="21s"), engine)
 
-    assert lost("stop") == pytest.approx(60, abs=8)
-    assert lost("crash") >= 160
+    assert max(lost("stop")) == pytest.approx(60, abs=8)
+    assert any(records >= 160 for records in lost("crash"))
 
 
 @pytest.mark.parametrize(("first_fault", "loses"), [("stop", False), ("crash", True)])
@@ -91,8 +96,9 @@ def test_a_partition_loses_nothing_that_a_clean_shutdown_has_synced(engine, firs
         fault(5, first_fault, 1, restart_after="3s"),
         fault(11, "crash", 1, **POWER_LOSS),
     ]
-    metrics = result_of(cluster("1:2", faults, MIN_ISR | NO_ELR, MIN_ISR, duration="17s"), engine)["metrics"]
-    assert (metrics["records_lost"] > 0, metrics["partitions_with_loss"]) == (loses, int(loses))
+    scenario = cluster("1:2", faults, MIN_ISR | NO_ELR, MIN_ISR, duration="17s")
+    assert any(losses(scenario, engine)) == loses
+    assert result_of(scenario, engine)["metrics"]["partitions_with_loss"] == int(loses)
 
 
 @pytest.mark.engine
