@@ -23,6 +23,13 @@ std::int64_t stored_bytes(const cluster::DataClients& producers) {
   return batched_bytes(records, value_bytes, std::min(each, batch_capacity(client_config(producers), value_bytes)));
 }
 
+/// Each request of such a producer waits for its own round of replication, and a round waits for the records of other
+/// partitions and of the opposite direction. On real Kafka, it falls behind once a link is three quarters full.
+bool awaits_a_round_per_partition(const cluster::DataClients& clients) {
+  return !clients.reads && clients.rate > 0 && clients.acks == Acks::kAll &&
+         !client_config(clients).behaviour.combines_partitions;
+}
+
 }  // namespace
 
 Traffic::Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::DataClients>& clients,
@@ -31,6 +38,7 @@ Traffic::Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::Da
     if (!each.reads && each.rate > 0) spread_ = std::max(spread_, each.every);
   }
   if (spread_ == kraft::Duration{}) return;
+  if (std::ranges::any_of(clients, awaits_a_round_per_partition)) replication_weight_ = 2;
   if (spec.recovery) thread_latency_ = spec.recovery->thread_latency;
   for (const cluster::NodeSpec& broker : spec.brokers) brokers_[broker.id] = cluster::recovery_config(broker.config);
   std::vector<std::int64_t> stored;  // by entry
@@ -90,6 +98,7 @@ world::PayloadRef Traffic::response(kraft::Time now, NodeId from, NodeId to, Mes
     FetchCycle& cycle = found->second;
     cycle.slack = std::min(spread_, cycle.slack + (now - cycle.last_step));
     stream.spread = cycle.slack;
+    stream.weight = replication_weight_;
   }
   if (fetched->partitions.empty()) return kraft::share<Payload>(std::move(message));
   // A broker writes the records of each partition with sendfile, and the fields around them on their own.

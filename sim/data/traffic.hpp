@@ -49,7 +49,8 @@ class Traffic {
   std::vector<Partition> partitions_;
   boost::container::flat_map<std::pair<NodeId, NodeId>, FetchCycle> cycles_;  // by leader and follower
   std::int64_t bytes_per_second_ = 0;
-  kraft::Duration spread_{};  // the longest interval of producers with a rate
+  std::int64_t replication_weight_ = 1;  // Stream::weight
+  kraft::Duration spread_{};             // the longest interval of producers with a rate
   kraft::Duration thread_latency_{};
   boost::container::flat_map<NodeId, cluster::RecoveryConfig> brokers_;
 };

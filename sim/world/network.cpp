@@ -236,7 +236,7 @@ Network::Arrival Network::transmit(Connection& connection, Flow& flow, Direction
   const LinkProfile& profile = profiles_[wire.profile];
   if (size.bytes != 0) carry_acknowledgements(link_index(connection, reverse(direction)), departs, size);
   if (profile.bandwidth_bytes_per_s != 0) {
-    departs = wire.wire.add(departs, transfer_time(size.wire_bytes(), profile.bandwidth_bytes_per_s), size.spread);
+    departs = wire.wire.add(departs, transfer_time(size.wire_bytes(), profile.bandwidth_bytes_per_s), size.spread, size.weight);
   }
   if (departs >= flow.latency_changes_at) {
     flow.latency = profile.latency.sample(wire.latency);
@@ -250,7 +250,7 @@ Network::Arrival Network::transmit(Connection& connection, Flow& flow, Direction
 void Network::carry_acknowledgements(std::uint32_t link, Time departs, const Stream& size) {
   const std::int64_t bytes = size.acknowledgement_bytes();
   const auto occupy = [&](Pipe& wire, std::int64_t limit) {
-    if (bytes != 0 && limit != 0) wire.add(departs, transfer_time(bytes, limit), size.spread);
+    if (bytes != 0 && limit != 0) wire.add(departs, transfer_time(bytes, limit), size.spread, size.weight);
   };
   occupy(links_[link].wire, profiles_[links_[link].profile].bandwidth_bytes_per_s);
   if (links_[link].damages == 0) return;
@@ -328,7 +328,7 @@ Network::Arrival Network::suffer(std::uint32_t link, Flow& flow, Time departs, c
     const bool copied = damaged.rng.chance(damage.duplicate_millionths, kMillion);
     if (damage.bandwidth_bytes_per_s != 0) {
       const Duration work = transfer_time(size.wire_bytes() * (copied ? 2 : 1), damage.bandwidth_bytes_per_s);
-      departs = damaged.wire.add(departs, work, size.spread);
+      departs = damaged.wire.add(departs, work, size.spread, size.weight);
     }
     latency += damage.latency.sample(damaged.rng);
     // Overtaken: it takes the way three times as long, and what would have overtaken it waits (head of line).

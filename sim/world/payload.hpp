@@ -26,6 +26,7 @@ struct Stream {
   std::int64_t window = 0;           // the most unacknowledged bytes; 0: the operating system sizes the buffers
   kraft::Duration thread_latency{};  // the part of a link's latency that is not in TCP's round trip
   std::int64_t extra_segments = 0;   // because the sender writes the bytes in parts, and each part ends a segment
+  std::int64_t weight = 1;           // on a link (see Pipe)
 
   [[nodiscard]] std::int64_t segments() const { return segments_for(bytes) + extra_segments; }
   [[nodiscard]] std::int64_t wire_bytes() const { return bytes + segments() * kPacketHeaderBytes; }

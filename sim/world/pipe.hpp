@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 
 #include "core/base/time.hpp"
 
@@ -12,15 +13,17 @@ namespace kraftsim::world {
 ///
 /// A sampled write stands for records that really arrived during a `spread` before it. Its work may therefore use
 /// that much of the time in which the pipe was idle, so that a queue forms only if the rate exceeds the capacity.
+/// With a `weight` of 2 it uses up twice the idle time, so that delays begin when the pipe is half full.
 class Pipe {
  public:
   /// Returns when the work is finished.
-  kraft::Time add(kraft::Time at, kraft::Duration work, kraft::Duration spread = {}) {
-    total_work_ += work;
+  kraft::Time add(kraft::Time at, kraft::Duration work, kraft::Duration spread = {}, std::int64_t weight = 1) {
+    total_work_ += work * weight;
     idle_ += std::max(kraft::Duration{}, at - free_at_);
     if (spread > kraft::Duration{}) {
-      const kraft::Duration done_earlier = std::min({idle_, spread, work});
-      idle_ = std::min(idle_, spread) - done_earlier;
+      idle_ = std::min(idle_, spread);
+      const kraft::Duration done_earlier = std::min(idle_ / weight, work);
+      idle_ -= done_earlier * weight;
       work -= done_earlier;
     }
     free_at_ = std::max(at, free_at_) + work;
@@ -32,7 +35,7 @@ class Pipe {
   }
   /// Discards the work that is queued.
   void clear(kraft::Time now) { free_at_ = std::min(free_at_, now); }
-  /// All that was ever added.
+  /// All that was ever added, with its weights.
   [[nodiscard]] kraft::Duration total_work() const { return total_work_; }
 
  private:

@@ -28,7 +28,17 @@ def test_a_link_with_a_tenth_to_spare_for_the_values_is_saturated():
     latency = p99(full)
     assert latency["librdkafka"] > 5 and 0.3 < latency["java"] < 3
     assert report(full)[0]["producers"]["text"] != "no impact"
-    assert max(p99(narrowed(entries, "*", 200)).values()) < 0.3
+
+
+@pytest.mark.parametrize(
+    ("rate", "bandwidth", "real"),
+    [(150, 135, 7.5), (300, 244, 9.1), (600, 472, 11.8), (150, 190, 0.2), (600, 720, 0.1)],
+)
+def test_librdkafka_falls_behind_on_a_link_that_is_not_yet_full(rate, bandwidth, real):
+    """Each of its requests waits for a round of replication. `real` is its p99 on Kafka 4.4.0."""
+    entries = [{"name": each, "library": each, "rate": f"{rate}kB/s"} for each in LIBRARIES]
+    case = narrowed(entries, "*", bandwidth) | {"profile": "loopback-cold", "timer_phase": "random"}
+    assert p99(case)["librdkafka"] == pytest.approx(real, rel=0.4, abs=0.2)
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -39,7 +49,7 @@ def test_no_link_carries_more_than_fits_into_its_segments_and_batches(seed):
     source = rng.choice(["clients", "brokers"])
     least = kilobytes * (value + 7) / value * 1500 / 1448
     assert p99(narrowed([entry], source, int(least * 0.98)))["1"] > 0.3
-    assert p99(narrowed([entry], source, int(least * 1.6)))["1"] < 0.1
+    assert p99(narrowed([entry], source, int(least * 2.6)))["1"] < 0.1
 
 
 def test_acknowledgements_fill_a_narrow_link_in_the_opposite_direction():

@@ -304,4 +304,13 @@ TEST_CASE("a stream queues only if its rate exceeds the capacity, whatever the i
   }
 }
 
+TEST_CASE("a stream of weight 2 is delayed once the pipe is more than half full") {
+  for (const auto& [percent, delay] : {std::pair{30, 0ms}, {50, 0ms}, {60, 20ms}, {90, 80ms}}) {
+    Pipe link;
+    Duration queued{};
+    for (Time now{10s}; now < Time(20s); now += 100ms) queued = link.add(now, percent * 1ms, 100ms, 2) - now;
+    CHECK(std::chrono::round<std::chrono::milliseconds>(queued) == delay);
+  }
+}
+
 }  // namespace kraftsim::world
