@@ -20,11 +20,11 @@ STUDIES: dict[str, list[str]] = {
     "generated_scenarios": ["conformance --recorded"],
     "figures": ["figures"],
     "client_stalls": [
-        f"client_stalls report data/kafka_client_stalls{name}.json" for name in ("", "_second", "_settings")
+        f"client_stalls report data/kafka_client_stalls{name}.json" for name in ("", "_second", "_settings", "_sites")
     ],
     "gray_failures": [
         f"client_stalls report data/kafka_client_gray{name}.json"
-        for name in ("", "_generated", "_brokers", "_held_out")
+        for name in ("", "_generated", "_brokers", "_held_out", "_loads")
     ],
     "leader_kills": ["leader_kills report data/kafka_leader_kills.json"],
     "recovery": ["compare_recovery.py"],

@@ -88,8 +88,10 @@ def _nearly_full(kilobytes: int, percent: int) -> Case:
     return Case(f"{kilobytes}kB_at_{percent}", "kraft", fault, 26, f"{kilobytes}kB/s")
 
 
-# For each rate, one link is slightly too narrow for all packets, and one is slightly wider than they need.
+# From links that are too narrow for all packets to those that are half full. The last four were held out.
 LOADS = [(150, 115), (150, 135), (300, 108), (300, 122), (600, 105), (600, 118), (1200, 103), (1200, 115)]
+LOADS += [(150, 160), (150, 190), (150, 230), (600, 150), (600, 180), (600, 220)]
+LOADS += [(240, 130), (240, 175), (900, 128), (900, 170)]
 LINKS = ("slow_link", "lossy_link", "narrow_link", "flapping_link")
 SETS = {
     "gray": CASES,
