@@ -18,6 +18,7 @@ class RestartNeverLeads {
     const NodeView& now = *step.after;
     if (!now.up || same_process(step) || now.role != kraft::raft::Role::kLeader) return {};
     // Its disk no longer knows the epoch. LeadershipHeldOnce and ElectionSafety check what comes of that.
+    if (now.disk_number != step.before->disk_number) return {};
     if (now.deleted_quorum_states != step.before->deleted_quorum_states) return {};
     // An only voter may well be elected, in a newer epoch, in the moment of its start.
     if (now.epoch > step.before->disk_state.leader_epoch) return {};

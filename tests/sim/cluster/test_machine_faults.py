@@ -105,6 +105,14 @@ def test_a_wipe_erases_the_disk_of_a_stopped_broker(mode):
     assert min(lost(one_replica(mode, faults), seeds=2)) > 190
 
 
+@pytest.mark.parametrize(("kind", "keys"), [("replace", {}), ("crash", {"wipe": True})])
+def test_a_new_disk_has_the_same_verdict_whether_or_not_the_only_voter_was_down(kind, keys):
+    scenario = {"duration": "8s", "cluster": {"controllers": {"count": 1}, "brokers": {"count": 0}}}
+    wipe = fault(4, kind, "controller:1", restart_after="1s", **keys)
+    running, down = (run(scenario | {"faults": [*first, wipe]}) for first in ([], [fault(2, "crash", "controller:1")]))
+    assert (down["verdict"], down["invariant"]) == (running["verdict"], running["invariant"])
+
+
 @pytest.mark.parametrize(("end", "is_migrated"), [({}, False), ({"restart_after": "20s"}, True)])
 def test_a_migration_starts_no_controller_without_power(end, is_migrated):
     faults = [power_loss(0.001, ["controller:1", "controller:2"], **end)]
