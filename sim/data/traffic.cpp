@@ -42,6 +42,7 @@ Traffic::Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::Da
   if (spec.recovery) thread_latency_ = spec.recovery->thread_latency;
   for (const cluster::NodeSpec& broker : spec.brokers) brokers_[broker.id] = cluster::recovery_config(broker.config);
   std::vector<std::int64_t> stored;  // by entry
+  stored.reserve(clients.size());
   for (const cluster::DataClients& each : clients) stored.push_back(each.reads ? 0 : stored_bytes(each));
   for (std::int32_t index = 0; index < static_cast<std::int32_t>(partitions); ++index) {
     std::int64_t records = 0;  // in a thousand seconds

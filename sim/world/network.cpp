@@ -236,7 +236,8 @@ Network::Arrival Network::transmit(Connection& connection, Flow& flow, Direction
   const LinkProfile& profile = profiles_[wire.profile];
   if (size.bytes != 0) carry_acknowledgements(link_index(connection, reverse(direction)), departs, size);
   if (profile.bandwidth_bytes_per_s != 0) {
-    departs = wire.wire.add(departs, transfer_time(size.wire_bytes(), profile.bandwidth_bytes_per_s), size.spread, size.weight);
+    const Duration work = transfer_time(size.wire_bytes(), profile.bandwidth_bytes_per_s);
+    departs = wire.wire.add(departs, work, size.spread, size.weight);
   }
   if (departs >= flow.latency_changes_at) {
     flow.latency = profile.latency.sample(wire.latency);

@@ -81,8 +81,7 @@ class PartitionFinder {
 // ---- of a partition ----
 
 std::optional<TopicPartition> partition_of(const MetadataRecord& record) {
-  if (const auto* made = get_if<PartitionRecord>(&record))
-    return TopicPartition{made->topic_id, made->partition_id};
+  if (const auto* made = get_if<PartitionRecord>(&record)) return TopicPartition{made->topic_id, made->partition_id};
   if (const auto* change = get_if<PartitionChangeRecord>(&record)) {
     return TopicPartition{change->topic_id, change->partition_id};
   }
@@ -183,8 +182,7 @@ bool replicas_go_last(const Changed& p) {
 }
 
 /// Whether a record changed the partition and a later one, of type `Record`, concerns the broker.
-template <class Record>
-bool is_followed_by(const Changed& p, NodeId broker) {
+template <class Record> bool is_followed_by(const Changed& p, NodeId broker) {
   bool is_assigned = false;
   const auto assigns = [&](const auto* record) {
     return record != nullptr && record->topic_id == p.id.topic_id && record->partition_id == p.id.partition_id;
@@ -309,8 +307,8 @@ constexpr PartitionPromise kOfPartitions[] = {
       "one.",
       "KIP-497; PartitionRegistration.merge", kDelta, assumes::kConsensus},
      epochs_rise},
-    {{kNobodyFencedJoins, "A broker that joins an ISR is neither fenced nor in controlled shutdown.", "KIP-841",
-      kDelta, assumes::kConsensus},
+    {{kNobodyFencedJoins, "A broker that joins an ISR is neither fenced nor in controlled shutdown.", "KIP-841", kDelta,
+      assumes::kConsensus},
      nobody_fenced_joins},
     {{"LeaderHasEverything",
       "A new partition leader was in the ISR or ELR, or the record marks it as recovering from an unclean election.",
@@ -513,8 +511,7 @@ constexpr RecordPromise kOfRecords[] = {
 };
 
 /// The first invariant of the table that does not hold, or nullptr. Unrolled, so that the checks can be inlined.
-template <const auto& kTable, class... Facts>
-const Card* first_violated(const Facts&... facts) {
+template <const auto& kTable, class... Facts> const Card* first_violated(const Facts&... facts) {
   return [&]<std::size_t... kRow>(std::index_sequence<kRow...>) {
     const Card* violated = nullptr;
     static_cast<void>(((kTable[kRow].holds(facts...) || (violated = &kTable[kRow].card, false)) && ...));

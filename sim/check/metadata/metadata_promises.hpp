@@ -4,8 +4,8 @@
 // there is now. So a promise needs no history, and a test can show it single decisions without a cluster.
 #pragma once
 
-#include <boost/container/small_vector.hpp>
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <functional>
 #include <optional>

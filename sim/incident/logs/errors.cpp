@@ -26,7 +26,7 @@ std::string_view leading_name(std::string_view text) {
 }
 
 std::string shown(std::string_view text, const KnownNames& names) {
-  const std::string harmless = with_harmless_values(trim(tools::without_control_characters(text)), names);
+  std::string harmless = with_harmless_values(trim(tools::without_control_characters(text)), names);
   if (harmless.size() <= kLongestShown) return harmless;
   return harmless.substr(0, std::min(kLongestShown, harmless.rfind(' ', kLongestShown))) + "...";
 }
