@@ -20,6 +20,7 @@ inline constexpr std::string_view kImbalanceCheckTask = "imbalance check";
 inline constexpr std::string_view kUncleanElectionTask = "unclean election";
 /// Either of them before Kafka 4.0. Its period begins when a partition needs it, so it must not be spread.
 inline constexpr std::string_view kDeferredElectionTask = "deferred election";
+inline constexpr std::string_view kFenceCheckTask = "fence check";
 
 /// Moves the deadline `due` of a task, unless the task is not scheduled.
 inline void reschedule(Time& due, std::string_view task, Duration period, Time now, const NextRun& next_run) {

@@ -43,6 +43,7 @@ class Broker {
   }
 
   // ---- views ----
+  [[nodiscard]] Time heartbeat_at() const { return lifecycle_.heartbeat_at(); }
   /// Once it is SHUTTING_DOWN, the process ends as soon as its Raft thread has.
   [[nodiscard]] BrokerState state() const { return lifecycle().state(); }
   /// None before the registration was accepted.

@@ -30,6 +30,8 @@ class BrokerLifecycle final : public Lifecycle {
   std::optional<LifecycleTimedOut> expire(Time now) override;
   /// Sends a heartbeat at `at`, earlier than it otherwise would. The interval then counts from that one.
   void align_heartbeats(Time at);
+  /// When the next heartbeat is sent, or the unanswered one was.
+  [[nodiscard]] Time heartbeat_at() const { return send_at_; }
 
   [[nodiscard]] BrokerState state() const override { return state_; }
   [[nodiscard]] std::optional<BrokerEpoch> broker_epoch() const override { return broker_epoch_; }

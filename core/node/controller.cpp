@@ -398,7 +398,7 @@ void Controller::reschedule(Time now, const NextRun& next_run) {
                       next_run);
     return;
   }
-  kraft::reschedule(active_->next_fence_check, "fence check", fence_check_period(config_), now, next_run);
+  kraft::reschedule(active_->next_fence_check, kFenceCheckTask, fence_check_period(config_), now, next_run);
   kraft::reschedule(active_->next_balance, kImbalanceCheckTask, config_.leader_imbalance_check_interval, now, next_run);
   kraft::reschedule(active_->next_unclean_election, kUncleanElectionTask, config_.unclean_election_interval, now,
                     next_run);

@@ -14,10 +14,11 @@ TimerPhases TimerPhases::after_restarts() const {
           {.heartbeats = true, .longest_task = kShortPeriod}};
 }
 
-std::optional<kraft::Duration> TimerPhases::heartbeat(kraft::NodeId node, kraft::Duration period, std::size_t index) {
-  if (!selection_.heartbeats || period <= kraft::Duration::zero()) return std::nullopt;
+std::optional<kraft::Duration> TimerPhases::heartbeat(Sender sender, kraft::Duration period,
+                                                      kraft::Duration remaining) {
+  if (period <= kraft::Duration::zero() || !(heartbeats_ || selection_.heartbeats)) return std::nullopt;
   longest_heartbeat_ = std::max(longest_heartbeat_, period);
-  return draw(node, index, "heartbeat", period);
+  return heartbeats_ ? heartbeats_(sender, period, remaining) : draw(sender.first, sender.second, "heartbeat", period);
 }
 
 kraft::Duration TimerPhases::after_skip(kraft::Duration period, kraft::Duration remaining, kraft::Duration skipped) {

@@ -7,8 +7,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "core/base/ids.hpp"
 #include "core/base/periodic.hpp"
@@ -28,9 +30,16 @@ class TimerPhases {
     kraft::Duration longest_task{};  // the tasks with at most this period
   };
 
+  /// A node, and an index that distinguishes the clients on it.
+  using Sender = std::pair<kraft::NodeId, std::size_t>;
+  /// As kraft::NextRun, for a heartbeat or ping.
+  using NextHeartbeat =
+      std::function<std::optional<kraft::Duration>(Sender, kraft::Duration period, kraft::Duration remaining)>;
+
   TimerPhases(std::uint64_t seed, Selection selection) : seed_(seed), selection_(selection) {}
-  /// Leaves the heartbeats alone, and lets `tasks` decide for all nodes.
-  explicit TimerPhases(kraft::NextRun tasks) : seed_(0), selection_(), tasks_(std::move(tasks)) {}
+  /// Lets the functions decide for all nodes. An empty one leaves its timers alone.
+  explicit TimerPhases(kraft::NextRun tasks, NextHeartbeat heartbeats = {})
+      : seed_(0), selection_(), tasks_(std::move(tasks)), heartbeats_(std::move(heartbeats)) {}
 
   /// The delay until the next run of a task whose clock was suspended for `skipped`.
   [[nodiscard]] static kraft::Duration after_skip(kraft::Duration period, kraft::Duration remaining,
@@ -39,9 +48,9 @@ class TimerPhases {
   [[nodiscard]] TimerPhases after_restarts() const;
 
   /// The delay until an additional heartbeat or ping, from which the following ones count. A heartbeat must never be
-  /// late, so the new phase holds only one period later. `index` distinguishes the clients on one node.
-  [[nodiscard]] std::optional<kraft::Duration> heartbeat(kraft::NodeId node, kraft::Duration period,
-                                                         std::size_t index = 0);
+  /// late, so the new phase holds only one period later.
+  [[nodiscard]] std::optional<kraft::Duration> heartbeat(Sender sender, kraft::Duration period,
+                                                         kraft::Duration remaining);
   /// The time after which all phases that `heartbeat` has returned hold.
   [[nodiscard]] kraft::Duration longest_heartbeat() const { return longest_heartbeat_; }
   /// For the periodic tasks of a node. This object must outlive the result.
@@ -56,6 +65,7 @@ class TimerPhases {
   std::uint64_t seed_;
   Selection selection_;
   kraft::NextRun tasks_;
+  NextHeartbeat heartbeats_;
   kraft::Duration longest_heartbeat_{};
 };
 

@@ -30,7 +30,7 @@ constexpr Duration kLongSample = 20s;  // of writes, before more than kLongGap i
 constexpr Duration kLongGap = 5min;
 constexpr Duration kLead = 1s;  // of a resumption before a change
 constexpr Duration kShortestSkip = 2s;
-constexpr Duration kTimerPeriods = 6s;   // a common multiple of the default intervals of heartbeats, pings and ticks
+constexpr Duration kTimerPeriods = 2s;   // a common multiple of the default fetch waits and ZooKeeper's tick
 constexpr Duration kRetryPeriods = 30s;  // likewise of the attempts to reach a node that is missing
 
 const data::DataPlane& data_of(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
@@ -227,6 +227,7 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
     sampled_since_ = now;
     busy_before_sample_ = world.link_busy_times();
     data.begin_sample(now);
+    heartbeats_.begin(plane);
   }
 
   const world::World::Outlook outlook = world.outlook(is_change);
@@ -288,8 +289,9 @@ Time TimeSkipper::suspend_control(cluster::ControlPlane& plane, const RunState& 
     if (steadiness == Steadiness::kChanging) return later;
     if (steadiness == Steadiness::kWaiting && quiet < longest_wait(*spec_)) return disturbed_at_ + longest_wait(*spec_);
     confirmed_at_ = now;
+    Duration lead = std::max(2 * kLead, heartbeats_.end(plane));
     // Connection attempts all restart at the resumption, and need some rounds to drift apart.
-    const Duration lead = steadiness == Steadiness::kWaiting ? 2 * kRetryPeriods : 2 * kLead;
+    if (steadiness == Steadiness::kWaiting) lead = std::max(lead, 2 * kRetryPeriods);
     // The random lead gives new phases to the timers that cannot be moved.
     control_resumes_at_ = std::min(data_resumes_at_, before(outlook.next_change, lead));
     control_resumes_at_ = before(control_resumes_at_, rng_.between({}, lacks_node ? kRetryPeriods : kTimerPeriods));
@@ -332,9 +334,11 @@ void TimeSkipper::resume_control(cluster::ControlPlane& plane) {
   plane.world().resume(control_threads(), gap.sample_to - (gap.sample_to - gap.sample_from) / 2);
   cluster::TimerPhases phases(
       [&](std::string_view task, Duration period, Duration remaining) -> std::optional<Duration> {
-        if (!time_skipping::is_election(task) || remaining < Duration{}) return std::nullopt;
+        const bool keeps_schedule = time_skipping::is_election(task) || task == kraft::kFenceCheckTask;
+        if (!keeps_schedule || remaining < Duration{}) return std::nullopt;
         return cluster::TimerPhases::after_skip(period, remaining, gap.to - gap.from);
-      });
+      },
+      heartbeats_.resumed_at(gap.to));
   plane.apply_phases(phases);
 }
 

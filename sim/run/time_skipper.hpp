@@ -11,6 +11,7 @@
 #include "sim/cluster/control_plane.hpp"
 #include "sim/engine/reseed.hpp"
 #include "sim/measure/measures.hpp"
+#include "sim/run/heartbeat_pace.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
@@ -77,6 +78,7 @@ class TimeSkipper {
   Time sampled_since_ = kraft::kNever;
   std::vector<Duration> busy_before_sample_;  // World::link_busy_times
   Time confirmed_at_ = kraft::kNever;         // the control plane was found settled
+  HeartbeatPace heartbeats_;
   Time data_resumes_at_ = kraft::kNever;
   Time control_resumes_at_ = kraft::kNever;
   // ---- of the whole run ----

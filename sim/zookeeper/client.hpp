@@ -70,6 +70,7 @@ class Client {
   void close(Time now, ClientEffects& fx);
   /// Of an idle client; zero unless it is connected.
   [[nodiscard]] Duration ping_interval() const { return is_connected() ? timeout_ / 3 : Duration::zero(); }
+  [[nodiscard]] Time ping_at() const { return last_sent_ + ping_interval(); }
   /// Sends an additional ping at `at`, from which the following ones count. The client must be connected.
   void align_pings(Time at) {
     aligned_at_ = at;

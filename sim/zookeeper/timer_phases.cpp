@@ -10,13 +10,15 @@ void Broker::apply_phases(Time now, cluster::TimerPhases& phases) {
   controller_.reschedule(now, phases.tasks(self_));
   if (!client_) return;
   constexpr std::size_t kPings = 1;  // during a migration the broker also sends heartbeats, which have the index 0
-  if (const auto delay = phases.heartbeat(self_, client_->ping_interval(), kPings)) client_->align_pings(now + *delay);
+  const auto delay = phases.heartbeat({self_, kPings}, client_->ping_interval(), client_->ping_at() - now);
+  if (delay) client_->align_pings(now + *delay);
 }
 
 void PlainSessions::apply_phases(Time now, cluster::TimerPhases& phases) {
   for (std::size_t i = 0; i < clients_.size(); ++i) {
     Client& client = clients_[i];
-    if (const auto delay = phases.heartbeat(node_, client.ping_interval(), i)) client.align_pings(now + *delay);
+    const auto delay = phases.heartbeat({node_, i}, client.ping_interval(), client.ping_at() - now);
+    if (delay) client.align_pings(now + *delay);
     Writer& writer = writers_[i];
     kraft::reschedule(writer.next, "ZooKeeper write", writer.every.value_or(Duration::zero()), now,
                       phases.tasks(node_, i));

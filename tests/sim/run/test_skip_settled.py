@@ -318,3 +318,15 @@ def test_nothing_is_skipped_while_a_link_is_nearly_full(rate, skips):
 def test_a_long_run_suggests_it():
     assert "skip_settled" in on_scenario("run", {"duration": "1h"})
     assert "skip_settled" not in on_scenario("run", {"duration": "1m"})
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_heartbeats_keep_their_schedule(mode):
+    """A restart sets the phase of a broker's heartbeats, which decides how soon a much later isolation is noticed."""
+    for at in (600, 601, 603):
+        isolation = {"at": f"{at}s", "partition": {"isolate": "broker:1", "for": "30s"}}
+        scenario = cluster(mode, [fault(5, "stop", "broker:1", restart_after="5s"), isolation], seconds=at + 30)
+        whole, skipping = (
+            sorted(run[-1] for run in samples(each, 24, "fenced_after")[0]) for each in (scenario, scenario | SKIP)
+        )
+        assert (skipping[0], skipping[-1]) == pytest.approx((whole[0], whole[-1]), abs=5e8)
