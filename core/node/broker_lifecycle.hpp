@@ -7,6 +7,7 @@
 // At most one request is under way. It must not know Raft, the controller's address or the image.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <vector>
 
@@ -30,8 +31,8 @@ class BrokerLifecycle final : public Lifecycle {
   std::optional<LifecycleTimedOut> expire(Time now) override;
   /// Sends a heartbeat at `at`, earlier than it otherwise would. The interval then counts from that one.
   void align_heartbeats(Time at);
-  /// When the next heartbeat is sent, or the unanswered one was.
-  [[nodiscard]] Time heartbeat_at() const { return send_at_; }
+  /// The heartbeat from which the following ones count. It is in the past while it is unanswered.
+  [[nodiscard]] Time heartbeat_at() const { return std::max(send_at_, aligned_at_); }
 
   [[nodiscard]] BrokerState state() const override { return state_; }
   [[nodiscard]] std::optional<BrokerEpoch> broker_epoch() const override { return broker_epoch_; }

@@ -70,7 +70,8 @@ class Client {
   void close(Time now, ClientEffects& fx);
   /// Of an idle client; zero unless it is connected.
   [[nodiscard]] Duration ping_interval() const { return is_connected() ? timeout_ / 3 : Duration::zero(); }
-  [[nodiscard]] Time ping_at() const { return last_sent_ + ping_interval(); }
+  /// The ping from which the following ones count.
+  [[nodiscard]] Time ping_at() const { return aligned_at_ != kraft::kNever ? aligned_at_ : last_sent_ + ping_interval(); }
   /// Sends an additional ping at `at`, from which the following ones count. The client must be connected.
   void align_pings(Time at) {
     aligned_at_ = at;
