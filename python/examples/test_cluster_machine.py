@@ -35,7 +35,7 @@ class Cluster(RuleBasedStateMachine):
 
     @rule(milliseconds=st.integers(1, 5000))
     def let_it_run(self, milliseconds):
-        self.sim.run_until(self.sim.time_ns + milliseconds * 1_000_000)
+        self.sim.run_until(f"{self.sim.time_ns + milliseconds * 1_000_000}ns")
 
     @rule(node=nodes, restart_after=seconds)
     def crash(self, node, restart_after):
@@ -52,12 +52,12 @@ class Cluster(RuleBasedStateMachine):
     @precondition(lambda self: self.sim.active_controller is None)
     @rule()
     def wait_for_a_controller(self):
-        self.sim.run_until(lambda sim: sim.active_controller is not None, most="30s")
+        self.sim.run_until(lambda sim: sim.active_controller is not None, timeout="30s")
         assert self.sim.active_controller, "no active controller within 30 s"
 
     @invariant()
     def every_promise_is_kept(self):
-        assert not self.sim.broken, f"{self.sim.broken}\n{self.sim.finish().reproduce}"
+        assert not self.sim.violation, f"{self.sim.violation}\n{self.sim.finish().command}"
 
 
 TestCluster = Cluster.TestCase

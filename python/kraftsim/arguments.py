@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import numbers
 import os
 from collections.abc import Mapping
@@ -16,27 +15,26 @@ FilePath = str | os.PathLike[str]
 SECOND_NS = 1_000_000_000
 
 
-def nanoseconds(name: str, duration: Duration, unit_ns: int = 1) -> int:
-    """Converts the argument `name`. A bare number counts units of `unit_ns`."""
+def nanoseconds(name: str, duration: Duration) -> int:
+    """Converts the argument `name`. A bare number is seconds."""
     if isinstance(duration, str):
         return _core.nanoseconds(duration)
     if isinstance(text := plain(duration), str):
         return _core.nanoseconds(text)
-    unit = "nanoseconds" if unit_ns == 1 else "seconds"
-    error = f'{name}: expected a duration such as "10.5s", a timedelta or a number of {unit}, got {duration!r}'
+    error = f'{name}: expected a duration such as "10.5s", a timedelta or a number of seconds, got {duration!r}'
     if not isinstance(duration, numbers.Real):
         raise TypeError(error)
     value = plain(duration)
-    if not abs(value * unit_ns) < 2**63 or (unit_ns == 1 and value != math.floor(value)):
+    if not abs(value * SECOND_NS) < 2**63:
         raise ValueError(error)
-    return int(round(value * unit_ns))
+    return int(round(value * SECOND_NS))
 
 
 def in_seconds(name: str, duration: Duration | None) -> float | None:
     """Converts an optional argument whose bare numbers are seconds."""
     if duration is None or isinstance(duration, int | float):
         return duration
-    return nanoseconds(name, duration, SECOND_NS) / SECOND_NS
+    return nanoseconds(name, duration) / SECOND_NS
 
 
 def with_seconds(name: str, value: Any) -> Any:
@@ -47,17 +45,17 @@ def with_seconds(name: str, value: Any) -> Any:
     if isinstance(value, list | tuple):
         return [with_seconds(name, item) for item in value]
     is_number = isinstance(value, numbers.Real) and not isinstance(value, bool)
-    return _duration_text(nanoseconds(name, value, SECOND_NS)) if is_number else value
+    return duration_text(nanoseconds(name, value)) if is_number else value
 
 
 def plain(value: Any) -> Any:
     """Replaces NumPy's scalars and arrays with Python's numbers and lists, at any depth, and a timedelta with
     the text that a scenario has for it."""
     if isinstance(value, timedelta):
-        return _duration_text(value // timedelta(microseconds=1) * 1000)
+        return duration_text(value // timedelta(microseconds=1) * 1000)
     if getattr(getattr(value, "dtype", None), "kind", "") == "m":
         nanos = value.astype("timedelta64[ns]").astype("int64").tolist()
-        return [plain(one) for one in value] if isinstance(nanos, list) else _duration_text(nanos)
+        return [plain(one) for one in value] if isinstance(nanos, list) else duration_text(nanos)
     if isinstance(value, Mapping):
         return {key: plain(item) for key, item in value.items()}
     if type(value) in (list, tuple):
@@ -74,7 +72,7 @@ def _whole(value: Any) -> Any:
     return int(value) if isinstance(value, float) and value.is_integer() else plain(value)
 
 
-def _duration_text(nanos: int) -> str:
+def duration_text(nanos: int) -> str:
     unit, size = next(
         unit for unit in (("s", SECOND_NS), ("ms", 10**6), ("us", 1000), ("ns", 1)) if nanos % unit[1] == 0
     )

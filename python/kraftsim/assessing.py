@@ -8,13 +8,17 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from . import _core
-from .arguments import SECOND_NS, Duration, FilePath, nanoseconds, plain
+from .arguments import FilePath, plain
 from .assessments import Assessment
-from .plan import seed_ranges
+from .request import Limits, input_of, limit_texts, parsed_settings, request, setting_texts
 from .results import Interrupted
 from .scenarios import Source, load
 from .searching import checked_jobs
+from .seeds import seed_ranges
 from .spec import Mode
+from .status import warn
+
+Settings = Mapping[str, Any] | Iterable[str]
 
 
 def assess(
@@ -24,13 +28,11 @@ def assess(
     seeds: Iterable[int] | str = "1-3",
     only: str | Iterable[str] | None = None,
     suggestions: bool = True,
-    max_partition_outage: Duration | None = None,
-    max_controller_outage: Duration | None = None,
-    max_client_outage: Duration | None = None,
+    limits: Limits | None = None,
     fail_on_stalls: bool = False,
     fail_on_pairs: bool = False,
     coordination: Mode | None = None,
-    settings: Mapping[str, Any] | None = None,
+    settings: Settings | None = None,
     save_scenario: FilePath | None = None,
     anonymise: bool = False,
     jobs: int | None = None,
@@ -46,12 +48,13 @@ def assess(
     - seeds: every failure runs with each of these.
     - only: the failure types to assess, such as "rolling_restart" or ["crash", "rack_loss"]. Default: all.
     - suggestions: whether to look for changes that help, which takes additional runs.
-    - max_partition_outage, max_controller_outage, max_client_outage: a longer outage also fails the verdict.
-      A number is seconds.
+    - limits: the worst value of a metric that passes, as for `--limit`: `{"unavailable_acks_all_longest": "15s"}`, or
+      texts such as "unavailable_acks_all_longest=15s". A number is seconds if the metric is a duration.
     - fail_on_stalls, fail_on_pairs: count GC pauses, disk stalls, slow brokers and lossy links, or pairs of failures,
       towards the verdict.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
-    - settings: values that replace those of the given or imported scenario, by JSON pointer, as `--set` does.
+    - settings: values that replace those of the given or imported scenario, by JSON pointer, as `--set` does. The
+      `settings` of a suggestion, which are texts "POINTER=VALUE", are accepted too.
     - save_scenario, anonymise: for imported files, as `out` and `anonymise` of `import_cluster`.
     - jobs: the number of threads. Default: one per CPU.
     - progress: called with the completed and the planned runs. The second number grows.
@@ -64,14 +67,13 @@ def assess(
         raise ValueError(f"depth: expected 1 or 2, got {depth!r}")
     if fail_on_pairs and depth < 2:
         raise ValueError("fail_on_pairs requires depth=2")
+    ranges, kinds = seed_ranges(seeds, _core.MOST_ASSESSMENT_SEEDS), _failure_types(only)
     keywords = {
         "depth": depth,
-        "seeds": _seed_list(seeds),
-        "only": _failure_types(only),
+        "seeds": [seed for first, last in ranges for seed in range(first, last + 1)],
+        "only": kinds,
         "suggestions": suggestions,
-        "max_partition_outage": _limit("max_partition_outage", max_partition_outage),
-        "max_controller_outage": _limit("max_controller_outage", max_controller_outage),
-        "max_client_outage": _limit("max_client_outage", max_client_outage),
+        "limits": limit_texts(limits),
         "fail_on_stalls": fail_on_stalls,
         "fail_on_pairs": fail_on_pairs,
         "coordination": coordination,
@@ -83,29 +85,39 @@ def assess(
     if text is not None and (anonymise or save_scenario is not None):
         raise ValueError("anonymise and save_scenario require a cluster's files, got a scenario")
 
-    short, full, result, junit, page, stopped = _core.assess(paths, text, changes, keywords, progress)
-    found = Assessment(short, full, result, junit, page)
+    asked = request(
+        "assess",
+        *paths,
+        seeds=ranges,
+        set=setting_texts(changes),
+        depth=depth if depth > 1 else None,
+        only=kinds,
+        no_suggestions=not suggestions,
+        limit=keywords["limits"],
+        fail_on_stalls=bool(fail_on_stalls),
+        fail_on_pairs=bool(fail_on_pairs),
+        coordination=coordination,
+    )
+    rendered, stopped = _core.assess(paths, text, changes, keywords, progress, asked)
+    found = Assessment(rendered, input_of(paths[0], text))
     if isinstance(stopped, KeyboardInterrupt):
         raise Interrupted("the assessment is incomplete", found) from stopped
     if stopped:
         raise stopped
+    warn(*found.warnings)
     return found
 
 
-def given_cluster(cluster: Source, more: Sequence[FilePath], settings: Mapping[str, Any] | None) -> _core.Cluster:
+def given_cluster(cluster: Source, more: Sequence[FilePath], settings: Settings | None) -> _core.Cluster:
     """The paths, the text of a scenario that is not read from them, and the overrides."""
-    changes = [(pointer, json.dumps(plain(value))) for pointer, value in (settings or {}).items()]
+    values = settings if isinstance(settings, Mapping) else parsed_settings(settings or ())
+    changes = [(pointer, json.dumps(plain(value))) for pointer, value in values.items()]
     if isinstance(cluster, os.PathLike) or (isinstance(cluster, str) and not cluster.lstrip().startswith("{")):
         return [os.fspath(path) for path in (cluster, *more)], None, changes
     if more:
         raise ValueError("further files require a cluster's files, got a scenario")
     scenario = load(cluster)
     return [scenario.path], scenario._text, [*scenario._all_settings, *changes]
-
-
-def _seed_list(seeds: Iterable[int] | str) -> list[int]:
-    ranges = seed_ranges(seeds, _core.MOST_ASSESSMENT_SEEDS)
-    return [seed for first, last in ranges for seed in range(first, last + 1)]
 
 
 def _failure_types(only: str | Iterable[str] | None) -> list[str]:
@@ -115,10 +127,3 @@ def _failure_types(only: str | Iterable[str] | None) -> list[str]:
     if not names:
         raise ValueError("only: expected at least one failure type, got none")
     return names
-
-
-def _limit(name: str, duration: Duration | None) -> int | None:
-    limit = None if duration is None else nanoseconds(name, duration, SECOND_NS)
-    if limit is not None and limit <= 0:
-        raise ValueError(f"{name}: expected a duration greater than 0, got {duration!r}")
-    return limit

@@ -4,54 +4,42 @@ from __future__ import annotations
 
 import json
 import os
-import warnings
 from collections.abc import Iterable, Sequence
 from typing import Any, Literal, NamedTuple
 
 from . import _core
-from .arguments import SECOND_NS, Duration, FilePath, nanoseconds
+from .arguments import Duration, FilePath, nanoseconds
 from .engine import EngineError
 from .engine_choice import choose, engine_for, load_to_run, one_mode, with_result
-from .interface import Result, Verdict
+from .interface import Result
 from .kafka_home import Directory
-from .plan import checked, seed_ranges
+from .records import Record
+from .request import input_of, parsed_settings, request
 from .results import Interrupted, Run
 from .scenarios import Scenario, Source, load_for
 from .searching import checked_jobs
+from .seeds import checked, seed_ranges
 from .spec import Mode
-from .tables import Field, Timeline, table_from
+from .status import warn
 
 
-class Report(Result):
-    """The result of a command. `str()` gives the text that the command prints."""
-
-    def __init__(self, text: str, result: str) -> None:
-        self._text, self._result = text, result
-
-    def to_dict(self) -> dict[str, Any]:
-        """Returns the object that the command prints with `--format json`."""
-        result: dict[str, Any] = json.loads(self._result)
-        return result
-
-    def __repr__(self) -> str:
-        return self._text
-
-
-class Tuning(Report):
+class Tuning(Result):
     """The result of `tune`."""
+
+    chosen_ns: int | None  #: the recommended timeout
 
     @property
     def settings(self) -> dict[str, Any] | None:
         """The chosen timeouts, in the form that `Scenario.with_` accepts, or None if no timeout is recommended."""
-        result = self.to_dict()
-        return dict(result["fresh"]["settings"]) if result["chosen_ns"] and result["fresh"] else None
+        validation = self._facts["validation"]
+        return parsed_settings(validation["settings"]) if self.chosen_ns and validation else None
 
 
-class MigrationPlan(Report):
+class MigrationPlan(Result):
     """The result of `plan_migration`."""
 
-    def __init__(self, text: str, result: str, markdown: str) -> None:
-        super().__init__(text, result)
+    def __init__(self, rendered: _core.Rendered, markdown: str) -> None:
+        super().__init__(rendered)
         self._markdown = markdown
 
     def to_markdown(self) -> str:
@@ -61,50 +49,40 @@ class MigrationPlan(Report):
     _repr_markdown_ = to_markdown
 
 
-class QuorumDescription(Report):
-    """The result of `describe_quorum`."""
+class QuorumDescription(Result):
+    """The result of `describe_quorum`. It fails if there is a problem, and is inconclusive for a newer file format."""
 
-    verdict: Verdict  #: "violated" if there is a problem, and "inconclusive" if the files have a newer format
-
-    def __init__(self, text: str, result: str, verdict: Verdict) -> None:
-        super().__init__(text, result)
-        self.verdict = verdict
-
-    @property
-    def passed(self) -> bool:
-        """Whether the command would exit with 0."""
-        return self.verdict == "held"
-
-    @property
-    def problems(self) -> list[dict[str, Any]]:
-        """The problems and warnings, as in `to_dict`. Each has a stable "code"."""
-        return list(self.to_dict()["problems"])
-
-    @property
-    def tables(self) -> Timeline:
-        """The table "problems"."""
-        fields = [
-            Field("code", "text", "a stable name"),
-            Field("severity", "text", "problem or warning"),
-            Field("message", "text", "a description"),
-        ]
-        return Timeline([table_from("problems", "what the checks found", fields, self.problems)])
+    problems: list[Record]  #: the problems and warnings, each with a stable `code`
 
 
-class RunDiff(NamedTuple):
-    """The result of `diff`."""
+class RunDiff(Result):
+    """The result of `diff`. It passes if the runs are identical."""
 
-    same: bool
+    same: bool  #: whether the runs are identical
     first_difference: int | None  #: the row of `Run.trace`; None if the traces are equal
     text: str  #: the events around the difference, as `kraftsim diff` prints them
 
 
-class Replay(NamedTuple):
+class Replay(Result):
     """The result of `replay`."""
 
-    run: Run
-    outcome: str  #: whether the run still violates the saved invariant, as `kraftsim replay` prints it
-    digest_changed: bool  #: the scenario stores a digest, and the run has a different one
+    def __init__(self, rendered: _core.Rendered, run: Run, given: tuple[str, str] | None) -> None:
+        super().__init__(rendered, given)
+        self.run = run  #: the repeated run
+
+    @property
+    def outcome(self) -> str:
+        """Whether the run still violates the saved invariant, as `kraftsim replay` prints it."""
+        return str(self._facts["files"][0]["outcome"] or "")
+
+    @property
+    def digest_changed(self) -> bool:
+        """Whether the scenario stores a digest, and the run has a different one."""
+        return bool(self._facts["files"][0]["digest_changed"])
+
+    def to_html(self) -> str:
+        """Returns the HTML report of the run."""
+        return self.run.to_html()
 
 
 class ImportedCluster(NamedTuple):
@@ -143,15 +121,17 @@ def tune(
     raises Interrupted, and a failure of the Kafka engine EngineError, with the partial result.
     """
     loaded = load_to_run(scenario, coordination, engine, kafka_home)
+    asked = request("tune", loaded, coordination=coordination, false_failovers=false_failovers, metric=metric)
     with engine_for(one_mode(loaded, coordination)):
-        text, result, stopped = _core.tune(
-            loaded.text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs)
+        rendered, stopped = _core.tune(
+            loaded.text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs), asked
         )
+    found = Tuning(rendered, input_of(loaded.path, loaded._text))
     if isinstance(stopped, EngineError):
-        raise with_result(stopped, "the tuning is incomplete", Tuning(text, result))
+        raise with_result(stopped, "the tuning is incomplete", found)
     if stopped:
-        raise Interrupted("the tuning is incomplete", Tuning(text, result)) from stopped
-    return Tuning(text, result)
+        raise Interrupted("the tuning is incomplete", found) from stopped
+    return found
 
 
 def diff(
@@ -177,8 +157,14 @@ def diff(
     seeds = [one._checked.replay_seed if seed is None else checked(seed) for one in (first, second)]
     if against_seed is not None:
         seeds[1] = checked(against_seed)
+    warn(*first.warnings, *second.warnings)
+    given, other = input_of(first.path, first._text), None if second._source == first._source else second.path
+    if other and not given and (second._settings != first._settings or input_of(second.path, second._text)):
+        given = (other := "<against>"), second.text
+    other_seed = None if seeds[1] == seeds[0] else seeds[1]
+    asked = request("diff", first, seed=seeds[0], against=other, against_seed=other_seed, coordination=coordination)
     with engine_for(one_mode(first, coordination), one_mode(second, coordination)):
-        return RunDiff(*_core.diff(first._checked, seeds[0], second._checked, seeds[1], coordination))
+        return RunDiff(_core.diff(first._checked, seeds[0], second._checked, seeds[1], coordination, asked), given)
 
 
 def replay(
@@ -193,10 +179,17 @@ def replay(
 
     The other arguments are the same as for `run`.
     """
-    loaded = load_to_run(scenario, None, engine, kafka_home)
-    with engine_for(one_mode(loaded, None)):
-        run, outcome, change = _core.replay(loaded._checked, trace, engine_log)
-    return Replay(Run(loaded, *run, shuffle_ties=loaded._checked.replay_shuffles_ties), outcome, bool(change))
+    return replay_loaded(load_to_run(scenario, None, engine, kafka_home), trace, engine_log)
+
+
+def replay_loaded(scenario: Scenario, trace: bool = False, engine_log: str | None = None) -> Replay:
+    """`replay` for a scenario whose engine has been chosen. It issues no warnings."""
+    command, operands, options = request("replay", scenario)
+    flags = [option for option in options if option[0] != "set"]  # the command has no --set
+    given = (scenario.path, scenario.text) if flags != options or input_of(scenario.path, "") else None
+    with engine_for(one_mode(scenario, None)):
+        rendered, run = _core.replay(scenario._checked, trace, engine_log, (command, operands, flags))
+    return Replay(rendered, Run(scenario, run, scenario._checked.replay_shuffles_ties), given)
 
 
 def explain_sweep(
@@ -208,7 +201,7 @@ def explain_sweep(
     jobs: int | None = None,
     engine: str | None = None,
     kafka_home: Directory | None = None,
-) -> Report:
+) -> Result:
     """Runs many seeds and reports what the worst 1 % of runs have in common, as `kraftsim explain sweep` does.
 
     `metric` ranks the runs; the default is the type of outage that lasted longest. Raises KeyError for an unknown
@@ -216,8 +209,10 @@ def explain_sweep(
     """
     ranges = seed_ranges(seeds)
     loaded = load_to_run(scenario, coordination, engine, kafka_home)
+    asked = request("explain", "sweep", loaded, coordination=coordination, metric=metric)
     with engine_for(one_mode(loaded, coordination)):
-        return Report(*_core.explain_sweep(loaded._checked, ranges, coordination, metric, checked_jobs(jobs)))
+        rendered = _core.explain_sweep(loaded._checked, ranges, coordination, metric, checked_jobs(jobs), asked)
+    return Result(rendered, input_of(loaded.path, loaded._text))
 
 
 def import_cluster(
@@ -240,7 +235,7 @@ def describe_quorum(path: FilePath, *more: FilePath) -> QuorumDescription:
     """Diagnoses a controller quorum from its nodes' log directories and configuration files, as
     `kraftsim quorum describe` does. Raises OSError if a file cannot be used.
     """
-    return QuorumDescription(*_core.describe_quorum([os.fspath(one) for one in (path, *more)]))
+    return QuorumDescription(_core.describe_quorum([os.fspath(one) for one in (path, *more)]))
 
 
 def calibrate(
@@ -298,14 +293,16 @@ def plan_migration(
     """
     ranges = None if seeds is None else seed_ranges(seeds)
     if not isinstance(restart, str):
-        restart = f"{nanoseconds('restart', restart, SECOND_NS)}ns"
+        restart = f"{nanoseconds('restart', restart)}ns"
     paths = [os.fspath(one) for one in (path, *more)]
-    text, result, markdown, failed = _core.plan_migration(
-        paths, controllers, static_quorum, restart, ranges, checked_jobs(jobs)
+    flags: dict[str, Any] = {"controllers": controllers, "static_quorum": bool(static_quorum), "restart": restart}
+    asked = request("plan", "migration", *paths, seeds=ranges, no_runs=ranges is None, **flags)
+    rendered, markdown, failed = _core.plan_migration(
+        paths, controllers, static_quorum, restart, ranges, checked_jobs(jobs), asked
     )
     if failed:
-        warnings.warn(f"{failed} runs did not pass; the durations of the steps do not include them", stacklevel=2)
-    return MigrationPlan(text, result, markdown)
+        warn(f"{failed} runs did not pass; the durations of the steps do not include them")
+    return MigrationPlan(rendered, markdown)
 
 
 def _json_path(out: FilePath | None) -> str | None:

@@ -2,19 +2,20 @@
 from __future__ import annotations
 
 import math
-import warnings
 from collections.abc import Iterator, Mapping
-from itertools import combinations, zip_longest
+from itertools import combinations
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core
-from .entries import counted_rows
-from .plots import SPELLED, TEXT, duration, pyplot, text_width
+from .interface import TITLES
+from .plots import TEXT, duration, pyplot, text_width
+from .status import warn
 from .tables import known_metric
-from .views import SweepView
 
 if TYPE_CHECKING:
     import numpy
+
+    from .sweeps import ManyRuns
 
 STYLES = (  # as many as can be told apart
     ("#0072b2", "-"), ("#d55e00", "--"), ("#009e73", "-."), ("#cc79a7", ":"), ("#555555", (0, (6, 1, 1, 1, 1, 1))),
@@ -55,16 +56,10 @@ class Box(NamedTuple):
         return self.left < other.right and other.left < self.right and self.low < other.high and other.low < self.high
 
 
-def plot_sweep(sweep: SweepView, metric: str, axes: Any, where: dict[str, Any], entry: str = "") -> Any:
+def plot_sweep(sweep: ManyRuns, metric: str, axes: Any, where: Mapping[str, Any]) -> Any:
     """See `Sweep.plot`."""
-    return plot_lines(*lines_of(sweep, metric, where, entry), metric, axes, f"sweep.plot('{metric}', {example(sweep)})")
-
-
-def plot_designs(designs: Mapping[str, SweepView], metric: str, axes: Any) -> Any:
-    """See `Comparison.plot`."""
-    lines = [line._replace(name=str(SPELLED.get(name, name)), style=style)
-             for style, (name, sweep) in enumerate(designs.items()) for line in lines_of(sweep, metric, {})[0]]
-    return plot_lines(lines, [], metric, axes, f"comparison.designs[name].plot('{metric}')")
+    fewer = f"plot('{metric}', coordination={sweep._configurations[0].coordination!r})"
+    return plot_lines(*lines_of(sweep, metric, where), metric, axes, fewer)
 
 
 def unit_of(metric: str) -> tuple[str, str]:
@@ -123,50 +118,38 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
     return axes
 
 
-def lines_of(sweep: SweepView, metric: str, where: dict[str, Any], entry: str = "") -> tuple[list[Line], list[str]]:
-    """One per side, and the columns of the grid in which these differ. Sides without a single value are left out:
+def lines_of(sweep: ManyRuns, metric: str, where: Mapping[str, Any]) -> tuple[list[Line], list[str]]:
+    """One per configuration, and the grid parameters in which these differ. Those without a single value are left out:
     ZooKeeper has no pre-votes."""
     import numpy
     scale = 1e9 if unit_of(metric)[0].endswith("ns") else 1
-    table = sweep.timeline.table_of(metric)
-    sides = [*sweep.plan.points[0].labels, "coordination"]
-    for name in where:
-        if name not in sides:
-            raise KeyError(f"expected a filter on {' or '.join(sides)}, got '{name}'")
-    values: dict[tuple[Any, ...], list[float]] = {}
-    seeds: dict[tuple[Any, ...], set[int]] = {}
-    bounds: dict[tuple[Any, ...], list[float]] = {}
-    runs = list(zip(zip(*(table[name] for name in sides)), table["seed"]))
-    for row, (_, sample) in counted_rows(table._results, metric, runs, entry).items():
-        side, seed = runs[row]
-        if all(side[sides.index(name)] == wanted for name, wanted in where.items()):
-            values.setdefault(side, []).append(math.inf if sample is None or sample.open else sample.value / scale)
-            if sample is not None and sample.open:
-                bounds.setdefault(side, []).append(sample.value / scale)
-            seeds.setdefault(side, set()).add(seed)
-    kept = [side for side, some in values.items() if min(some) < math.inf or side in bounds]
-    varied = [i for i in range(len(sides)) if len({side[i] for side in kept}) > 1]
-    names = [", ".join(str(SPELLED.get(side[i], side[i])) for i in varied) for side in kept]
-    digests: dict[tuple[Any, ...], list[str]] = {}
-    for side, digest in zip_longest(zip(*(sweep.runs[name] for name in sides)), sweep.runs.get("digest", ())):
-        digests.setdefault(side, []).append(digest)
-    for (name, side), (other_name, other) in combinations(zip(names, kept), 2):
-        if all(digests[side]) and digests[side] == digests[other]:
-            warnings.warn(f"'{name}' and '{other_name}' have identical runs: the setting that distinguishes them has no "
-                          "effect in this scenario", stacklevel=4)
-    lines = [Line(name, numpy.sort(values[side]), len(seeds[side]), tuple(bounds.get(side, ())), [*digests].index(side))
-             for name, side in zip(names, kept)]
-    return lines, [sides[i] for i in varied if sides[i] != "coordination"]
+    (chosen, entry), table = sweep._select(metric, where), sweep.tables.table_of(metric)
+    rows: dict[tuple[Any, ...], list[int]] = {}  # their seeds; a row without a sample never reached the measured state
+    if "entry" not in table:
+        for key, seed in zip(zip(*(table[name] for name in sweep._key_columns)), table["seed"]):
+            rows.setdefault(key, []).append(seed)
+    kept = [(one, runs) for one in chosen if any(runs := sweep._observed(one, metric, entry))]
+    varied = [i for i in range(len(sweep._key_columns)) if len({one.key[i] for one, _ in kept}) > 1]
+    is_comparison = sweep._kind == "compare"
+    lines = []
+    for one, runs in kept:
+        samples, seeds = [sample for run in runs for sample in run], rows.get(one.key, [])
+        values = [math.inf if is_bound else value / scale for value, is_bound in samples]
+        labels = [one.name] if is_comparison else [one.key[i] for i in varied]
+        lines.append(Line(", ".join(str(TITLES.get(label, label)) for label in labels),
+                          numpy.sort(values + [math.inf] * (len(seeds) - len(values))),
+                          len(set(seeds)) or sum(map(bool, runs)),
+                          tuple(value / scale for value, is_bound in samples if is_bound), one.number))
+    digests = [row["digest"] for row in sweep._facts["configurations"]]
+    warn(*(f"'{line.name}' and '{other.name}' have identical runs: the setting that distinguishes them has no effect in "
+           "this scenario" for line, other in combinations(lines, 2) if digests[line.style] == digests[other.style]))
+    return lines, [name for i, name in enumerate(sweep._configurations[0].labels) if i in varied]
 
 
 def styles_of(lines: list[Line]) -> list[Any]:
     """Each line's own style. If a sweep has so many sides that two lines would share one, styles go in turn."""
     own = [STYLES[line.style % len(STYLES)] for line in lines]
     return own if len(set(own)) == len(own) else list(STYLES)
-
-
-def example(sweep: SweepView) -> str:
-    return f"coordination={sweep.runs['coordination'][0]!r}"
 
 
 def draw_line(axes: Any, line: Line, colour: str, dashes: Any) -> None:

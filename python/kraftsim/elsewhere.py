@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _core
 from .engine import EngineError
-from .plan import Gap
+from .seeds import Gap
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor

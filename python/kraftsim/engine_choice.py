@@ -13,6 +13,7 @@ from . import _core
 from .engine import EngineError
 from .kafka_home import Directory, KafkaHome, selected
 from .scenarios import Scenario, Source, load_for
+from .status import warn
 
 UNUSED_KAFKA_HOME = 'kafka_home: every controller runs the native engine; also pass engine="kafka"'
 
@@ -51,8 +52,10 @@ def all_modes(scenario: Scenario, coordination: str | None) -> Planned:
 
 
 def load_to_run(source: Source, coordination: str | None, engine: str | None, kafka_home: Directory | None) -> Scenario:
-    """Loads a scenario that is going to run in one mode, and applies `choose`."""
-    return choose([one_mode(load_for(source, coordination), coordination)], engine, kafka_home)[0]
+    """Loads a scenario that is going to run in one mode, applies `choose`, and issues its warnings."""
+    [scenario] = choose([one_mode(load_for(source, coordination), coordination)], engine, kafka_home)
+    warn(*scenario.warnings)
+    return scenario
 
 
 def choose(
@@ -98,11 +101,12 @@ def engine_for(*planned: Planned) -> Iterator[None]:
 def given_scenario(
     source: Source, coordination: str | None, engine: str | None, kafka: str | None, kafka_home: Directory | None
 ) -> Planned:
-    """The scenario of a search on the chosen engine, with the modes that it runs in."""
+    """The scenario of a search on the chosen engine, with the modes that it runs in. Issues its warnings."""
     scenario = load_for(source, coordination)
     if kafka is not None:
         scenario = scenario.with_({"/kafka": kafka})
     [scenario] = choose([all_modes(scenario, coordination)], engine, kafka_home)
+    warn(*scenario.warnings)
     return all_modes(scenario, coordination)
 
 

@@ -2,37 +2,23 @@
 
 from __future__ import annotations
 
-import shlex
-import time
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from . import _core, engine_choice
-from .arguments import Duration, FilePath, in_seconds
+from .arguments import Duration, FilePath
 from .explorations import Exploration
 from .failures import is_failed_check, requested_replay
-from .kafka_home import Directory, KafkaHome, argument
-from .plan import seed_ranges
+from .kafka_home import Directory, argument
 from .properties import Predicate, Property
+from .request import input_of, option_texts, request
 from .scenarios import Source
-from .searching import Course, PartWork, checked_jobs, drive, option_texts
+from .searching import Course, WholeWork, checked_jobs, drive
+from .seeds import seed_ranges
 from .spec import Mode
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
-
-
-class _Request(NamedTuple):
-    """The `searching.Request` of an exploration."""
-
-    header: str  # has the plan
-    scenario: _core.GivenScenario
-    options: dict[str, list[str]]
-    releases: tuple[str, ...]
-    home: KafkaHome | None
-
-    def open(self) -> _core.ExplorationSearch:
-        return _core.ExplorationSearch(self.header, self.scenario, self.options)
 
 
 def explore(  # noqa: PLR0913
@@ -43,14 +29,14 @@ def explore(  # noqa: PLR0913
     start: Duration = 0,
     end: Duration | None = None,
     depth: int = 1,
-    seconds: Duration | None = None,
+    time_limit: Duration | None = None,
     length: Duration | None = None,
     step: Duration | None = None,
     settle: Duration = 60,
     metrics: Sequence[str] = (),
     holds: Predicate | None = None,
     fails: Predicate | None = None,
-    stop_at_first: bool = False,
+    fail_fast: bool = False,
     allow_known_bugs: bool = False,
     coordination: Mode | None = None,
     engine: str | None = None,
@@ -72,7 +58,7 @@ def explore(  # noqa: PLR0913
     - faults: the fault types to place, such as ["crash", "late_message"]. Default: those of the command.
     - start, end: the window for the first fault, as `--from` and `--to`. Default: the whole duration.
     - depth: with 2, a second fault is also placed during the recovery from the first.
-    - seconds: the time budget. Default: none, or 60 at depth 2.
+    - time_limit: the time budget. Default: none, or 60 at depth 2.
     - length: how long a fault lasts. Default: longer than the cluster needs to detect a failure.
     - step: how often faults are placed between events. Default: 10 ms. A longer step is faster, and can miss the
       worst outage.
@@ -80,7 +66,7 @@ def explore(  # noqa: PLR0913
     - metrics: those for which to find the worst instant. Default: each loss, outage and recovery that occurs.
     - keep_equivalent: also run the placements that find a node or link in the same state.
     - holds, fails: your own property, as for `check`. It is evaluated on each run that passed, from several threads.
-    - stop_at_first, allow_known_bugs, engine, kafka, kafka_home: as for `swarm`.
+    - fail_fast, allow_known_bugs, engine, kafka, kafka_home: as for `swarm`.
     - coordination: one metadata mode. Default: each mode of the scenario.
     - jobs, progress, executor, shard, save, max_inconclusive: as for `sweep`. An executor must be able to send the
       property to its workers.
@@ -92,8 +78,8 @@ def explore(  # noqa: PLR0913
     executor failure Unfinished, and a failure of the Kafka engine EngineError. The `result` of each holds the
     completed runs and can be passed as `resume`.
     """
-    arguments, began_ns = dict(locals()), time.monotonic_ns()
-    course = Course.of(arguments, in_seconds("seconds", seconds))
+    arguments = dict(locals())
+    course = Course.of(arguments)
     checked = Property.of(holds, fails)
     __tracebackhide__ = is_failed_check
     requested_replay.check(checked)
@@ -101,11 +87,22 @@ def explore(  # noqa: PLR0913
     loaded = chosen.scenario
     home = loaded._home if chosen.releases else None
     given, options = (loaded.text, loaded.path, coordination), option_texts("explore", arguments)
-    invocation = f" {shlex.quote(loaded.path)}{loaded._checked.arguments}{argument(home)}", argument(home)
+    ranges = seed_ranges(seeds)
+    asked = request(
+        "explore",
+        loaded,
+        seeds=ranges,
+        tables={"explore": options},
+        max_inconclusive=max_inconclusive,
+        coordination=coordination,
+        for_=course.time_limit,
+    )
+    invocation = asked, "", argument(home)
     with engine_choice.ready(chosen.releases, home):
         predicate = checked.for_core(home) if checked else None
-        header = _core.plan_exploration(given, options, seed_ranges(seeds), invocation, checked_jobs(jobs), predicate)
-    request = _Request(header, given, options, chosen.releases, home)
-    found = drive(PartWork(request, checked, Exploration, began_ns), course)
+        header = _core.plan_exploration(given, options, ranges, invocation, checked_jobs(jobs), predicate)
+    work = WholeWork(_core.ExplorationSearch, (header, given, options), chosen.releases, home)
+    text = input_of(loaded.path, loaded._text)
+    found = drive(work, course, lambda core, wall_ns: Exploration(core, wall_ns, text), checked)
     found._is_requested_part = False  # a pass claims that every instant was tried
     return found

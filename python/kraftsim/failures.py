@@ -8,22 +8,21 @@ import shlex
 import sys
 from typing import Any
 
-from .commands import replay
+from .commands import replay_loaded
 from .interface import Result
 from .properties import Property
+from .records import Record
 from .results import Run
 from .scenarios import Scenario, load
-from .sides import Expectation
 
 REPLAY_VARIABLE = "KRAFTSIM_REPLAY"
 _EXIT_INCONCLUSIVE = 4
 
 
-class NotHeld(AssertionError):
+class CheckFailed(AssertionError):
     """Raised by `check` for an invariant violation, a failed expectation or property, or an inconclusive run.
 
-    `run` is the failing run. `str()` gives the failure, the event narrative and a command that reproduces the run.
-    `CheckFailed` is an alias of this class.
+    `run` is the failing run. `str()` gives the failure, the timeline and a command that reproduces the run.
     """
 
     __module__ = "kraftsim"
@@ -33,7 +32,7 @@ class NotHeld(AssertionError):
         self.run = run
         self.others = others  #: for a sweep, text that gives the number of failed runs
         self.shrunk = ""  #: the result of shrinking, as text
-        self.commands: list[str] = [run.reproduce]
+        self.commands: list[str] = [run.command]
 
     def _headline(self) -> str:
         run = self.run
@@ -55,10 +54,7 @@ class NotHeld(AssertionError):
         return "\n".join([*lines, "", "To reproduce:", *(f"  {command}" for command in self.commands)])
 
 
-CheckFailed = NotHeld
-
-
-class NotPassed(NotHeld):
+class NotPassed(CheckFailed):
     """A result did not pass, and no single run shows why. `result` is that result, and `run` is None."""
 
     def __init__(self, result: Result, text: str) -> None:
@@ -70,7 +66,7 @@ class NotPassed(NotHeld):
         return self.text
 
 
-class PropertyUndecided(NotHeld):
+class PropertyUndecided(CheckFailed):
     """A run has a user's property only if its lower bounds are exact."""
 
     def __init__(self, run: Run, detail: str, others: str = "") -> None:
@@ -82,16 +78,16 @@ class PropertyUndecided(NotHeld):
         return f"Inconclusive: {self.detail}"
 
 
-class SweepNotHeld(NotHeld):
+class SweepFailed(CheckFailed):
     """An expectation over a sweep failed or is inconclusive. `run` is the run with the largest sample."""
 
-    def __init__(self, run: Run, expectation: Expectation) -> None:
+    def __init__(self, run: Run, expectation: Record) -> None:
         super().__init__(run)
         self.args = run, expectation
         self.expectation = expectation
 
     def __str__(self) -> str:
-        verdict = "Inconclusive" if self.expectation.held is None else "Expectation failed"
+        verdict = "Inconclusive" if self.expectation.passed is None else "Expectation failed"
         return "\n".join(
             [
                 f"{verdict}: {self.expectation.text}",
@@ -107,7 +103,7 @@ class SweepNotHeld(NotHeld):
         )
 
 
-class PropertyFailed(NotHeld):
+class PropertyFailed(CheckFailed):
     """A run lacks a user's property."""
 
     def __init__(self, run: Run, checked: Property, detail: str, others: str = "") -> None:
@@ -150,7 +146,7 @@ def replay_command(path: str, name: str) -> str:
 
 def is_failed_check(info: Any) -> bool:
     """A value for `__tracebackhide__`: pytest hides the frame from a failed check, but not from an error."""
-    return isinstance(getattr(info, "value", None), NotHeld)
+    return isinstance(getattr(info, "value", None), CheckFailed)
 
 
 class _RequestedReplay:
@@ -170,7 +166,7 @@ class _RequestedReplay:
             atexit.register(self._fail_at_exit, path, scenario._checked.replay_property)
             return
         self._was_evaluated = True
-        run = replay(scenario).run
+        run = replay_loaded(scenario).run
         if detail := checked.failure(run):
             failure = PropertyFailed(run, checked, detail)
             failure.commands, failure.replayed_from = [replay_command(path, checked.name)], path

@@ -2,35 +2,23 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
-import time
 from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
 from . import _core
-from .arguments import Duration, FilePath, in_seconds, plain
-from .assessing import given_cluster
+from .arguments import Duration, FilePath, plain
+from .assessing import Settings, given_cluster
 from .forecasts import Forecast
-from .kafka_home import KafkaHome
-from .scenarios import Source
-from .searching import Course, PartWork, checked_jobs, drive, option_texts
+from .request import Limits, input_of, limit_texts, option_texts, request, setting_texts
+from .scenarios import Scenario, Source
+from .searching import Course, WholeWork, checked_jobs, drive
 from .spec import Mode
+from .status import warn
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
-
-
-class _Request(NamedTuple):
-    """The `searching.Request` of a forecast."""
-
-    header: str  # has the plan
-    cluster: _core.Cluster
-    options: dict[str, list[str]]
-    releases: tuple[str, ...] = ()
-    home: KafkaHome | None = None
-
-    def open(self) -> _core.ForecastSearch:
-        return _core.ForecastSearch(self.header, self.cluster, self.options)
 
 
 def forecast(  # noqa: PLR0913
@@ -42,10 +30,10 @@ def forecast(  # noqa: PLR0913
     long_outage: Duration | None = None,
     repair_time: Duration | None = None,
     variants: Mapping[str, Mapping[str, Any]] | None = None,
-    limits: Mapping[str, str | float] | None = None,
+    limits: Limits | None = None,
     coordination: Mode | None = None,
-    settings: Mapping[str, Any] | None = None,
-    seconds: Duration | None = None,
+    settings: Settings | None = None,
+    time_limit: Duration | None = None,
     jobs: int | None = None,
     progress: Callable[[int, int], object] | None = None,
     executor: Executor | None = None,
@@ -63,21 +51,26 @@ def forecast(  # noqa: PLR0913
     - variants: changes by name, such as {"five": {"/cluster/controllers/count": 5}}. All run the same episodes.
     - limits: by metric, such as {"unavailable_acks_all": "1h", "loss_probability": 0.001}. They decide the verdict.
     - coordination: one metadata mode. Default: each mode of the scenario.
-    - seconds: the time budget.
+    - time_limit: the time budget.
     - jobs, progress, executor, shard, save: as for `sweep`.
     - resume: an earlier forecast with the same cluster and options, or its results file.
 
     Raises ValueError for an invalid argument, and for a cluster or rates that allow no forecast. Ctrl-C raises
     Interrupted, whose `result` has the completed episodes and can be passed as `resume`.
     """
-    arguments, began_ns = dict(locals()), time.monotonic_ns()
-    course = Course.of(arguments | {"max_inconclusive": 0}, in_seconds("seconds", seconds))
+    arguments = dict(locals())
+    course = Course.of(arguments)
     arguments["variants"] = [_variant_text(name, changes) for name, changes in (variants or {}).items()]
-    arguments["limits"] = [f"{metric}={most}" for metric, most in (limits or {}).items()]
-    mode = {"/coordination": coordination} if coordination else {}
-    given, options = given_cluster(cluster, more, {**(settings or {}), **mode}), option_texts("forecast", arguments)
-    request = _Request(_core.plan_forecast(given, options, checked_jobs(jobs)), given, options)
-    found = drive(PartWork(request, None, Forecast, began_ns), course)
+    arguments["limits"] = limit_texts(limits)
+    (paths, text, changes), options = given_cluster(cluster, more, settings), option_texts("forecast", arguments)
+    flags: dict[str, Any] = {"set": setting_texts(changes), "coordination": coordination, "for": course.time_limit}
+    asked = request("forecast", *paths, tables={"forecast": options}, **flags)
+    given = paths, text, changes + [("/coordination", json.dumps(coordination))] * bool(coordination)
+    header = _core.plan_forecast(given, options, checked_jobs(jobs), asked)
+    with contextlib.suppress(ValueError, OSError):  # the files of a cluster are not a scenario
+        warn(*Scenario(text or _core.text_of(paths[0]), paths[0], tuple(changes)).warnings)
+    work = WholeWork(_core.ForecastSearch, (header, given, options))
+    found = drive(work, course, lambda core, wall_ns: Forecast(core, wall_ns, input_of(paths[0], text)))
     found._is_requested_part = False  # limits are judged only on all episodes
     return found
 

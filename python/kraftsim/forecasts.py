@@ -2,51 +2,29 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
-from typing import Any, NamedTuple
+from typing import Any
 
 from . import _core
+from .interface import Paged
 from .plots import pyplot
-from .searching import Summed
-from .tables import Field, Timeline, table_from
+from .records import Record
+from .request import Input
+from .searching import Searched
 
 _MINUTE_NS = 60e9
-_CAUSE = [
-    Field("coordination", "text", "the metadata mode"),
-    Field("variant", "text", "empty for the scenario itself"),
-    Field("metric", "text", "the estimate"),
-    Field("cause", "text", "the failures that overlap"),
-    Field("percent", "count", "their share of the estimate"),
-]
 
 
-class YearlyEstimate(NamedTuple):
-    """One metric over a year, with its 95 % confidence interval. `value` is None if it was never observed."""
-
-    coordination: str
-    variant: str | None
-    metric: str
-    unit: str
-    value: float | None
-    low: float
-    high: float
-    may_be_higher: str | None
-    main_rate: str | None
-    elasticity: float
-
-
-class Forecast(Summed):
+class Forecast(Searched, Paged):
     """The result of `forecast`. `print` shows the command's report."""
 
-    def __init__(self, core: _core.ForecastSearch, wall_ns: int) -> None:
-        result, self._text, self._page = core.report(wall_ns)
-        self._result = json.loads(result)
+    #: each metric over a year: coordination, variant, metric, unit, value (None if it was never observed), its 95 %
+    #: confidence interval from low to high, and lower_bound. Empty if too few episodes have run.
+    estimates: list[Record]
+    episodes: int  #: the number of episodes that ran
 
-    @property
-    def estimates(self) -> list[YearlyEstimate]:
-        """All estimates, which `pandas.DataFrame` accepts. Empty if too few episodes have run."""
-        return [YearlyEstimate(**row) for row in self._result["estimates"]]
+    def __init__(self, core: _core.ForecastSearch, wall_ns: int, given: Input | None) -> None:
+        self._keep(core, core.report(wall_ns), given)
 
     def estimate(
         self,
@@ -55,18 +33,18 @@ class Forecast(Summed):
         variant: str | None = None,
         *,
         part: str | None = None,
-        clients: str | None = None,
-    ) -> YearlyEstimate:
+        entry: str | None = None,
+    ) -> Record:
         """Returns one estimate. The mode is needed if there are several. Raises KeyError unless exactly one matches.
 
         - part: only "background", "site_failures" or "other_failures", if the year has one of the first two.
-        - clients: only the producers of this entry, if several entries have producers.
+        - entry: only the producers of this `clients` entry, if several entries have producers.
         """
-        rows = self._result["parts" if part else "clients" if clients else "estimates"]
+        rows = self._facts["parts" if part else "clients" if entry else "estimates"]
         found = [
-            YearlyEstimate(*(row[key] for key in YearlyEstimate._fields))
+            Record(row)
             for row in rows
-            if (row["metric"], row["variant"], row.get("part"), row.get("clients")) == (metric, variant, part, clients)
+            if (row["metric"], row["variant"], row.get("part"), row.get("entry")) == (metric, variant, part, entry)
             and coordination in (None, row["coordination"])
         ]
         if len(found) != 1:
@@ -79,13 +57,7 @@ class Forecast(Summed):
     @property
     def examples(self) -> dict[str, dict[str, Any]]:
         """A scenario for each main cause, under the name that the report has for it."""
-        return dict(self._result["examples"])
-
-    @property
-    def tables(self) -> Timeline:
-        """The table "causes"."""
-        rows = (cause | {"percent": 100 * cause["share"]} for cause in self._result["causes"])
-        return Timeline([table_from("causes", "the causes of each estimate, the largest first", _CAUSE, rows)])
+        return dict(self._facts["examples"])
 
     def plot(
         self, metrics: Sequence[str] = ("unavailable_controller", "unavailable_acks_all", "loss_probability")
@@ -107,15 +79,5 @@ class Forecast(Summed):
         axes[0][0].invert_yaxis()
         return figure
 
-    def to_html(self) -> str:
-        """Returns the self-contained HTML report that `--html` writes."""
-        return self._page
-
-    def _repr_html_(self) -> str:
-        return self.show()._repr_html_()
-
-    def __str__(self) -> str:
-        return self._text
-
     def __repr__(self) -> str:
-        return f"<Forecast of {self._result['scenario']}: {self._result['episodes']:,} episodes>"
+        return f"<Forecast of {self._facts['scenario']['name']}: {self.episodes:,} episodes>"

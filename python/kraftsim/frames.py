@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 from typing import Any, Literal, TypeVar, get_args
 
 from . import _core
@@ -37,7 +37,7 @@ def sorted_labels(labels: Iterable[Label]) -> list[Label]:
 
 
 def _in_unit(nanos: Any, durations: Durations) -> Any:
-    """`nanos` is a masked array of integers."""
+    """`nanos` is a masked array."""
     import numpy
 
     if durations == "timedelta":
@@ -66,14 +66,14 @@ def _values(column: Column, durations: Durations) -> Any:
         is_time = column.unit == "ns"  # a sum over partitions is not a time
         return _in_unit(column.to_masked(), durations if is_time or durations != "timedelta" else "seconds")
     plain = numpy.asarray(column)
-    if plain.dtype != float:
+    if column.dtype == "float64" or len(column.drop_missing()) == len(column):
         return plain
     masked = column.to_masked()
     return pandas.arrays.IntegerArray(masked.data.copy(), masked.mask.copy())
 
 
-def data_frame(columns: Iterable[Column], parameters: Collection[str], durations: Durations) -> Any:
-    """See `Table.to_pandas`. `parameters` names the columns of a grid."""
+def data_frame(columns: Iterable[Column], durations: Durations) -> Any:
+    """See `Table.to_pandas`."""
     import pandas
 
     if durations not in _SUFFIXES:
@@ -85,7 +85,7 @@ def data_frame(columns: Iterable[Column], parameters: Collection[str], durations
         name = column.name
         if name.endswith("_ns") and column.unit.endswith("ns"):
             name = name.removesuffix("_ns") + _SUFFIXES[durations]
-        is_label = column.name in parameters and column.dtype == "str"
+        is_label = column.name.startswith(_core.parameter_column("")) and column.dtype == "str"
         name = column.name if name in taken else name
         frame[name] = (_parameter_values if is_label else _values)(column, durations)
         if column.unit.endswith("ns"):

@@ -1,34 +1,31 @@
 """Sweeps over a grid as an xarray.Dataset."""
 from __future__ import annotations
 
-import json
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from . import _core
 from .bounds import at_least_name
-from .tables import result_name
-from .views import SweepView
+
+if TYPE_CHECKING:
+    from .sweeps import Sweep
 
 
-def to_xarray(sweep: SweepView) -> Any:
+def to_xarray(sweep: Sweep) -> Any:
     """See `Sweep.to_xarray`."""
     import numpy
     import xarray
 
-    plan = sweep.plan
-    names = [*plan.points[0].labels, "coordination", "seed"]
-    values = [[value if isinstance(value, (int, float, str)) else json.dumps(value) for value in of_pointer]
-              for of_pointer in plan.grid.values()]
-    sides = list(dict.fromkeys(sweep.runs["coordination"]))
+    names = [*sweep._key_columns, "seed"]
+    labels = [list(dict.fromkeys(column)) for column in zip(*(one.key for one in sweep._configurations))]
     seeds = sorted(set(sweep.runs["seed"]))
-    places = [{_shown(value): place for place, value in enumerate(of_name)} for of_name in (*values, sides, seeds)]
-    shape = [len(of_name) for of_name in (*values, sides, seeds)]
+    places = [{value: place for place, value in enumerate(of_name)} for of_name in (*labels, seeds)]
+    shape = [len(of_name) for of_name in places]
     where: dict[str, Any] = {}
 
     def rows(table: Any) -> Any:
         """Where each row of a table belongs."""
         if table.name not in where:
-            where[table.name] = tuple(numpy.array([place[_shown(value)] for value in table[name]], dtype=int)
+            where[table.name] = tuple(numpy.array([place[value] for value in table[name]], dtype=int)
                                       for name, place in zip(names, places))
         return where[table.name]
 
@@ -42,39 +39,33 @@ def to_xarray(sweep: SweepView) -> Any:
         with numpy.errstate(invalid="ignore"):
             return sums / counts
 
-    def columns(table: Any, metric: str) -> tuple[Any, Any]:
-        """The values and the lower bounds of a metric, with NaN in the rows that do not count."""
-        results = table._results
-        if "entry" not in results:
-            return numpy.asarray(results[metric], float), numpy.asarray(results.get(at_least_name(metric), []), float)
-        measured, bounds = numpy.full((2, table.rows), numpy.nan)
-        for row, (value, sample) in sweep._counted_rows(metric).items():
-            measured[row] = numpy.nan if value is None else value
-            bounds[row] = sample.value if sample and sample.open else numpy.nan
-        return measured, bounds
+    def means_of(metric: str) -> list[Any]:
+        """For each run: the mean of the values, of the lower bounds, and of both."""
+        table = sweep.tables.table_of(metric)
+        if "entry" not in table:
+            values = numpy.asarray(table[metric], float)
+            bounds = numpy.asarray(table.get(at_least_name(metric), values * numpy.nan), float)
+            return [means(table, one) for one in (values, bounds, numpy.where(numpy.isnan(bounds), values, bounds))]
+        found = numpy.full((3, *shape), numpy.nan)  # the worst entry of each run counts
+        for one in sweep._configurations:
+            for seed, samples in zip(one.seeds, sweep._observed(one, metric)):
+                at = [place[value] for place, value in zip(places, (*one.key, seed))]
+                for which, wanted in enumerate(([False], [True], [False, True])):
+                    if some := [value for value, is_bound in samples if is_bound in wanted]:
+                        found[(which, *at)] = numpy.mean(some)
+        return list(found)
 
     variables = {}
     verdicts = numpy.full(shape, "", dtype=object)
     verdicts[rows(sweep.runs)] = list(sweep.runs["verdict"])
-    variables["verdict"] = (names, verdicts, {"long_name": "held (passed), violated or inconclusive; empty if not run"})
-    for name, unit, _, what, _ in _core.metrics():
-        table = sweep.timeline.table_of(name)
-        results = table._results
-        column, bounds = columns(table, name)
-        variables[result_name(table.name, name, names)] = (names, means(table, column),
-                                                           {"units": unit, "long_name": what})
+    variables["verdict"] = (names, verdicts, {"long_name": "passed, failed or inconclusive; empty if not run"})
+    for name, unit, _, description, _ in _core.metrics():
+        values, bounds, lowest = means_of(name)
+        variables[name] = names, values, {"units": unit, "long_name": description}
         if not numpy.isnan(bounds).all():
-            lowest = means(table, numpy.where(numpy.isnan(bounds), column, bounds))
-            variables[result_name(table.name, at_least_name(name), names)] = (
-                names, numpy.where(numpy.isnan(means(table, bounds)), numpy.nan, lowest),
-                {"units": unit, "long_name": results[at_least_name(name)].what})
-    data = xarray.Dataset(variables, coords={name: list(of_name) for name, of_name in
-                                             zip(names, (*values, sides, numpy.array(seeds, dtype=numpy.uint64)))},
-                          attrs={"scenario": sweep.scenario.name, "digest": sweep.digest})
-    for alias, name in plan.aliases().items():
-        data = data.assign_coords({alias: (name, data[name].values)}).set_xindex(alias)
-    return data
-
-
-def _shown(value: Any) -> str:
-    return value if isinstance(value, str) else json.dumps(value)
+            variables[at_least_name(name)] = (names, numpy.where(numpy.isnan(bounds), numpy.nan, lowest),
+                                              {"units": unit, "long_name": f"{name}, if it is only a lower bound"})
+    values = [[value if isinstance(value, (int, float, str)) else label for value, label in zip(of_pointer, of_name)]
+              for of_pointer, of_name in zip(sweep.grid.values(), labels)]
+    coordinates = dict(zip(names, (*values, labels[-1], numpy.array(seeds, dtype=numpy.uint64))))
+    return xarray.Dataset(variables, coords=coordinates, attrs={"scenario": sweep.scenario.name, "digest": sweep.digest})

@@ -2,119 +2,51 @@
 
 from __future__ import annotations
 
-import dataclasses
 import datetime
 import os
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from . import _core
 from .arguments import FilePath
-from .commands import Report
-from .plan import seed_ranges
+from .interface import Paged
+from .records import Record
+from .request import request
 from .scenarios import Scenario, load
 from .searching import checked_jobs
-from .tables import Field, Timeline, table_from
+from .seeds import seed_ranges
 
 if TYPE_CHECKING:
     import pandas
 
 
-@dataclasses.dataclass(frozen=True)
-class InferredFault:
-    """A fault that a cluster's logs show. Times are in UTC."""
+class Incident(Paged):
+    """The result of `incident`. `str()` gives the text report, and a notebook shows the HTML report.
 
-    type: str  #: "crash", "stop", "pause", "partition", "bad_link", "stall_disk", or "unknown" if several fit
-    possible_types: tuple[str, ...]  #: the likeliest first
-    node_id: int
-    role: str  #: "controller", "broker", "combined", "zookeeper" or "unknown"
-    at: datetime.datetime  #: the best estimate of its start
-    earliest: datetime.datetime | None  #: None if the logs give no lower bound
-    latest: datetime.datetime
-    until: datetime.datetime | None  #: None if it does not end within the logs
-    text: str
-    evidence: tuple[str, ...]  #: each as "FILE:LINE: TEXT"
+    It passes if the finding is "all_clear". Times in its records are datetimes in UTC.
+    """
 
-
-@dataclasses.dataclass(frozen=True)
-class LeaderChange:
-    """The election of a KRaft leader, a ZooKeeper-mode controller or a ZooKeeper leader."""
-
-    at: datetime.datetime
-    epoch: int
-    node_id: int
-
-
-@dataclasses.dataclass(frozen=True)
-class Disruption:
-    """A period in which the logs show that a part of the cluster did not work. Times are in UTC."""
-
-    kind: str
-    text: str
-    at: datetime.datetime
-    until: datetime.datetime | None  #: None if it does not end within the logs
-
-
-@dataclasses.dataclass(frozen=True)
-class LoggedError:
-    """The ERROR and FATAL lines, or the exceptions, that have one template. Times are in UTC."""
-
-    status: str  #: how the error is accounted for; "unexplained" prevents an all-clear
-    message: str  #: of the first line, without secrets
-    root_cause: str | None
-    count: int
-    first: datetime.datetime
-    last: datetime.datetime
-
-
-class Incident(Report):
-    """The result of `incident`. `str()` gives the text report, and a notebook shows the HTML report."""
-
-    summary: str
-    verdict: str  #: "all_clear", "incident", "inconclusive" or "inconsistent"
+    finding: str  #: "all_clear", "incident", "inconclusive" or "inconsistent"
     final_state: str  #: when the logs end: "working", "unknown", "stopped", "degraded" or "broken"
-    disruptions: list[Disruption]
-    errors: list[LoggedError]
-    gaps: list[str]  #: what the logs lack for an all-clear
     consistent: bool  #: False if the logs contradict each other; no faults are then inferred
-    faults: list[InferredFault]
-    leaders: list[LeaderChange]  #: of the KRaft quorum, or the controllers in ZooKeeper mode
-    ensemble_leaders: list[LeaderChange]
-    reproduced: bool | None  #: whether the replay agrees with the logs; None if nothing was compared
-    notes: list[str]
+    faults: list[Record]  #: the inferred faults, each with type, node_id, at, until, text and evidence
+    disruptions: list[Record]  #: the periods in which a part of the cluster did not work
+    errors: list[Record]  #: the logged errors, grouped by message; the status "unexplained" prevents an all-clear
+    leaders: list[Record]  #: each new leader of the KRaft quorum, or controller in ZooKeeper mode
+    ensemble_leaders: list[Record]  #: each new leader of ZooKeeper
+    timeline: list[Record]  #: what happened, in order
+    gaps: list[str]  #: what the logs lack for an all-clear
+    notes: list[str]  #: how the logs were read
 
-    def __init__(self, text: str, result: str, page: str, scenario: str) -> None:
-        super().__init__(text, result)
-        self._page, self._scenario = page, scenario
-        found = self.to_dict()
-        self.summary, self.consistent, self.notes = found["summary"], found["consistent"], found["notes"]
-        self.verdict, self.final_state, self.gaps = found["verdict"], found["final_state"], found["gaps"]
-        self.disruptions = [_disruption(each) for each in found["disruptions"]]
-        self.errors = [_error(each) for each in found["errors"]]
-        self.faults = [_fault(fault) for fault in found["faults"]]
-        self.leaders = [_leader(leader) for leader in found["leaders"]]
-        self.ensemble_leaders = [_leader(leader) for leader in found["ensemble_leaders"]]
-        replay = found["replay"]
-        self.reproduced = replay["verdict"] == "reproduced" if replay and replay["compared"] else None
+    def __init__(self, rendered: _core.Rendered, scenario: str) -> None:
+        super().__init__(rendered)
+        self._scenario = scenario
 
     @property
-    def passed(self) -> bool:
-        """True if the verdict is "all_clear"."""
-        return self.verdict == "all_clear"
-
-    @property
-    def tables(self) -> Timeline:
-        """The tables "story" and "disruptions"."""
-        kind, text = Field("kind", "text", "the type of the entry"), Field("text", "text", "a description")
-        at, until = Field("at", "text", "the time in UTC"), Field("until", "text", "its end, if the logs have one")
-        found = self.to_dict()
-        story = [at, kind, text, Field("duration_ns", "ns", "its duration")]
-        return Timeline(
-            [
-                table_from("story", "the timeline", story, found["story"]),
-                table_from("disruptions", "what did not work", [at, until, kind, text], found["disruptions"]),
-            ]
-        )
+    def reproduced(self) -> bool | None:
+        """Whether the replay agrees with the logs; None if nothing was compared."""
+        replay = self._facts["replay"]
+        return replay["finding"] == "reproduced" if replay and replay["compared"] else None
 
     @property
     def scenario(self) -> Scenario:
@@ -127,16 +59,9 @@ class Incident(Report):
         """Returns the timeline, with one row per entry. Raises ImportError without pandas."""
         import pandas
 
-        rows = [entry | entry["source"] for entry in self.to_dict()["story"]]
+        rows = [entry | (entry["source"] or {}) for entry in self._facts["timeline"]]
         frame = pandas.DataFrame(rows, columns=["at", "kind", "nodes", "text", "duration_ns", "file", "line"])
         return frame.assign(at=pandas.to_datetime(frame["at"], utc=True)).astype({"duration_ns": "Int64"})
-
-    def to_html(self) -> str:
-        """Returns the self-contained HTML report that `--html` writes."""
-        return self._page
-
-    def _repr_html_(self) -> str:
-        return self.show()._repr_html_()
 
 
 def incident(
@@ -170,43 +95,16 @@ def incident(
     wanted = ranges if replay or out is not None else None
     given = [path] if isinstance(path, str | os.PathLike) else list(path)
     paths = [os.fspath(each) for each in (*given, *more)]
-    text, result, page, scenario = _core.incident(
-        paths, _time_text(since), _time_text(until), time_zone, wanted, checked_jobs(jobs)
+    start, end = _time_text(since), _time_text(until)
+    zone = None if time_zone == "UTC" else time_zone
+    asked = request(
+        "incident", *paths, seeds=wanted, since=start or None, until=end or None, time_zone=zone, replay=bool(wanted)
     )
+    rendered, scenario = _core.incident(paths, start, end, time_zone, wanted, checked_jobs(jobs), asked)
     if out is not None:
         _core.write_files([(os.fspath(out), scenario)])
-    return Incident(text, result, page, scenario)
+    return Incident(rendered, scenario)
 
 
 def _time_text(time: datetime.datetime | str | None) -> str:
     return time.isoformat() if isinstance(time, datetime.datetime) else time or ""
-
-
-def _fault(fault: dict[str, Any]) -> InferredFault:
-    times = {
-        key: fault[key] and datetime.datetime.fromisoformat(fault[key]) for key in ("at", "earliest", "latest", "until")
-    }
-    evidence = tuple("{file}:{line}: {text}".format_map(each | each["source"]) for each in fault["evidence"])
-    return InferredFault(
-        fault["type"],
-        tuple(fault["possible_types"]),
-        fault["node_id"],
-        fault["role"],
-        text=fault["text"],
-        evidence=evidence,
-        **times,
-    )
-
-
-def _disruption(found: dict[str, Any]) -> Disruption:
-    until = found["until"] and datetime.datetime.fromisoformat(found["until"])
-    return Disruption(found["kind"], found["text"], datetime.datetime.fromisoformat(found["at"]), until)
-
-
-def _error(found: dict[str, Any]) -> LoggedError:
-    first, last = (datetime.datetime.fromisoformat(found[key]) for key in ("first", "last"))
-    return LoggedError(found["status"], found["message"], found["root_cause"], found["count"], first, last)
-
-
-def _leader(leader: dict[str, Any]) -> LeaderChange:
-    return LeaderChange(datetime.datetime.fromisoformat(leader["at"]), leader["epoch"], leader["node_id"])

@@ -3,14 +3,19 @@
 from __future__ import annotations
 
 import html
+import json
 import os
-from collections.abc import Mapping
-from typing import Any, Literal, NamedTuple
+import re
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core
-from .tables import Table
+from .records import Record
+from .request import Input, with_input
+from .tables import Tables
 
-Verdict = Literal["held", "violated", "inconclusive"]
+Verdict = Literal["passed", "failed", "inconclusive"]
+TITLES = {"kraft": "KRaft", "zookeeper": "ZooKeeper", "migration": "from ZooKeeper to KRaft"}
 
 
 class Shown:
@@ -24,40 +29,97 @@ class Shown:
         return f'<iframe srcdoc="{html.escape(self.page)}" style="{style}"></iframe>'
 
 
-class Reason(NamedTuple):
-    """Why a result is inconclusive."""
-
-    code: str  #: a stable name, such as "lower_bound" or "runs_missing"
-    subject: str  #: the expectation, property or marker that it concerns; may be empty
-    runs: int  #: the number of inconclusive runs with this reason; 0 if it concerns a search as a whole
-    text: str
-
-    def __str__(self) -> str:
-        return self.text + (f" ({self.runs:,} run{'s' * (self.runs != 1)})" if self.runs else "")
-
-
 class Result:
-    """What every result offers: its data as a dict and as tables, and an HTML report."""
+    """What every result offers. It can be pickled.
+
+    Each key of `to_dict` is also an attribute, in which an object is a Record. `passed` is always a truth value; the
+    number of runs that passed is in `to_dict`.
+    """
+
+    #: "passed", "failed" or "inconclusive", for which the command exits with 0, 1 or 4. A search that lacks runs, such
+    #: as a single shard, does not pass.
+    verdict: Verdict
+    reasons: list[Record]  #: why it did not pass, each with code, subject, runs and text
+    summary: str  #: the result in one sentence
+    caveats: list[str]  #: what the verdict does not cover, such as data loss in a run that passed
+    command: str  #: a shell command that gives the same result; a scenario that is in no file is a here-document
+    seeds: str | None  #: the seeds, as `--seeds` takes them; None if nothing was simulated
+    interrupted: bool  #: whether work that was asked for is missing
+    wall_ns: int  #: the wall-clock time that it took
+
+    #: Runs are missing only because the caller asked for a shard or a time limit, which `check` accepts.
+    _is_requested_part = False
+
+    def __init__(self, rendered: _core.Rendered, given: Input | None = None) -> None:
+        self._kind, self._json, self._text, self._verbose_text, self._junit, self._page = rendered
+        self._input = given
+
+    @cached_property
+    def _facts(self) -> dict[str, Any]:
+        return self.to_dict()
+
+    def _member(self, name: str) -> Any:
+        if hasattr(type(self), name):  # a property has raised AttributeError, whose message is the better one
+            return object.__getattribute__(self, name)
+        if name.startswith("_") or name not in self._facts:
+            raise AttributeError(f"'{type(self).__name__}' object has no attribute '{name}'", name=name, obj=self)
+        return Record(self._facts)[name]
+
+    if not TYPE_CHECKING:  # so that a type checker rejects a misspelt name
+
+        def __getattr__(self, name: str) -> Any:
+            return self._member(name)
+
+    def __dir__(self) -> list[str]:
+        return list({*super().__dir__(), *self._facts})
+
+    def __getstate__(self) -> dict[str, Any]:
+        kind = type(self)
+        return {key: value for key, value in vars(self).items() if not isinstance(getattr(kind, key, 0), cached_property)}
+
+    @property
+    def passed(self) -> bool:
+        """True if the verdict is "passed"."""
+        return self.verdict == "passed"
+
+    @cached_property
+    def tables(self) -> Tables:
+        """The result's tables by name, as `--table` has them."""
+        return Tables(self._kind, partial(str, self._json))
+
+    def _runnable(self, command: str) -> str:
+        return with_input(command, self._input) if self._input else command
+
+    def to_json(self) -> str:
+        """Returns the text that the command prints with `--format json`."""
+        if not self._input:
+            return self._json
+
+        def replaced(found: re.Match[str]) -> str:
+            return json.dumps(self._runnable(json.loads(found[0])), ensure_ascii=False)
+
+        return re.sub(r'(?<=\n  "command": )".*"', replaced, self._json, count=1)
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the object that the command prints with `--format json`."""
-        raise NotImplementedError
+        result: dict[str, Any] = json.loads(self.to_json())
+        return result
 
-    @property
-    def tables(self) -> Mapping[str, Table]:
-        """The result's tables, by name."""
-        return {}
+    def to_text(self, verbose: bool = False) -> str:
+        """Returns the report that the command prints, optionally as with `--verbose`."""
+        return self._verbose_text if verbose else self._text
+
+    def to_csv(self, table: str | None = None) -> str:
+        """Returns one of `tables` as CSV, by default the main one. Raises KeyError for an unknown table."""
+        return _core.csv(list(self.tables[table or _core.main_table(self._kind)].values()))
+
+    def to_junit(self) -> str:
+        """Returns the JUnit XML that `--junit` writes."""
+        return self._junit
 
     def to_html(self) -> str:
-        """Returns a self-contained HTML report. For a command without `--html`, it has the text report."""
-        title = f"kraftsim: {type(self).__name__}"
-        return (
-            f'<!doctype html>\n<meta charset="utf-8">\n<title>{title}</title>\n<pre>{html.escape(self._report)}</pre>\n'
-        )
-
-    @property
-    def _report(self) -> str:
-        return str(self)
+        """Returns the self-contained HTML report that `--html` writes."""
+        return self._page
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -67,33 +129,19 @@ class Result:
         """Writes the HTML report atomically. Raises OSError if the path is one of the inputs or is read-only."""
         _core.write_files([(os.fspath(path), self.to_html())])
 
+    def __repr__(self) -> str:
+        return self.to_text()
 
-class Concluded(Result):
-    """The result of a run or a search, whose verdict follows the one rule for a pass."""
 
-    #: Runs are missing only because the caller asked for a shard or a time limit, which `check` accepts.
-    _is_requested_part = False
+class Paged(Result):
+    """A result that a notebook displays as its HTML report, and `print` as its text report."""
 
-    @property
-    def _conclusion(self) -> Mapping[str, Any]:
-        """The keys "verdict" and "reasons" of `to_dict`."""
-        return self.to_dict()
+    def _repr_html_(self) -> str:
+        return self.show()._repr_html_()
 
-    @property
-    def verdict(self) -> Verdict:
-        """The verdict: "held" (it passed), "violated" or "inconclusive", for which the command exits with 0, 1 or 4.
+    def __str__(self) -> str:
+        return self.to_text()
 
-        A search that lacks runs, such as a single shard, does not pass.
-        """
-        verdict: Verdict = self._conclusion["verdict"]
-        return verdict
 
-    @property
-    def passed(self) -> bool:
-        """True if the verdict is "held"."""
-        return self.verdict == "held"
-
-    @property
-    def reasons(self) -> list[Reason]:
-        """Why runs, or the search as a whole, are inconclusive. Empty if it passed."""
-        return [Reason(**reason) for reason in self._conclusion.get("reasons", ())]
+def reason_text(reason: Record) -> str:
+    return f"{reason.text}" + (f" ({reason.runs:,} run{'s' * (reason.runs != 1)})" if reason.runs else "")

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from .plots import SPELLED, duration, end_of, pyplot, seconds
-from .views import RunView
+from .interface import TITLES as MODES
+from .plots import duration, end_of, pyplot, seconds
+
+if TYPE_CHECKING:
+    from .results import Run
 
 COLOURS = ("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9")
 TITLES = {"producers": "produce latency", "consumers": "end-to-end latency"}
 
 
-def plot_latency(run: RunView, width: float) -> Any:
+def plot_latency(run: Run, width: float) -> Any:
     """See `Run.plot_latency`."""
-    rows = run.timeline.client_latency.to_dicts()
+    rows = run.tables.client_latency.to_dicts()
     if not rows:
         raise ValueError("expected a run with consumers, or with producers that wait for acknowledgements, found none")
     roles = [role for role in TITLES if any(row["role"] == role for row in rows)]
@@ -31,7 +34,7 @@ def plot_latency(run: RunView, width: float) -> Any:
         axes.yaxis.set_major_formatter(lambda value, _: duration(value))
         axes.minorticks_off()
         axes.legend(loc="upper left", bbox_to_anchor=(1, 1), frameon=False, fontsize="small")
-    figure.suptitle(f"{SPELLED[run.coordination]}, seed {run.seed}: mean (line) and maximum (dots)", fontsize="medium")
+    figure.suptitle(f"{MODES[run.coordination]}, seed {run.seed}: mean (line) and maximum (dots)", fontsize="medium")
     grid[-1][0].set_xlabel("time of writing (s)")
     return grid[0][0]
 
@@ -41,8 +44,8 @@ def _plain(text: str) -> str:
     return text.replace("$", r"\$")
 
 
-def _draw_faults(axes: Any, run: RunView, labelled: bool) -> None:
-    faults = run.timeline.faults.to_dicts()
+def _draw_faults(axes: Any, run: Run, labelled: bool) -> None:
+    faults = run.tables.faults.to_dicts()
     for row in faults:
         axes.axvspan(row["at_ns"] / 1e9, seconds(row["to_ns"], end_of(run)), color="#e3e3e3", zorder=0, gid="fault")
     if faults and labelled:

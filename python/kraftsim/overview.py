@@ -5,50 +5,37 @@ from __future__ import annotations
 import html
 import math
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from .bounds import Observed
 from .distributions import title_of, unit_of
 from .frames import sorted_labels
+from .interface import TITLES
 from .plots import TEXT, duration, pyplot
 from .precision import Interval, observed_interval
-from .sides import TITLES
-from .views import SweepView
 
-Key = tuple[Any, ...]  # the grid's values and the metadata mode
+if TYPE_CHECKING:
+    from .sweeps import Sweep
+
 _MOST_ROWS = 40
-
-
-def _by_side(sweep: SweepView, metric: str, where: Mapping[str, Any]) -> dict[Key, list[list[Observed]]]:
-    runs: dict[Key, list[list[Observed]]] = {}
-    for key, values in sweep.observed_by_run(metric, where).items():
-        runs.setdefault(key[:-1], []).append(values)
-    return runs
-
-
-def _verdicts(sweep: SweepView) -> dict[Key, list[str]]:
-    columns = [sweep.runs[name] for name in (*sweep.plan.points[0].labels, "coordination", "verdict")]
-    verdicts: dict[Key, list[str]] = {}
-    for *key, verdict in zip(*columns, strict=True):
-        verdicts.setdefault(tuple(key), []).append(verdict)
-    return verdicts
 
 
 def _text(found: Interval | None, unit: str) -> str:
     if found is None or found.value is None:
         return "not run" if found is None else "no sample"
-    value = duration(found.value / 1e9) if unit == "ns" else f"{found.value / (1 if unit == 'count' else 1e9):,.4g}"
+    value = duration(found.value / 1e9) if unit == "ns" else f"{found.value / (1e9 if unit.endswith('ns') else 1):,.4g}"
     return "> " * found.lower_bound + value
 
 
-def heat_map(sweep: SweepView, metric: str, quantile: float, axes: Any, where: Mapping[str, Any]) -> Any:
+def heat_map(sweep: Sweep, metric: str, quantile: float, axes: Any, where: Mapping[str, Any]) -> Any:
     """See `Sweep.heatmap`."""
     plt = pyplot()
-    names = list(sweep.plan.points[0].labels)
-    free = [index for index, name in enumerate(names) if name not in where]
+    chosen, entry = sweep._select(metric, where)
+    names = list(chosen[0].labels)
+    free = [index for index, name in enumerate(names) if name not in where and f"{name}_" not in where]
     if len(free) != 2:
         raise ValueError(f"expected two grid parameters that no filter fixes, got {[names[index] for index in free]}")
-    found = {key: observed_interval(runs, quantile) for key, runs in _by_side(sweep, metric, where).items()}
+    found = {one.key: observed_interval(sweep._observed(one, metric, entry), quantile) for one in chosen if one.seeds}
     if all(interval.value is None for interval in found.values()):
         raise ValueError(f"this sweep has no values of {metric}")
     modes = list(dict.fromkeys(key[-1] for key in found))
@@ -59,7 +46,7 @@ def heat_map(sweep: SweepView, metric: str, quantile: float, axes: Any, where: M
     unit = unit_of(metric)[0]
     scale = 1e9 if unit.endswith("ns") else 1
     most = max(interval.value or 0 for interval in found.values()) / scale or 1
-    verdicts = _verdicts(sweep)
+    failures = {one.key: len(one.seeds) - sweep._facts["configurations"][one.number]["passed"] for one in chosen}
 
     def draw(panel: Any, mode: str) -> Any:
         values = [[math.nan] * len(columns) for _ in rows]
@@ -68,7 +55,7 @@ def heat_map(sweep: SweepView, metric: str, quantile: float, axes: Any, where: M
                 key = keys.get((mode, row, column), ())
                 if key and (value := found[key].value) is not None:
                     values[y][x] = value / scale
-                failed = sum(verdict != "held" for verdict in verdicts.get(key, ()))
+                failed = failures.get(key, 0)
                 text = _text(found.get(key), unit) + f"\n{failed} did not pass" * bool(failed)
                 panel.text(
                     x, y, text, ha="center", va="center", color="white" if values[y][x] > 0.6 * most else "black"
@@ -99,18 +86,18 @@ def _cell(runs: list[list[Observed]], unit: str) -> str:
     samples = [sample for run in runs for sample in run]
     if not samples:
         return median
-    maximum = "> " * any(sample.open for sample in samples) + _text(Interval(max(samples).value, None, None), unit)
+    maximum = "> " * any(is_bound for _, is_bound in samples) + _text(Interval(max(samples)[0], None, None), unit)
     return median if median == maximum else f"{median} (max {maximum})"
 
 
-def table_html(sweep: SweepView, metrics: list[str]) -> str:
+def table_html(sweep: Sweep, metrics: list[str]) -> str:
     """For each grid point and metadata mode: the runs that passed, and the medians of these metrics."""
-    sides = {metric: _by_side(sweep, metric, {}) for metric in metrics}
-    head = [*sweep.plan.points[0].labels, "metadata mode", "passed", *(f"median {title_of(name)}" for name in metrics)]
-    verdicts = _verdicts(sweep)
-    rows = [_row_html("th", head)]
-    for key, found in list(verdicts.items())[:_MOST_ROWS]:
-        figures = [_cell(by_key[key], unit_of(metric)[0]) for metric, by_key in sides.items()]
-        rows.append(_row_html("td", [*key[:-1], TITLES[key[-1]], f"{found.count('held')} of {len(found)}", *figures]))
-    more = f"<p>{len(verdicts) - _MOST_ROWS:,} more rows</p>" if len(verdicts) > _MOST_ROWS else ""
+    having = [one for one in sweep._configurations if one.seeds]
+    medians = (f"median {title_of(name)}" for name in metrics)
+    rows = [_row_html("th", [*sweep._configurations[0].labels, "metadata mode", "passed", *medians])]
+    for one in having[:_MOST_ROWS]:
+        figures = [_cell(sweep._observed(one, metric), unit_of(metric)[0]) for metric in metrics]
+        passed = f"{sweep._facts['configurations'][one.number]['passed']} of {len(one.seeds)}"
+        rows.append(_row_html("td", [*one.labels.values(), TITLES[one.coordination], passed, *figures]))
+    more = f"<p>{len(having) - _MOST_ROWS:,} more rows</p>" if len(having) > _MOST_ROWS else ""
     return f"<table>{''.join(rows)}</table>{more}"

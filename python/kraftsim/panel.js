@@ -44,14 +44,14 @@ export default {
 
     const tell = () => {
       const told = model.get("told");
-      now.textContent = `${(told.time_ns / 1e9).toFixed(3)} s${told.over ? ", finished" : ""}`;
+      now.textContent = `${(told.time_ns / 1e9).toFixed(3)} s${told.finished ? ", finished" : ""}`;
       said.textContent = told.said;
       nodes.replaceChildren(...Object.entries(told.nodes).map(([name, [process, role, epoch]]) => {
         const state = process !== "up" ? process : (name === told.active ? "active controller, " : "") +
             [role?.toLowerCase(), epoch !== null && `epoch ${epoch}`].filter(Boolean).join(", ");
         const node = button("", () => ask({do: deed.value, node: name, for: long.value}));
         node.append(make("b", {}, name), make("br"), state || "running");
-        node.disabled = told.over;
+        node.disabled = told.finished;
         return node;
       }));
       frame.contentWindow?.tell?.({about: {duration_ns: told.time_ns}, result: structuredClone(told.result)});

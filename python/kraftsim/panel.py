@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import anywidget
 import traitlets
 
 from . import _core
-from .views import SimulationView
+
+if TYPE_CHECKING:
+    from .simulation import Simulation
 
 DEEDS = {"crash": "kills it", "pause": "pauses it", "partition": "isolates it"}
 
@@ -28,9 +30,9 @@ class Panel(anywidget.AnyWidget):
     told = traitlets.Dict().tag(sync=True)
     asked = traitlets.Dict().tag(sync=True)  #: {"do": "step"}, {"do": "go", "to_s"}, {"do": a deed, "node", "for"}
 
-    def __init__(self, simulation: SimulationView, height: int) -> None:
+    def __init__(self, simulation: Simulation, height: int) -> None:
         self._simulation = simulation
-        page = _core.page(simulation.scenario._checked, self._result(), "", "")
+        page = _core.page(simulation.scenario._checked, self._result(), "")
         super().__init__(page=page, height=height, deeds=DEEDS)
         self.tell()
         self.observe(self._answer, "asked")
@@ -38,14 +40,14 @@ class Panel(anywidget.AnyWidget):
     def _result(self) -> str:
         sim = self._simulation
         result = json.loads(sim._live.so_far(sim.scenario._checked))
-        if not sim.over:  # it goes on: what lasts is drawn up to now
-            result["runs"][0] |= {"now_ns": sim.time_ns, "verdict": "violated" if sim.broken else "held"}
+        if not sim.finished:  # it goes on: what lasts is drawn up to now
+            result["runs"][0] |= {"now_ns": sim.time_ns, "verdict": "failed" if sim.violation else "passed"}
         return json.dumps(result)
 
     def tell(self, said: str = "") -> None:
         """Shows how the simulation stands now. The simulation calls this whenever it has gone on."""
         sim = self._simulation
-        self.told = {"said": said, "over": sim.over, "active": sim.active_controller, "time_ns": sim.time_ns,
+        self.told = {"said": said, "finished": sim.finished, "active": sim.active_controller, "time_ns": sim.time_ns,
                      "result": json.loads(self._result()),
                      "nodes": {name: [node.process, node.role, node.epoch] for name, node in sim.nodes.items()}}
 
@@ -56,14 +58,14 @@ class Panel(anywidget.AnyWidget):
             if asked["do"] == "step":
                 sim.step()
             elif asked["do"] == "go":
-                sim.run_until(round(asked["to_s"] * 1e9))
+                sim.run_until(asked["to_s"])
             else:
                 sim.inject(fault(asked["do"], asked["node"], asked["for"], sim))
         except (ValueError, RuntimeError) as error:  # ScenarioError is a ValueError
             self.tell(str(error))
 
 
-def fault(deed: str, name: str, long: str, sim: SimulationView) -> dict[str, Any]:
+def fault(deed: str, name: str, long: str, sim: Simulation) -> dict[str, Any]:
     """What a click does to a node, "ZooKeeper server 3", as a scenario has it. Who is down is started."""
     kind, number = name.lower().replace(" server", "").rsplit(" ", 1)
     node = f"{kind}:id={number}"

@@ -11,9 +11,12 @@ from collections import Counter
 from collections.abc import Iterable
 from functools import lru_cache
 from textwrap import shorten
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
-from .views import RunView
+from .interface import TITLES
+
+if TYPE_CHECKING:
+    from .results import Run
 
 TEXT = 7          # points
 LANE = 0.18       # inches
@@ -69,15 +72,15 @@ class Mark(NamedTuple):
     text: str
 
 
-def plot_run(run: RunView, from_s: float | None, to_s: float | None, width: float) -> Any:
+def plot_run(run: Run, from_s: float | None, to_s: float | None, width: float) -> Any:
     """See `Run.plot`."""
     plt = pyplot()
     start, end = stretch(run, from_s, to_s)
     nodes, clients = lanes_of(run, start, end), missed_by_clients(run, start, end)
     lanes = {**nodes, **clients}
-    operations = [row for row in run.timeline.operations.to_dicts() if start <= row["asked_at_ns"] / 1e9 <= end]
+    operations = [row for row in run.tables.operations.to_dicts() if start <= row["requested_at_ns"] / 1e9 <= end]
     name = "" if run.scenario.name in ("<dict>", "<text>") else f"{run.scenario.name}, "
-    title = f"{name}{SPELLED[run.coordination]}, seed {run.seed}"
+    title = f"{name}{TITLES[run.coordination]}, seed {run.seed}"
     if run.invariant:
         title += f", {run.invariant} violated"
 
@@ -121,9 +124,6 @@ def plot_run(run: RunView, from_s: float | None, to_s: float | None, width: floa
     return axes
 
 
-SPELLED = {"kraft": "KRaft", "zookeeper": "ZooKeeper", "migration": "from ZooKeeper to KRaft"}
-
-
 def pyplot() -> Any:
     """Matplotlib's. Raises ImportError with the command that installs it."""
     try:
@@ -139,29 +139,29 @@ def seconds(value: int | None, missing: float) -> float:
     return missing if value is None else value / 1e9
 
 
-def end_of(run: RunView) -> float:
+def end_of(run: Run) -> float:
     """When the run was over."""
-    broken = run.to_dict()["runs"][0]["violated_at_ns"]
+    broken = run._run["violated_at_ns"]
     return seconds(broken, run.scenario.duration_ns / 1e9)
 
 
-def broke(run: RunView) -> bool:
+def broke(run: Run) -> bool:
     """Whether something went wrong at the moment when it ended. What was merely expected is judged then, however long
     ago it went wrong."""
     return run.invariant not in (None, "Expectation")
 
 
-def stretch(run: RunView, from_s: float | None, to_s: float | None) -> tuple[float, float]:
+def stretch(run: Run, from_s: float | None, to_s: float | None) -> tuple[float, float]:
     """From when to when: what was asked for; by default from the first fault until clients had all back that they
     missed, and until all was as before if that does not take much longer."""
     over = end_of(run)
-    faults, missed = run.timeline.faults.to_dicts(), run.timeline.unavailable.to_dicts()
+    faults, missed = run.tables.faults.to_dicts(), run.tables.unavailable.to_dicts()
     begins = [seconds(row["at_ns"], 0) for row in faults]
     first = min(begins + [seconds(row["from_ns"], 0) for row in missed], default=0)
     last = max(begins + [seconds(row["to_ns"], over) for row in missed], default=over)
     if broke(run):
         last = over
-    ends = [seconds(row["to_ns"], over) for row in [*faults, *run.timeline.fencings.to_dicts()]]
+    ends = [seconds(row["to_ns"], over) for row in [*faults, *run.tables.fencings.to_dicts()]]
     for end in sorted(ends):
         if end - first <= 2 * (last - first) or last == first:
             last = max(last, end)
@@ -176,9 +176,9 @@ def stretch(run: RunView, from_s: float | None, to_s: float | None) -> tuple[flo
     return start, end
 
 
-def lanes_of(run: RunView, start: float, end: float) -> dict[str, list[Bar]]:
+def lanes_of(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
     """Every controller and ZooKeeper server, and the brokers to which something happened."""
-    tables, over = run.timeline, end_of(run)
+    tables, over = run.tables, end_of(run)
     roles, terms = tables.roles.to_dicts(), tables.controllers.to_dicts()
 
     def bars(rows: Iterable[dict[str, Any]], node: str, look: Any, texts: Any) -> dict[str, list[Bar]]:
@@ -230,27 +230,28 @@ def lanes_of(run: RunView, start: float, end: float) -> dict[str, list[Bar]]:
     return lanes
 
 
-def missed_by_clients(run: RunView, start: float, end: float) -> dict[str, list[Bar]]:
+def missed_by_clients(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
     """What clients could not have, and when."""
-    names = {"controller": "controller unavailable", "changes": "no metadata writes", "partitions": "offline partitions",
-             "acks_all": "no acks=all writes", "writing": "not writable", "reading": "not readable"}
+    names = {"controller": "controller unavailable", "metadata_writes": "no metadata writes",
+             "partitions": "offline partitions", "acks_all": "no acks=all writes", "produce": "not writable",
+             "consume": "not readable"}
     lanes: dict[str, list[Bar]] = {name: [] for name in names.values()}
-    for row in sorted(run.timeline.unavailable.to_dicts(), key=lambda row: row["partitions"] or 0):  # the most on top
+    for row in sorted(run.tables.unavailable.to_dicts(), key=lambda row: row["partitions"] or 0):  # the most on top
         began, ended = seconds(row["from_ns"], 0), seconds(row["to_ns"], end_of(run))
         texts: tuple[str, ...] = (duration(ended - began),)
         if row["partitions"]:
             many = f"{row['partitions']:,} partition{'s' * (row['partitions'] > 1)}"
             texts = f"{many}, {texts[0]}", many, many.split()[0]
         if began < end and ended > start:
-            lane = names[row["what"]]
+            lane = names[row["type"]]
             lanes[lane] = covered(lanes[lane], [Bar(max(start, began), min(end, ended), "missing", texts)])
     return {name: bars for name, bars in lanes.items() if bars}
 
 
-def marks_of(run: RunView, start: float, end: float, scale: float) -> list[Mark]:
+def marks_of(run: Run, start: float, end: float, scale: float) -> list[Mark]:
     """The faults, and the promise that was broken, each with as much of its text as there is room for."""
     faults = [(seconds(row["at_ns"], 0), seconds(row["to_ns"], end + 1), row["fault"])
-              for row in run.timeline.faults.to_dicts()]
+              for row in run.tables.faults.to_dicts()]
     faults = [fault for fault in faults if fault[0] <= end and fault[1] >= start]
     if len(faults) > MOST_FAULTS:
         kinds = Counter(text.split()[0] for *_, text in faults)
@@ -419,9 +420,9 @@ def draw_key(axes: Any, names: dict[str, str], rows: int) -> None:
 def draw_operations(axes: Any, operations: list[dict[str, Any]]) -> None:
     for failed, style in ((False, {"marker": ".", "color": "#0072b2"}), (True, {"marker": "x", "color": "#d55e00"})):
         rows = [row for row in operations if bool(row["error"]) == failed]
-        axes.plot([row["asked_at_ns"] / 1e9 for row in rows], [row["took_ns"] / 1e9 for row in rows], linestyle="none",
-                  markersize=3, gid="failed" if failed else "succeeded", **style)
-    took = [row["took_ns"] / 1e9 for row in operations if row["took_ns"]]
+        axes.plot([row["requested_at_ns"] / 1e9 for row in rows], [row["duration_ns"] / 1e9 for row in rows],
+                  linestyle="none", markersize=3, gid="failed" if failed else "succeeded", **style)
+    took = [row["duration_ns"] / 1e9 for row in operations if row["duration_ns"]]
     if took:  # whole decades, so that there are always two of them to read by
         low, high = math.floor(math.log10(min(took)) - 0.05), math.ceil(math.log10(max(took)) + 0.05)
         axes.set(yscale="log", ylim=(10**low, 10**high))

@@ -103,7 +103,7 @@ class Property:
 
 def _run_of(text: str, path: str, data: _core.RunData, home: KafkaHome | None) -> Run:
     scenario = Scenario(text, path, home=home)
-    return Run(scenario, *data, shuffle_ties=scenario._checked.replay_shuffles_ties)
+    return Run(scenario, data, scenario._checked.replay_shuffles_ties)
 
 
 def _is_always_true(result: object) -> bool:

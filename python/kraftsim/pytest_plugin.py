@@ -1,7 +1,7 @@
 """The pytest plugin: collects `*.kraftsim.json` files as tests and saves a shrunk scenario for each failure.
 
 pytest loads the plugin wherever kraftsim is installed. A scenario gives one test per metadata mode, regardless of the
-number of seeds; `--kraftsim-per-test` splits it. A scenario or test function that fails with kraftsim.NotHeld is shrunk
+number of seeds; `--kraftsim-per-test` splits it. A scenario or test function that fails with kraftsim.CheckFailed is shrunk
 once, after the test ends, because Hypothesis calls a failing function hundreds of times.
 
 Supports pytest 7 to 9 and pytest-xdist, whose workers each collect the same tests.
@@ -17,6 +17,7 @@ import re
 import shlex
 import subprocess
 import sys
+import warnings
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import nullcontext
 from pathlib import Path
@@ -27,7 +28,7 @@ import pytest
 import kraftsim
 from kraftsim import _core, engine_choice, kafka_home, saving
 from kraftsim.failures import REPLAY_VARIABLE, NotPassed, PropertyFailed
-from kraftsim.plan import stretches
+from kraftsim.seeds import stretches
 from kraftsim.status import Status
 
 SEEDS = 100  #: the default number of seeds per scenario
@@ -99,7 +100,7 @@ def _with_status(test: Callable[..., Any], item: pytest.Item) -> Callable[..., A
             examples += 1
         try:
             return test(*arguments, **keywords)
-        except kraftsim.NotHeld:
+        except kraftsim.CheckFailed:
             examples = examples or 1
             raise
 
@@ -121,7 +122,9 @@ def _status(config: pytest.Config) -> Status:
 def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> None:
     """Tells the error what else is known, before pytest reports it."""
     for failure in _failures(call.excinfo.value if call.excinfo else None):
-        item.config.stash[SESSION].keep(item, failure)
+        with warnings.catch_warnings():  # the test itself has issued those of the scenario
+            warnings.simplefilter("ignore", kraftsim.KraftsimWarning)
+            item.config.stash[SESSION].keep(item, failure)
 
 
 @pytest.fixture(scope="session", name="kraftsim")
@@ -168,7 +171,7 @@ class Session:
         chosen = self.seeds[:1] or self._all_seeds[:1] if seeds is None else seeds
         return kraftsim.explore(scenario, chosen, **{"jobs": self._jobs, **options})
 
-    def keep(self, item: pytest.Item, failure: kraftsim.NotHeld) -> None:
+    def keep(self, item: pytest.Item, failure: kraftsim.CheckFailed) -> None:
         """Looks for a smaller scenario that fails in the same way, and writes down what there is to see. Of a folder that
         cannot be written the failure itself tells."""
         test = shlex.join([sys.executable, "-m", "pytest", item.config.cwd_relative_nodeid(item.nodeid)])
@@ -205,15 +208,15 @@ class Session:
         except OSError as error:
             failure.commands = [*commands, f"# no files were saved: {error}"]
 
-    def _shrunk(self, failure: kraftsim.NotHeld, status: Status) -> kraftsim.Scenario | None:
+    def _shrunk(self, failure: kraftsim.CheckFailed, status: Status) -> kraftsim.Scenario | None:
         """The smaller scenario, of which the failure then tells."""
         run, seconds = failure.run, self._shrink_seconds
         predicate = failure.checked.arguments if isinstance(failure, PropertyFailed) else {}
-        if (run.verdict != "violated" and not predicate) or seconds <= 0:
+        if (run.verdict != "failed" and not predicate) or seconds <= 0:
             return None
         try:
             found = kraftsim.shrink(run.scenario, None if run._shuffle_ties else run.seed,
-                                    coordination=run.coordination, seconds=seconds, progress=status.shrinking,
+                                    coordination=run.coordination, time_limit=seconds, progress=status.shrinking,
                                     **predicate)
         except TimeoutError:
             failure.shrunk = f"No smaller scenario was found within {seconds:g} s; increase --kraftsim-shrink."
@@ -259,14 +262,16 @@ class ScenarioTest(pytest.Item):
         session = self.config.stash[SESSION]
         seeds = None if self.seeds == session.seeds else self.seeds
         sweep = session.sweep(self.scenario, seeds, coordination=self.coordination)
-        for name in ("engine", "engine_release", "known_bugs"):
-            if values := sorted({word for text in sweep.runs.get(name, ()) for word in text.split()}):
+        if (engine := sweep.configurations[0].engine) != "native":
+            self.user_properties.append(("engine", engine))
+        for name in ("engine_release", "known_bugs"):
+            if values := sorted({word for text in sweep.runs[name] for word in (text or "").split()}):
                 self.user_properties.append((name, " ".join(values)))
         self.user_properties += [("caveat", caveat) for caveat in sweep.caveats]
         kraftsim.check(sweep)
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        if not isinstance(excinfo.value, (kraftsim.NotHeld, kraftsim.EngineError, kraftsim.ScenarioError)):
+        if not isinstance(excinfo.value, (kraftsim.CheckFailed, kraftsim.EngineError, kraftsim.ScenarioError)):
             return super().repr_failure(excinfo, style)
         # The story alone, since no line of Python is to blame; pytest's summary gets its first line.
         told = super().repr_failure(excinfo, "value")
@@ -280,9 +285,9 @@ class ScenarioTest(pytest.Item):
 SESSION = pytest.StashKey[Session]()
 
 
-def _failures(error: BaseException | None) -> Iterator[kraftsim.NotHeld]:
+def _failures(error: BaseException | None) -> Iterator[kraftsim.CheckFailed]:
     """What did not hold, also within a group of errors, as Hypothesis raises it."""
-    if isinstance(error, kraftsim.NotHeld):
+    if isinstance(error, kraftsim.CheckFailed):
         yield error
     for inner in getattr(error, "exceptions", ()):
         yield from _failures(inner)
@@ -366,7 +371,7 @@ def _shard(shard: str) -> tuple[int, int]:
 
 
 def _text(seeds: Sequence[int]) -> str:
-    return ",".join(f"{first}-{last}" if last > first else str(first) for first, last in stretches(seeds)) or "none"
+    return _core.seed_list(stretches(seeds)) if seeds else "none"
 
 
 def _processors() -> int:

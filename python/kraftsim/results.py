@@ -3,23 +3,22 @@ from __future__ import annotations
 
 import html
 import json
-import os
 import textwrap
-from functools import cached_property
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Literal
 
-from . import _core, deprecated, kafka_home
+from . import _core, kafka_home
 from .arguments import Duration, in_seconds
 from .engine import KnownBug, LogLine
 from .engine_choice import engine_for, one_mode
-from .interface import Concluded
+from .interface import TITLES, Result
+from .request import is_in_file
 from .scenarios import Scenario
-from .tables import Column, Table, Timeline
+from .tables import Column, Table, Tables
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
 
-_MODE_TITLES = {"kraft": "KRaft", "zookeeper": "ZooKeeper", "migration": "from ZooKeeper to KRaft"}
 _REPORT_WIDTH = 100  # as in the command line's reports
 
 
@@ -48,54 +47,75 @@ class Interrupted(KeyboardInterrupt):
         return f"{self.args[0]} (the partial result is the exception's .result; in a notebook, sys.last_value.result)"
 
 
-class Run(Concluded):
+class Run(Result):
     """The result of one run. Except for `wall_ns`, it depends only on the scenario, the metadata mode and the seed.
 
-        print(run)                     the verdict, the impact table and the event narrative
+        print(run)                     the verdict, the impact table and the timeline
         run.summary                    the client-visible impact in one line
         run.impact                     the rows of the impact table
         run.show()                     the HTML report, in a notebook
-        run.timeline                   the events as tables
+        run.tables                     the events as tables
         run.samples("commit_latency")  every value of a metric
+
+    Each key of the run in `to_dict()["runs"]` is also an attribute, with the same dicts and lists.
     """
 
-    _shuffle_ties = False  # in a run that an earlier release pickled
-    _engine: _core.EngineFacts = ("", [], [])  # likewise
+    coordination: Literal["kraft", "zookeeper", "migration"]  #: the metadata mode
+    engine: str  #: that of the controllers: "native", "kafka", "kafka-raft", "kafka-full", or "mixed" if they differ
+    engine_release: str | None  #: the release of the Kafka jars that ran, such as "4.4.0"; None for the native engine
+    invariant: str | None  #: the name of the violated invariant
+    digest: str  #: a hash of all events, as 16 hex digits. Identical runs have the same digest.
+    events: int  #: the number of simulated events
+    simulated_ns: int  #: the simulated time since the cluster started
+    ended_ns: int  #: the end of the run, on the clock of the timeline, which starts when the cluster is ready
+    summary: str  #: the client-visible impact in one line
+    #: the impact table, with one row per area of the cluster: area, label, status and text. The status is "ok",
+    #: "affected" or "not_simulated", which also covers an impact that the run could not rule out.
+    impact: list[dict[str, str]]
+    #: whether records or metadata were lost, which can happen in a run that passed. "possible" concerns records that the
+    #: run does not simulate. With None, the data loss row of `impact` says whether the run could rule a loss out.
+    data_loss: Literal["observed", "possible"] | None
+    #: the metrics that have one value per run, such as "unavailable_controller". An unfinished outage is counted up to
+    #: the end of the run.
+    metrics: dict[str, int]
+    lower_bounds: dict[str, int]  #: the metrics that were still growing when the run ended, each with its value so far
+    latencies: dict[str, dict[str, int | None]]  #: the count, p50, p90, p99 and max of each latency
+    not_modelled: list[dict[str, str]]  #: Kafka behaviour that this run depends on and lacks: mechanism and text
+    #: what happened, in order: at_ns, kind, nodes, text, cause (the index of an earlier entry), faults, duration_ns,
+    #: lower_bound, count, total and timeouts
+    timeline: list[dict[str, Any]]
+    #: the failovers in order: fault, fault_at_ns, faults, cause, epochs, elections, previous_leader, leader, epoch,
+    #: rounds (each attempt to be elected) and phases (the nanoseconds from the fault to each, or None)
+    failovers: list[dict[str, Any]]
 
-    def __init__(self, scenario: Scenario, result: str, reproduce: str, tables: list[tuple[str, str, list[Column]]],
-                 told: str | tuple[str, str, str], events: str = "", engine: _core.EngineFacts = _engine, *,
-                 shuffle_ties: bool = False) -> None:
-        self.scenario = scenario
-        self._engine = engine
+    def __init__(self, scenario: Scenario, data: _core.RunData, shuffle_ties: bool = False) -> None:
+        rendered, frames, self._sections, self._events, self._engine = data
+        super().__init__(rendered, None if is_in_file(scenario.path) else (scenario.path, ""))
+        self.scenario = scenario  #: the scenario that ran
         self._shuffle_ties = shuffle_ties
-        self._result = result
-        self._reproduce = reproduce
-        self._told = told
-        self._events = events
-        self.timeline = Timeline(Table(*table) for table in tables)
+        self._catalogue = {frame[0]: Table(*frame) for frame in frames}
 
     @cached_property
     def _facts(self) -> dict[str, Any]:
-        return self.to_dict()["runs"][0]
-
-    def to_dict(self) -> dict[str, Any]:
-        """Returns the output of `kraftsim run --format json`, with only this run in "runs"."""
-        return json.loads(self._result)
+        return json.loads(self._json)  # not `to_dict`, whose command depends on them
 
     @property
-    def coordination(self) -> Literal["kraft", "zookeeper", "migration"]:
-        """The metadata mode: "kraft", "zookeeper" or "migration"."""
-        return self._facts["coordination"]
+    def _run(self) -> dict[str, Any]:
+        return self._facts["runs"][0]
 
-    @property
-    def engine(self) -> str:
-        """The engine that the controllers ran: "native", "kafka", "kafka-raft", "kafka-full", or "mixed" if they differ."""
-        return self.scenario.engine if self.coordination == "kraft" else "native"
+    def _member(self, name: str) -> Any:
+        if name == "command" and self._input:
+            return self._runnable("")
+        is_own = not name.startswith("_") and name in self._run
+        return self._run[name] if is_own else super()._member(name)
 
-    @property
-    def engine_release(self) -> str | None:
-        """The release of the Kafka jars that ran, such as "4.4.0", or None for the native engine."""
-        return self._engine[0] or None
+    def __dir__(self) -> list[str]:
+        return list({*super().__dir__(), *self._run})
+
+    @cached_property
+    def tables(self) -> Tables:
+        """The events of the run as tables, followed by the other tables of its JSON."""
+        return Tables(self._kind, partial(str, self._json), self._catalogue)
 
     @property
     def known_bugs(self) -> list[KnownBug]:
@@ -110,146 +130,22 @@ class Run(Concluded):
     @property
     def seed(self) -> int:
         """The seed of this run."""
-        return int(self.to_dict()["seed"])
-
-    @property
-    def _conclusion(self) -> dict[str, Any]:
-        code = self._facts.get("reason")
-        reasons = [{"code": code, "subject": "", "runs": 1, "text": self.detail}] if code else []
-        return {"verdict": self._facts["verdict"], "reasons": reasons}
-
-    @property
-    def tables(self) -> Timeline:
-        """The same as `timeline`."""
-        return self.timeline
-
-    @property
-    def invariant(self) -> str | None:
-        """The name of the violated invariant, or None."""
-        return self._facts["invariant"]
+        return int(self._facts["seeds"])
 
     @property
     def detail(self) -> str:
         """A description of the violation, or the reason why the run is inconclusive. Empty if the run passed."""
-        return self._facts["detail"] or ""
-
-    @property
-    def digest(self) -> str:
-        """A hash of all events, as 16 hex digits. Identical runs have the same digest."""
-        return self._facts["digest"]
-
-    @property
-    def events(self) -> int:
-        """The number of simulated events."""
-        return self._facts["events"]
-
-    @property
-    def simulated_ns(self) -> int:
-        """The simulated time since the cluster started."""
-        return self._facts["simulated_ns"]
-
-    @property
-    def ended_ns(self) -> int:
-        """The end of the run, on the clock of the timeline, which starts when the cluster is ready."""
-        return self._facts["ended_ns"]
-
-    @property
-    def wall_ns(self) -> int:
-        """The wall-clock time that the simulation took."""
-        return self._facts["wall_ns"]
-
-    @property
-    def summary(self) -> str:
-        """A one-line summary of the client-visible impact."""
-        return self._facts["summary"]
-
-    @property
-    def impact(self) -> list[dict[str, str]]:
-        """The impact table, with one row per area of the cluster. Each row is a dict with these keys:
-
-        - area: "controller", "metadata_operations", "brokers", "partitions", "producers", "consumers", "data_loss" or
-          "migration". Metadata operations and brokers have a row only if they were affected, and migration only if the
-          run has one.
-        - status: "ok", "affected" or "not_simulated". The last also covers an impact that the run could not rule out.
-        - label, text: the row as it is printed.
-
-        Empty for a run that an earlier release pickled.
-        """
-        return self._facts.get("impact", [])
-
-    @property
-    def data_loss(self) -> Literal["observed", "possible"] | None:
-        """Whether records or metadata were lost, which can happen in a run that passed.
-
-        "possible" concerns records that the run does not simulate. None means that no loss was found; the data loss row
-        of `impact` says whether the run could rule one out. Also None for a run that an earlier release pickled.
-        """
-        return self._facts.get("data_loss")
-
-    @property
-    def lower_bounds(self) -> dict[str, int]:
-        """The metrics that were still growing when the run ended, each with its value so far."""
-        return self._facts["lower_bounds"]
+        return self._run["detail"] or ""
 
     @property
     def assumptions(self) -> list[str]:
         """The sizes and rates that the recovery model assumed, as sentences. Empty if the model is off."""
-        return list(self.to_dict()["scenario"].get("assumptions", []))
-
-    @property
-    def not_modelled(self) -> list[dict[str, str]]:
-        """Kafka behaviour that this run depends on but is not modelled, as dicts with the keys mechanism and text."""
-        return self._facts["not_modelled"]
+        return list(self._facts["scenario"]["assumptions"])
 
     @property
     def degraded(self) -> list[dict[str, Any]]:
-        """What is still degraded when the run ends, as the rows of `timeline.degraded`. Empty for a healthy cluster."""
-        return self._facts["timeline"].get("degraded", [])
-
-    @property
-    def story(self) -> list[dict[str, Any]]:
-        """The event narrative in chronological order. Each entry is a dict with these keys:
-
-        - at_ns, kind, text, count, total.
-        - nodes: the names of the nodes involved.
-        - cause: the index of the entry that caused this one, or None.
-        - duration_ns: the duration, or None.
-        - open: True if the duration is a lower bound.
-        - reasons: the timeouts and errors involved, with their configuration keys and error codes.
-        """
-        return self._facts["story"]
-
-    @property
-    def narrative(self) -> list[dict[str, Any]]:
-        """An alias of `story`."""
-        return self.story
-
-    @property
-    def failovers(self) -> list[dict[str, Any]]:
-        """The failovers in chronological order. Each is a dict with these keys:
-
-        - fault, fault_at_ns, cause, epochs, previous_leader, leader, epoch.
-        - faults: its recorded causes, as rows of `timeline.faults`.
-        - rounds: each attempt to be elected, with at_ns, type, candidate, epoch, trigger, won, votes and text.
-        - elections: the epochs that had a candidate.
-        - phases: for each phase, the nanoseconds from the fault until it was reached, or None.
-        """
-        return self._facts["failovers"]
-
-    @property
-    def unavailable_ns(self) -> dict[str, int]:
-        """Outage durations in nanoseconds, with these keys:
-
-        - controller: the time in which no controller could commit.
-        - changes: the time in which clients requested metadata operations and none succeeded.
-        - partitions: the time without an available leader, summed over all partitions.
-        - controller_longest, changes_longest, partitions_longest: the longest single outage of each type.
-        - write_gap: the longest time between two successful metadata operations.
-        - commits: a deprecated name for controller.
-
-        An unfinished outage is counted up to the end of the run; see `lower_bounds`.
-        """
-        return self._facts["unavailable_ns"]
+        """What is still degraded when the run ends, as the rows of `tables.degraded`. Empty for a healthy cluster."""
+        return self._run["tables"]["degraded"]
 
     def samples(self, metric: str) -> Column:
         """Returns every value of a metric in chronological order.
@@ -257,16 +153,12 @@ class Run(Concluded):
         `kraftsim.metrics` lists the metrics and whether each has one value per failover, committed batch, operation or
         run. Raises KeyError for an unknown metric.
         """
-        return self.timeline.samples(metric)
-
-    def column(self, metric: str) -> Column:
-        """Deprecated: use `samples`."""
-        return deprecated.column(self.timeline, metric)
+        return self.tables.samples(metric)
 
     @property
     def trace(self) -> Table:
         """Every event, with its cause. Raises AttributeError unless the run was started with `trace=True`."""
-        return self.timeline.trace
+        return self.tables.trace
 
     def plot(self, from_s: Duration | None = None, to_s: Duration | None = None, *, width: float = 7.0) -> Axes:
         """Plots the run's timeline: node roles, downtime, pauses, fencing, faults and client-visible outages.
@@ -297,7 +189,7 @@ class Run(Concluded):
         """Returns the self-contained HTML report that `kraftsim run --html` writes. If the run was started with
         `trace=True`, the report includes every event and its cause.
         """
-        return _core.page(self.scenario._checked, self._result, self.reproduce, self._events)
+        return _core.page(self.scenario._checked, self.to_json(), self._events)
 
     def to_perfetto(self) -> str:
         """Repeats the run and returns a trace for ui.perfetto.dev, as `kraftsim run --format perfetto` does."""
@@ -311,11 +203,7 @@ class Run(Concluded):
         with engine_for(one_mode(self.scenario, self.coordination)):
             return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, perfetto)
 
-    @property
-    def reproduce(self) -> str:
-        """A shell command that reproduces this run."""
-        if not os.path.basename(self.scenario.path).startswith("<"):
-            return self._reproduce
+    def _runnable(self, command: str) -> str:
         options = " --shuffle-ties" * self._shuffle_ties + self._engine_arguments
         return (f"kraftsim run /dev/stdin --coordination {self.coordination} --seed {self.seed}{options} <<'END'\n"
                 f"{self.scenario.text}END")
@@ -345,28 +233,22 @@ class Run(Concluded):
     def _headline(self) -> str:
         invariant = f" ({self.invariant})" if self.invariant else ""
         engine = f" ({self._engine_text})" if self.engine_release else ""
-        return f"{_MODE_TITLES[self.coordination]}{engine}: {self._verdict_text}{invariant}"
+        return f"{TITLES[self.coordination]}{engine}: {self._verdict_text}{invariant}"
 
     @property
     def _impact_rows(self) -> list[tuple[str, str]]:
-        return [(row["label"], row["text"]) for row in self.impact] or [("Summary", self.summary)]
-
-    @property
-    def _sections(self) -> tuple[str, ...]:
-        """The caveats, timeline, elections and expectations. A run that an earlier release pickled has fewer."""
-        return ("", self._told, "") if isinstance(self._told, str) else self._told
+        return [(row["label"], row["text"]) for row in self.impact]
 
     @property
     def _brief(self) -> str:
-        """The summary, the caveats and the event narrative, for a message that already states the verdict."""
+        """The summary, the caveats and the timeline, for a message that already states the verdict."""
         caveats, timeline, *_ = self._sections
         return f"{self.summary}\n{caveats}{timeline}".rstrip()
 
     def __str__(self) -> str:
         width = max(len(label) for label, _ in self._impact_rows)
         impact = [line for label, text in self._impact_rows for line in _paragraph(text, f"  {label:{width}}  ")]
-        caveats, timeline, elections = (text.splitlines() for text in self._sections[:3])
-        expectations = "".join(self._sections[3:]).splitlines()
+        caveats, timeline, elections, expectations = (text.splitlines() for text in self._sections)
         bugs = [line for text in self._known_bug_texts for line in _paragraph(text, "")]
         sections = [[self._headline, *_paragraph(self.detail, "  "), *expectations], bugs, ["Impact", *impact],
                     caveats, ["Timeline", *timeline] if timeline else [], ["Elections", *elections] if elections else []]
@@ -386,7 +268,7 @@ class Run(Concluded):
         if self.assumptions:
             parts.append(f"<p>Assumed: {html.escape(' '.join(self.assumptions))}</p>")
         parts += [f"<p>Not modelled: {html.escape(gap['text'])}</p>" for gap in self.not_modelled]
-        if self.story:
+        if self.timeline:
             parts += ["<p><b>Timeline</b></p>",
-                      _html_table([(f"{entry['at_ns'] / 1e9:.1f} s", entry["text"]) for entry in self.story])]
+                      _html_table([(f"{entry['at_ns'] / 1e9:.1f} s", entry["text"]) for entry in self.timeline])]
         return "".join([*parts, f"<p>{html.escape(repr(self)[1:-1])}</p>"])

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from . import _core, saving
 from .arguments import Duration, in_seconds
-from .commands import replay
+from .commands import replay_loaded
 from .engine import EngineError
 from .engine_choice import engine_for, load_to_run, one_mode, with_result
 from .failures import is_failed_check, replay_command, requested_replay
@@ -58,7 +58,7 @@ class Shrunk:
 
 
 def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | None = None,
-           seconds: Duration | None = 60, engine: str | None = None, kafka_home: Directory | None = None,
+           time_limit: Duration | None = 60, engine: str | None = None, kafka_home: Directory | None = None,
            fails: Predicate | None = None, holds: Predicate | None = None,
            progress: Callable[[Size], object] | None = None) -> Shrunk:
     """Reduces a failing scenario to the faults, nodes and settings that its failure requires.
@@ -66,7 +66,7 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     - scenario: any source that `load` accepts.
     - seed: a failing seed. Default: the seed in the scenario's "replay" section, or 1.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
-    - seconds: the time limit. None continues until nothing more can be removed.
+    - time_limit: for the search. None continues until nothing more can be removed.
     - engine, kafka_home: as for `run`.
     - fails: a function of a Run that defines the failure, by returning a true value or raising AssertionError. Only
       faults and load are then reduced; the cluster, the duration and the run's own verdict stay the same. A smaller
@@ -75,15 +75,15 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     - progress: called a few times per second with the smallest size so far. Default: a line on stderr every 5 s.
 
     Otherwise a smaller scenario has the same failure if it violates the same invariant, or fails the same expectation
-    with the same cause. The cause is the reason for the longest controller outage (the column "why" of
-    `run.timeline.unavailable`). If there was no such outage, failing the same expectation is sufficient.
+    with the same cause. The cause is the reason for the longest controller outage (the column "reason" of
+    `run.tables.unavailable`). If there was no such outage, failing the same expectation is sufficient.
 
-    Raises ValueError if the run does not fail, TimeoutError if the first run exceeds `seconds`, and ScenarioError for
+    Raises ValueError if the run does not fail, TimeoutError if the first run exceeds `time_limit`, and ScenarioError for
     an invalid scenario. Ctrl-C raises Interrupted, and a failure of the Kafka engine EngineError, with the smallest
     scenario found so far.
     """
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
-    path, seconds = _beside(scenario, "<shrunk>"), in_seconds("seconds", seconds)
+    path, seconds = _beside(scenario, "<shrunk>"), in_seconds("time_limit", time_limit)
     planned = one_mode(scenario, coordination)
     home = scenario._home if planned.releases else None
     checked = Property.of(holds, fails)
@@ -95,10 +95,10 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
             scenario.text, path, seed, coordination, seconds, checked.for_shrinking(home) if checked else None,
             lambda size: tell(Size(*size)))
     small = Scenario(text, path, home=home)
-    judged = Run(small, *run, shuffle_ties=small._checked.replay_shuffles_ties)  # its verdict is the property's
-    if judged.verdict == "violated":
-        found = Shrunk(small, replay(small).run if checked and not stopped else judged, Size(*before), Size(*after),
-                       minimal, runs, f"{judged.invariant}: {judged.detail}")
+    judged = Run(small, run, small._checked.replay_shuffles_ties)  # its verdict is the property's
+    if judged.verdict == "failed":
+        found = Shrunk(small, replay_loaded(small).run if checked and not stopped else judged, Size(*before),
+                       Size(*after), minimal, runs, f"{judged.invariant}: {judged.detail}")
         if isinstance(stopped, EngineError):
             raise with_result(stopped, f"shrunk so far: {found.before} -> {found.after}", found)
         if isinstance(stopped, KeyboardInterrupt):

@@ -1,59 +1,47 @@
 """Running a scenario with one seed or many."""
 from __future__ import annotations
 
-import warnings
 from collections.abc import Callable, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
 
-from . import _core, deprecated
+from . import _core
 from .arguments import FilePath
 from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode
 from .kafka_home import Directory
-from .plan import Grid, Plan, checked, expect_grid_replaces_nothing
+from .plan import Grid, Plan, expect_grid_replaces_nothing, grid_points
+from .request import percent, request
 from .results import Run
 from .scenarios import Scenario, Source, load, load_for
-from .searching import Course
+from .searching import Course, drive
+from .seeds import checked, seed_ranges
 from .spec import Mode
-from .sweep_work import run_sweep
+from .status import warn
 from .sweeps import Sweep
+from .tables import known_metric
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
 
 
-class Metric(NamedTuple):
+@dataclass(frozen=True)
+class Metric:
     """The description of a metric. Pass its name to `Run.samples` or `Sweep.samples` to get its values."""
 
     name: str
-    unit: str   #: "ns" (of simulated time), "partition ns" or "count"
-    per: str    #: one value per "failover", "broker", "fencing", "batch", "operation" or "run"
-    what: str   #: a one-sentence description
-    kafka: str  #: the name of the corresponding Kafka metric, or ""
-
-    @property
-    def title(self) -> str:
-        """What reports and plots call it."""
-        return _core.metric_meaning(self.name)[0]
-
-    @property
-    def role(self) -> str:
-        """One of "loss", "outage", "recovery", "latency" and "diagnostic". Reports show the first four by default."""
-        return _core.metric_meaning(self.name)[1]
-
-    @property
-    def subject(self) -> str:
-        """The part of the cluster that it measures, which decides the gaps of the model that make it a lower bound."""
-        return _core.metric_meaning(self.name)[2]
-
-    @property
-    def event(self) -> str | None:
-        """The kind of timeline entry that it measures, if there is one."""
-        return _core.metric_meaning(self.name)[3]
+    unit: str          #: "ns" (of simulated time), "partition ns", "count", "bytes" or "ppm"
+    per: str           #: one value per "failover", "broker", "fencing", "batch", "operation" or "run"
+    description: str   #: one sentence
+    kafka: str         #: the name of the corresponding Kafka metric, or ""
+    title: str         #: what reports and plots call it
+    role: str          #: "loss", "outage", "recovery", "latency" or "diagnostic"; reports show the first four by default
+    subject: str       #: the part of the cluster that it measures, which decides the gaps that make it a lower bound
+    event: str | None  #: the kind of timeline entry that it measures, if there is one
 
 
 def metrics() -> list[Metric]:
     """Returns all metrics, as `kraftsim list metrics` does."""
-    return [Metric(*metric) for metric in _core.metrics()]
+    return [Metric(*metric, *_core.metric_meaning(metric[0])) for metric in _core.metrics()]
 
 
 def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, trace: bool = False,
@@ -79,12 +67,17 @@ def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, tr
     """
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
     if coordination is None and len(modes := scenario.coordination) > 1:
-        warnings.warn(f"run() simulates only the first of the metadata modes of {scenario.name}: {modes[0]}, not "
-                      f"{' or '.join(modes[1:])}. Choose one with coordination=, or use sweep() or compare() for all",
-                      stacklevel=2)
+        warn(f"run() simulates only the first of the metadata modes of {scenario.name}: {modes[0]}, not "
+             f"{' or '.join(modes[1:])}. Choose one with coordination=, or use sweep() or compare() for all")
+    return run_loaded(scenario, seed, coordination, shuffle_ties, trace, engine_log)
+
+
+def run_loaded(scenario: Scenario, seed: int, coordination: str | None, shuffle_ties: bool, trace: bool = False,
+               engine_log: str | None = None) -> Run:
+    """`run` for a scenario whose engine has been chosen. It issues no warnings."""
     with engine_for(one_mode(scenario, coordination)):
         data = _core.run(scenario._checked, checked(seed), coordination, trace, engine_log, shuffle_ties)
-    return Run(scenario, *data, shuffle_ties=shuffle_ties)
+    return Run(scenario, data, shuffle_ties)
 
 
 def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str | None = None, *,
@@ -101,13 +94,12 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     These arguments select the runs:
 
     - scenario: any source that `load` accepts, or a function that returns one for each point of the grid.
-    - seeds: an inclusive range such as "1-100" (the default), a list such as "1,5,9-12", or any iterable of seeds. A
-      tuple of two means two seeds, not a range, and causes a warning.
+    - seeds: an inclusive range such as "1-100" (the default), a list such as "1,5,9-12", or any iterable of seeds.
+      Their order and repetitions do not matter.
     - grid: lists of values by Kafka configuration key or JSON pointer, or by the function's keyword argument. Every
-      combination runs with the same seeds. The tables get a column for each parameter. That of a pointer is named after
-      its last segment, or after the whole pointer if that name is taken. That of a function's argument always has the
-      argument's name (see `Table`), which cannot be coordination, seed, verdict or digest. A parameter that `with_` or
-      another argument has set is an error.
+      combination runs with the same seeds. The tables get a column `param_NAME` for each parameter. NAME is the
+      function's argument, the pointer's last segment, or the whole pointer if two share that. A parameter that `with_`
+      or another argument has set is an error. No `command` can repeat the sweep of a function.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
     - engine, kafka_home: as for `run`. Each job runs its own JVM. The workers of an executor need the same installation.
     - shuffle_ties: as for `run`.
@@ -115,7 +107,7 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     - until: stop when quantiles reach a target precision in every mode and at every grid point.
       `{"controller_failover": 0.05}` requires the median within 5 %, and `{"commit_latency p99": 0.1}` the 99th
       percentile within 10 %. `seeds` is then an upper limit, by default "1-100000". The 95 % confidence level accounts
-      for the interim analyses. `Sweep.reached` reports whether the target was met.
+      for the interim analyses. `Sweep.precision_reached` reports whether the target was met.
 
     These arguments distribute the work, and do not affect the results or the digest:
 
@@ -125,7 +117,7 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     - shard: `(3, 16)` runs the third of 16 shards, for independent machines. `merge` combines the shards.
     - save: a results file, as for `--save`. Each run is appended to it, and those that it has are not run again.
     - resume: an earlier sweep of the same scenario, or a results file that is only read. Only the missing runs are
-      executed. `seeds` may extend those of an earlier sweep, but must start with them.
+      executed. `seeds` may add to those of an earlier sweep, but must include them.
 
     `progress(done, planned)` is called a few times per second and at the end. If it raises an exception, the sweep
     stops.
@@ -153,9 +145,28 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
         arguments = [pointer for pointer, value in (("/engine", engine), ("/coordination", coordination)) if value]
         expect_grid_replaces_nothing(grid or {}, [*(pointer for pointer, _ in scenario._settings), *arguments])
     base = built if callable(scenario) else prepared(scenario)
-    deprecated.warn_of_seed_pair(seeds)
     if until and shard:
         raise ValueError("expected either until or shard, got both; until needs the results of all seeds")
     if seeds is None:
         seeds = f"1-{_core.MOST_SEEDS_UNTIL_PRECISE}" if until else "1-100"
-    return run_sweep(Plan(base, grid, seeds, coordination, shuffle_ties), until, course)
+    ranges, (points, axes) = seed_ranges(seeds), grid_points(base, grid or {})
+    first = points[0] if callable(base) else base
+    options = {"until": [_goal(subject, within) for subject, within in (until or {}).items()]}
+    names = axes if callable(base) else [(name, values) for name, (_, values) in zip(grid or {}, axes)]
+    asked = request("sweep", first, seeds=ranges, tables={"sweep": options}, max_inconclusive=max_inconclusive,
+                    coordination=coordination, shuffle_ties=bool(shuffle_ties),
+                    grid=[f"{name}={','.join(values)}" for name, values in names])
+    warn(*(text for point in points for text in point.warnings))
+    plan = Plan(first, points, ranges, coordination, shuffle_ties, axes, options, asked)
+    found = drive(plan, course, lambda core, wall_ns: Sweep(core, wall_ns, [first, *points]))
+    if (precision := found._search.precision) and not precision[0]:
+        warn(precision[1])
+    return found
+
+
+def _goal(subject: str, within: float) -> str:
+    if subject.isidentifier():
+        known_metric(subject)
+    if not 0 < within < 1:
+        raise ValueError(f"until['{subject}']: expected a fraction between 0 and 1, such as 0.05, got {within}")
+    return f"{subject}={percent(within)}"

@@ -3,8 +3,6 @@ from __future__ import annotations
 
 import json
 import re
-import numbers
-import warnings
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple, TypeVar
@@ -13,9 +11,9 @@ from . import _core
 from .arguments import Duration, nanoseconds, plain
 from .engine_choice import engine_for, load_to_run, one_mode
 from .kafka_home import Directory
-from .plan import checked
 from .results import Run
 from .scenarios import Scenario, Source
+from .seeds import checked
 from .spec import Mode
 
 
@@ -113,7 +111,7 @@ class Simulation:
         return self._live.time_ns
 
     @property
-    def over(self) -> bool:
+    def finished(self) -> bool:
         """True if the run has ended, because the scenario's duration has elapsed or an invariant was violated."""
         return self._live.over
 
@@ -128,16 +126,11 @@ class Simulation:
         return self._live.active_controller
 
     @property
-    def broken(self) -> str | None:
+    def violation(self) -> str | None:
         """The violated invariant and a description of the violation, or None. The scenario's expectations are evaluated
         only at the end, by `finish`.
         """
         return self._state["broken"]
-
-    @property
-    def violation(self) -> str | None:
-        """An alias of `broken`."""
-        return self.broken
 
     @property
     def nodes(self) -> dict[str, Node]:
@@ -181,30 +174,26 @@ class Simulation:
 
     # ---- going on ----
     def run_until(self, end: Duration | Mapping[str, Any] | Callable[[Simulation], object], *,
-                  most: Duration | None = None) -> bool:
+                  timeout: Duration | None = None) -> bool:
         """Advances the simulation to a given time, or until a condition is true.
 
-        - end: a time since the scenario's time 0 ("12s", a timedelta or nanoseconds), a condition or a predicate. A
+        - end: a time since the scenario's time 0 ("12s", a timedelta or seconds), a condition or a predicate. A
           condition has the format of a fault's "when", such as `{"node": "broker:1", "state": "in_sync"}`. A predicate
           is called with the simulation after each event, and the simulation stops when it returns a true value.
-        - most: the maximum simulated time to wait for a condition or predicate. Default: until the run ends.
+        - timeout: the maximum simulated time to wait for a condition or predicate. Default: until the run ends.
 
-        Returns True if `end` was reached, and False if the run ended, or `most` or the condition's "timeout" elapsed
+        Returns True if `end` was reached, and False if the run ended, or `timeout` or the condition's own elapsed
         first. Ctrl-C stops the simulation, which can then be continued. Raises ValueError for an invalid duration, and
         ScenarioError for an invalid condition.
         """
-        for prefix, number in (("", plain(end)), ("..., most=", plain(most))):
-            if isinstance(number, numbers.Real) and 1 < number < 1000 and number % 1 == 0:
-                warnings.warn(f'run_until({prefix}{number}) means {number} ns; write "{number}s" for seconds',
-                              stacklevel=2)
-        latest_ns = 2**63 - 1 if most is None else self.time_ns + nanoseconds("most", most)
+        latest_ns = 2**63 - 1 if timeout is None else self.time_ns + nanoseconds("timeout", timeout)
         if isinstance(end, Mapping):
             condition = json.dumps(_with_targets(plain(end)), allow_nan=False)
             return self._told(self._live.run_until_condition(condition, latest_ns))
         if callable(end):
             return self._told(self._live.run_until_it_holds(latest_ns, lambda: bool(end(self))))
-        if most is not None:
-            raise ValueError(f"most: requires a predicate as end, got the time {end!r}")
+        if timeout is not None:
+            raise ValueError(f"timeout: requires a predicate as end, got the time {end!r}")
         end_ns = nanoseconds("end", end)
         self._live.run_until(end_ns)
         return self._told(self.time_ns >= end_ns)
@@ -250,7 +239,7 @@ class Simulation:
         `kraftsim.run(run.scenario, run.seed, coordination=run.coordination)` reproduces the run, with the same digest.
         """
         scenario = self.scenario
-        return self._told(Run(scenario, *self._live.finish(scenario._checked)))
+        return self._told(Run(scenario, self._live.finish(scenario._checked)))
 
     def show(self, height: int = 600) -> Any:
         """Displays the run in a notebook cell, with controls to advance it and to kill, pause or isolate a node.
@@ -273,9 +262,9 @@ class Simulation:
     def __repr__(self) -> str:
         leads = f"{self.active_controller} is active" if self.active_controller else "no active controller"
         absent = [f"{name} {node.process}" for name, node in self.nodes.items() if node.process != "up"]
-        broken = [self.broken.partition(":")[0] + " violated"] if self.broken else []
+        broken = [self.violation.partition(":")[0] + " violated"] if self.violation else []
         return (f"<simulation {self._scenario.name} {self.coordination} seed {self.seed} at {self.time_ns / 1e9:g}s"
-                f"{', finished' if self.over else ''}: {', '.join([*broken, leads, *absent])}>")
+                f"{', finished' if self.finished else ''}: {', '.join([*broken, leads, *absent])}>")
 
 
 def _target(text: str) -> str:

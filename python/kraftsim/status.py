@@ -1,12 +1,27 @@
-"""A line of progress every few seconds, for long work whose caller has given no `progress` function."""
+"""Warnings, and a line of progress every few seconds for long work whose caller has given no `progress` function."""
 
 from __future__ import annotations
 
+import inspect
 import sys
 import time
+import warnings
 from collections.abc import Callable
 
 PERIOD_SECONDS = 5.0
+
+
+class KraftsimWarning(UserWarning):
+    """The category of all warnings of this package, such as those about a scenario or a damaged results file."""
+
+
+def warn(*texts: str) -> None:
+    """Issues each distinct warning once, for the line outside this package that called it."""
+    frame, level = inspect.currentframe(), 1
+    while frame and frame.f_globals.get("__package__") == __package__:
+        frame, level = frame.f_back, level + 1
+    for text in dict.fromkeys(texts):
+        warnings.warn(text, KraftsimWarning, stacklevel=level)
 
 
 def _print_error(line: str) -> None:

@@ -2,10 +2,10 @@
 from __future__ import annotations
 
 import html
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from difflib import get_close_matches
-from functools import cached_property
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any
 
 from . import _core
 from ._core import Column
@@ -14,6 +14,8 @@ from .frames import Durations, data_frame
 
 if TYPE_CHECKING:
     import pandas
+
+_TABLE_OF: dict[str, str] = {}  # by metric, so that a large sweep makes only the table that is needed
 
 
 class Table(Mapping[str, Column]):
@@ -27,12 +29,12 @@ class Table(Mapping[str, Column]):
     Times are nanoseconds since the scenario's time 0. If an outage had not ended when its run did, the metric is only a
     lower bound. The column `NAME_at_least` holds that bound, and is missing in all other rows.
 
-    The tables of a sweep start with the grid parameters. If a result has the name of a parameter, the parameter keeps
-    that name and the result's column is called `TABLE.NAME`, such as "clients.rack".
+    The tables of a sweep start with a column `param_NAME` for each grid parameter.
     """
 
-    def __init__(self, name: str, what: str, columns: Iterable[Column]) -> None:
-        self.name, self.what = name, what
+    def __init__(self, name: str, description: str, columns: Iterable[Column]) -> None:
+        self.name = name  #: its name in `tables`
+        self.description = description  #: what one row stands for
         self._columns = {column.name: column for column in columns}
 
     @property  # type: ignore[misc]
@@ -40,19 +42,8 @@ class Table(Mapping[str, Column]):
         # pandas reads a mapping by columns only if isinstance() calls it a dict, and DuckDB 2 refuses a real dict.
         return dict
 
-    _deprecated: Mapping[str, Callable[[], Column]] = {}  # columns that are computed on request, and not listed
-    _parameters: Sequence[str] = ()  # the columns of a sweep's grid
-
-    @cached_property
-    def _results(self) -> dict[str, Column]:
-        """The columns other than grid parameters, under the names that they have without a grid."""
-        displaced = {result_name(self.name, name, self._parameters): name
-                     for name in sorted(self._parameters, key=len, reverse=True)}  # the shortest is the original
-        columns = (renamed(self[name], displaced.get(name, name)) for name in self if name not in self._parameters)
-        return {column.name: column for column in columns}
-
     def __getitem__(self, name: str) -> Column:
-        return self._columns[name] if name in self._columns else self._deprecated[name]()
+        return self._columns[name]
 
     def __contains__(self, name: object) -> bool:
         return name in self._columns
@@ -81,7 +72,7 @@ class Table(Mapping[str, Column]):
     __setitem__ = __delitem__ = __ior__ = clear = fromkeys = pop = popitem = setdefault = update = _read_only
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return Table, (self.name, self.what, list(self.values())), {"_parameters": self._parameters}
+        return Table, (self.name, self.description, list(self.values()))
 
     @property
     def rows(self) -> int:
@@ -104,7 +95,7 @@ class Table(Mapping[str, Column]):
         unit but nanoseconds, one that consists of durations is converted too. Raises ImportError if pandas is not
         installed.
         """
-        return data_frame(self.values(), self._parameters, durations)
+        return data_frame(self.values(), durations)
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> object:
         return _core.arrow_stream(list(self.values()))
@@ -113,26 +104,28 @@ class Table(Mapping[str, Column]):
         return f"<table {self.name}[{self.rows}]: {' '.join(self)}>"
 
     def _cell(self, column: Column, row: int) -> str:
-        is_result = column.name not in self._parameters
-        bounds = self._results.get(at_least_name(column.name.rpartition(".")[2])) if is_result else None
+        bounds = self.get(at_least_name(column.name))
         if bounds is not None and bounds[row] is not None:
             return f"> {_shown(bounds[row], column.unit)}"
         return _shown(column[row], column.unit)
 
     def _repr_html_(self, most: int = 20) -> str:
-        head = "".join(f'<th title="{html.escape(column.what)}">{html.escape(name)}</th>' for name, column in self.items())
+        head = "".join(f'<th title="{html.escape(column.description)}">{html.escape(name)}</th>' for name, column in self.items())
         body = "".join(
             "<tr>" + "".join(f"<td>{html.escape(self._cell(column, row))}</td>" for column in self.values())
             + "</tr>" for row in range(min(self.rows, most)))
         more = f"<p>{self.rows - most:,} more rows</p>" if self.rows > most else ""
-        return f"<p><b>{self.name}</b>: {html.escape(self.what)}</p><table><tr>{head}</tr>{body}</table>{more}"
+        return f"<p><b>{self.name}</b>: {html.escape(self.description)}</p><table><tr>{head}</tr>{body}</table>{more}"
 
 
-class Timeline(Mapping[str, Table]):
-    """All tables of a result, accessible as `timeline["roles"]` or `timeline.roles`."""
+class Tables(Mapping[str, Table]):
+    """All tables of a result, accessible as `tables["roles"]` or `tables.roles`. Each is made on first use.
+
+    The following are those of a run, a sweep and a comparison. Every list of records in `to_dict` is a table too.
+    """
 
     runs: Table
-    story: Table
+    timeline: Table
     faults: Table
     processes: Table
     roles: Table
@@ -157,72 +150,70 @@ class Timeline(Mapping[str, Table]):
     final_partitions: Table
     trace: Table
 
-    def __init__(self, tables: Iterable[Table]) -> None:
-        self._tables = {table.name: table for table in tables}
+    def __init__(self, kind: str, result: Callable[[], str],
+                 catalogue: Mapping[str, Table | Callable[[], Table]] = {}) -> None:
+        """`result` returns the JSON of a result of this kind. Its tables follow those of the `catalogue`."""
+        self._kind, self._result, self._catalogue = kind, result, dict(catalogue)
+
+    @cached_property
+    def _declared(self) -> dict[str, Table]:
+        frames = _core.tables(self._kind, self._result())
+        return {name: Table(name, *rest) for name, *rest in frames  # a run's JSON repeats some of the catalogue's
+                if name.removeprefix("tables_") not in self._catalogue}
 
     def __getitem__(self, name: str) -> Table:
-        return self._tables[name]
+        if name not in self:
+            raise KeyError(f"unknown table '{name}'; expected one of {', '.join(self)}")
+        if name not in self._catalogue:
+            return self._declared[name]
+        if callable(table := self._catalogue[name]):
+            table = self._catalogue[name] = table()
+        return table
+
+    def __contains__(self, name: object) -> bool:
+        return name in self._catalogue or name in self._declared
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Tables, (self._kind, partial(str, self._result()), {name: self[name] for name in self._catalogue})
 
     def _table(self, name: str) -> Table:
-        if name.startswith("_") or name not in self._tables:
-            if name == "trace":
-                raise AttributeError("no trace was recorded; start the run with trace=True")
-            known = ", ".join(self.__dict__.get("_tables", ()))
-            raise AttributeError(f"unknown table '{name}'; expected one of {known}")
-        return self._tables[name]
+        if name.startswith("_"):
+            raise AttributeError(name)
+        if name == "trace" and name not in self._catalogue:
+            raise AttributeError("no trace was recorded; start the run with trace=True")
+        try:
+            return self[name]
+        except KeyError as error:
+            raise AttributeError(*error.args) from None
 
     if not TYPE_CHECKING:  # so that a type checker rejects a misspelt table
         __getattr__ = _table
 
     def __dir__(self) -> list[str]:
-        return [*super().__dir__(), *self._tables]
+        return [*super().__dir__(), *self]
 
     def __iter__(self) -> Iterator[str]:
-        return iter(self._tables)
+        return iter([*self._catalogue, *self._declared])
 
     def __len__(self) -> int:
-        return len(self._tables)
+        return len(self._catalogue) + len(self._declared)
 
     def __repr__(self) -> str:
-        return "\n".join(f"{table.name:12} {table.rows:9,} rows  {table.what}" for table in self.values())
+        return "\n".join(f"{table.name:20} {table.rows:9,} rows  {table.description}" for table in self.values())
 
     def samples(self, metric: str) -> Column:
         """Returns every value of a metric in order, omitting missing values. Warns if some values are only lower
         bounds. Raises KeyError for an unknown metric.
         """
-        table = self.table_of(metric)._results
-        warn_of_lower_bounds(table, metric, stacklevel=3)
+        table = self.table_of(metric)
+        warn_of_lower_bounds(table, metric)
         return table[metric].drop_missing()
 
     def table_of(self, metric: str) -> Table:
         """Returns the table that contains a metric. Raises KeyError for an unknown metric."""
-        known_metric(metric)
-        return next(table for table in self.values() if metric in table._results)
-
-
-class Field(NamedTuple):
-    """A column of `table_from`."""
-
-    name: str
-    kind: Literal["text", "seed", "count", "ns", ""]  # the last three are units
-    what: str
-
-
-def table_from(name: str, what: str, fields: Sequence[Field], rows: Iterable[Mapping[str, Any]]) -> Table:
-    """A table of objects from a JSON result. A list of texts is joined with semicolons, and a number is rounded."""
-    rows = list(rows)
-
-    def column(field: Field) -> Column:
-        values = [row.get(field.name) for row in rows]
-        if field.kind == "seed":
-            return _core.seed_column(field.name, field.what, [int(value or 0) for value in values])
-        if field.kind != "text":
-            numbers = [None if one is None else round(one) for one in values]
-            return _core.column(field.name, field.kind, field.what, numbers)
-        texts = ["; ".join(value) if isinstance(value, list | tuple) else value or "" for value in values]
-        return _core.column(field.name, "", field.what, texts or [""], int(bool(texts)))
-
-    return Table(name, what, map(column, fields))
+        if known_metric(metric) not in _TABLE_OF and self._catalogue:
+            _TABLE_OF[metric] = next(name for name in self._catalogue if metric in self[name])
+        return self[_TABLE_OF.get(metric, metric)]
 
 
 def known_metric(metric: str) -> str:
@@ -233,33 +224,6 @@ def known_metric(metric: str) -> str:
         hint = f"did you mean {' or '.join(like[:3])}?" if like else "kraftsim.metrics() lists them"
         raise KeyError(f"unknown metric '{metric}'; {hint}")
     return metric
-
-
-def result_name(table: str, name: str, parameters: Collection[str]) -> str:
-    """The name of a table's result column in a sweep with these grid parameters."""
-    while name in parameters:
-        name = f"{table}.{name}"
-    return name
-
-
-def beside_parameters(table: str, results: Iterable[Column], parameters: Collection[str]) -> list[Column]:
-    """The result columns, each under its `result_name`."""
-    return [renamed(column, result_name(table, column.name, parameters)) for column in results]
-
-
-def renamed(column: Column, name: str) -> Column:
-    """The same texts or signed integers under this name."""
-    if name == column.name:
-        return column
-    if column.dtype == "str" and not len(column):  # the first value determines the type
-        return _core.column(name, column.unit, column.what, [""], 0)
-    return _core.column(name, column.unit, column.what, list(column))
-
-
-def together(tables: Sequence[Table]) -> Table:
-    """One table with the rows of all of these, which have the same columns."""
-    return Table(tables[0].name, tables[0].what,
-                 [_core.concat([table[name] for table in tables]) for name in tables[0]])
 
 
 def _shown(value: Any, unit: str) -> str:

@@ -5,27 +5,25 @@ It does not require pytest. The plugin (pytest_plugin.py) also shrinks the scena
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from . import _core
-from .commands import Replay, replay
-from .comparison import Comparison
+from .commands import Replay, replay_loaded
 from .explorations import Exploration
-from .failures import (CheckFailed, NotHeld, NotPassed, PropertyFailed, PropertyUndecided, SweepNotHeld,  # noqa: F401
-                       requested_replay)
-from .interface import Concluded
-from .interface import Result as AnyResult
+from .failures import CheckFailed, NotPassed, PropertyFailed, PropertyUndecided, SweepFailed, requested_replay
+from .interface import Result, reason_text
 from .properties import Predicate, Property
 from .results import Run
-from .simulate import run as run_once
+from .seeds import stretches
+from .simulate import run_loaded
 from .swarms import Swarm
-from .sweeps import Sweep
+from .sweeps import ManyRuns
 
-Result = TypeVar("Result", bound=AnyResult | Replay)
+Checked = TypeVar("Checked", bound=Result)
 
 
-def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | None = None) -> Result:
-    """Raises CheckFailed, an AssertionError, unless a result passed. It accepts any result that has a verdict.
+def check(result: Checked, holds: Predicate | None = None, *, fails: Predicate | None = None) -> Checked:
+    """Raises CheckFailed, an AssertionError, unless a result passed.
 
     - holds: your own property, as a function of a Run. The check fails if it returns a false value or raises
       AssertionError. A function without a return value, like a test, fails only by raising.
@@ -39,14 +37,14 @@ def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | 
     can be chained: `check(kraftsim.run(scenario)).failovers`.
 
     An inconclusive result also fails. The exception is a sweep or swarm that lacks only the runs outside its `shard`
-    or its `seconds`. To skip inconclusive runs in a property test, use
+    or its `time_limit`. To skip inconclusive runs in a property test, use
     `hypothesis.assume(run.verdict != "inconclusive")`; a search takes `max_inconclusive`.
     """
     __tracebackhide__ = True  # pytest shows the line that called this
     checked = Property.of(holds, fails)
     requested_replay.check(checked)
-    subject: Any = result.run if isinstance(result, Replay) else result
-    if not hasattr(subject, "passed"):
+    subject: Result = result.run if isinstance(result, Replay) else result
+    if not isinstance(subject, Result):
         raise TypeError(f"expected a result that has a verdict, such as a Run or a Sweep, got {type(subject).__name__}")
     if checked and isinstance(subject, Swarm):
         raise TypeError("a swarm keeps no runs; pass the property to kraftsim.swarm")
@@ -54,13 +52,12 @@ def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | 
         raise TypeError("an exploration keeps no runs; pass the property to kraftsim.explore")
     if isinstance(subject, Run):
         if not subject.passed:
-            raise NotHeld(subject)
+            raise CheckFailed(subject)
         _check_property(checked, [subject])
-    elif isinstance(subject, Sweep | Comparison):
-        for sweep in subject.designs.values() if isinstance(subject, Comparison) else [subject]:
-            _check_sweep(sweep)
-            runs = (_run_at(sweep, row) for row in range(len(sweep)))
-            _check_property(checked, runs, len(sweep), sweep.max_inconclusive)
+    elif isinstance(subject, ManyRuns):
+        _check_sweep(subject)
+        runs = (_run_at(subject, row) for row in range(len(subject)))
+        _check_property(checked, runs, len(subject), subject.max_inconclusive)
     elif isinstance(subject, Swarm):
         _check_swarm(subject)
     elif isinstance(subject, Exploration):
@@ -72,15 +69,16 @@ def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | 
     return result
 
 
-def _is_accepted(result: Any) -> bool:
-    if isinstance(result, Concluded) and result._is_requested_part and result.verdict == "inconclusive":
+def _is_accepted(result: Result) -> bool:
+    if result._is_requested_part and result.verdict == "inconclusive":
         return {reason.code for reason in result.reasons} == {"runs_missing"}
     return result.passed
 
 
-def _failure_text(result: Any) -> str:
-    if isinstance(result, Concluded) and result.verdict == "inconclusive" and result.reasons:
-        return "\n".join([*(f"Inconclusive: {reason}" for reason in result.reasons), repr(result).splitlines()[-1]])
+def _failure_text(result: Result) -> str:
+    if result.verdict == "inconclusive" and result.reasons:
+        last = repr(result).splitlines()[-1] if isinstance(result, ManyRuns | Swarm) else str(result)
+        return "\n".join([*(f"Inconclusive: {reason_text(reason)}" for reason in result.reasons), last])
     return f"The verdict is '{result.verdict}'.\n{result}"
 
 
@@ -101,52 +99,49 @@ def _check_property(checked: Property | None, runs: Iterable[Run], count: int = 
         raise PropertyUndecided(*first_doubt, f"; {undecided} of {count} runs are inconclusive" * bool(count))
 
 
-def _run_at(sweep: Sweep, row: int) -> Run:
-    return run_once(sweep.scenario_at(row), sweep.runs["seed"][row], coordination=sweep.runs["coordination"][row],
-                    shuffle_ties=sweep.plan.shuffle_ties)
+def _run_at(sweep: ManyRuns, row: int) -> Run:
+    return run_loaded(sweep.scenario_at(row), sweep.runs["seed"][row], sweep.runs["coordination"][row],
+                      sweep._shuffle_ties)
 
 
 def _check_swarm(swarm: Swarm) -> None:
     __tracebackhide__ = True
     if not (failures := swarm._fatal_failures):
-        if not swarm.to_dict()["held"]:
+        if not swarm._facts["passed"]:
             raise NotPassed(swarm, f"Inconclusive: no run passed in {swarm!r}")
         return
     first = failures[0]
-    run, others = replay(first.scenario).run, f"; {len(failures)} of {len(swarm)} runs failed"
+    run, others = replay_loaded(first.scenario).run, f"; {len(failures)} of {len(swarm)} runs failed"
     if swarm._property and first.invariant == _core.PROPERTY_FAILURE:
         raise PropertyFailed(run, swarm._property, first.detail, others)
-    raise NotHeld(run, others)
+    raise CheckFailed(run, others)
 
 
 def _check_exploration(exploration: Exploration) -> None:
     __tracebackhide__ = True
     if exploration.verdict == "inconclusive":
-        raise NotPassed(exploration, "\n".join(["Inconclusive:", *exploration.doubts]))
+        raise NotPassed(exploration, "\n".join(["Inconclusive:", *map(reason_text, exploration.reasons)]))
     for first in (group for group in exploration.failures if not group.allowed):
-        run = replay(first.scenario).run
+        run = replay_loaded(first.scenario).run
         placed = "; then ".join(first.faults) or "without a placed fault"
         others = f", {placed}; {first.placements:,} of {exploration.placements:,} placements failed for this cause"
         if exploration._property and first.invariant == _core.PROPERTY_FAILURE:
             raise PropertyFailed(run, exploration._property, first.detail, others)
-        raise NotHeld(run, others)
+        raise CheckFailed(run, others)
 
 
-def _check_sweep(result: Sweep) -> None:
+def _check_sweep(result: ManyRuns) -> None:
     __tracebackhide__ = True
     verdicts = list(result.runs["verdict"])
-    accepted = ("held",) if any(reason.runs for reason in result.reasons) else ("held", "inconclusive")
+    accepted = ("passed",) if any(reason.runs for reason in result.reasons) else ("passed", "inconclusive")
     failed = [row for row, verdict in enumerate(verdicts) if verdict not in accepted]
-    missed = [(side, number, expectation) for place, side in enumerate(result._sides)
-              for number, expectation in enumerate(result._expectations_of(place)) if not expectation.held]
-    violated = [miss for miss in missed if miss[2].held is False]
-    if "violated" not in verdicts and (violated or missed and not failed):
-        side, number, expectation = (violated or missed)[0]
-        seed = side.worst_seed(number)
-        seed = result.plan.stretches[0][0] if seed is None else seed
-        raise SweepNotHeld(run_once(side.scenario, seed, coordination=side.coordination,
-                                    shuffle_ties=result.plan.shuffle_ties), expectation)
+    missed = [found for found in result._expectations() if not found[1].passed]
+    violated = [found for found in missed if found[1].passed is False]
+    if "failed" not in verdicts and (violated or missed and not failed):
+        one, expectation, seed = (violated or missed)[0]
+        seed = stretches(result._facts["seeds"])[0][0] if seed is None else seed
+        raise SweepFailed(run_loaded(result._scenario_of(one), seed, one.coordination, result._shuffle_ties), expectation)
     if failed:
-        first = min(failed, key=lambda row: (verdicts[row] != "violated", row))
+        first = min(failed, key=lambda row: (verdicts[row] != "failed", row))
         others = f"; {len(failed)} of {len(verdicts)} runs failed" if len(verdicts) > 1 else ""
-        raise NotHeld(_run_at(result, first), others)
+        raise CheckFailed(_run_at(result, first), others)

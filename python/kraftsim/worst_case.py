@@ -13,7 +13,7 @@ from typing import Any
 from . import _core
 from .bounds import at_least_name
 from .results import Run
-from .tables import Table, Timeline
+from .tables import Table
 
 _VERY_LARGE = 10**15  # as a duration, 11 days; thousands of them can be added up in 64 bits
 
@@ -25,28 +25,25 @@ def worst_case(run: Run) -> Run | None:
     """
     result = run.to_dict()
     facts = result["runs"][0]
-    bounds: dict[str, int] = facts.get("lower_bounds", {})
+    bounds: dict[str, int] = facts["lower_bounds"]
     result["runs"] = [worst := _raised(facts, bounds)]
-    for key, value in worst["unavailable_ns"].items():
-        worst["unavailable_ns"][key] = _VERY_LARGE if key in bounds or f"unavailable_{key}" in bounds else value
-    worst["metrics"] = worst.get("metrics", {}) | dict.fromkeys(bounds, _VERY_LARGE)
+    worst["metrics"] = worst["metrics"] | dict.fromkeys(bounds, _VERY_LARGE)
     if any(_core.metric_meaning(name)[1:3] in (("loss", "records"), ("loss", "metadata")) for name in bounds):
-        worst["data_loss"] = worst.get("data_loss") or "possible"
-    tables = [_raised_table(table) for table in run.timeline.values()]
-    if worst == facts and all(table is run.timeline[table.name] for table in tables):
+        worst["data_loss"] = worst["data_loss"] or "possible"
+    tables = {name: _raised_table(table) for name, table in run._catalogue.items()}
+    if worst == facts and all(table is run._catalogue[name] for name, table in tables.items()):
         return None
     raised = copy.copy(run)
-    raised._result, raised.timeline = json.dumps(result), Timeline(tables)
-    raised.__dict__["_facts"] = worst
+    raised._json, raised._catalogue = json.dumps(result), tables
     return raised
 
 
 def _is_open(record: Mapping[str, Any]) -> bool:
-    return bool(record.get("open")) or record.get("to_ns", 0) is None
+    return bool(record.get("lower_bound")) or record.get("to_ns", 0) is None
 
 
 def _is_duration(name: str) -> bool:
-    return name.endswith("_ns") and any(word in name for word in ("longest", "length", "duration"))
+    return name.endswith("_ns") and any(word in name for word in ("longest", "duration"))
 
 
 def _growing(names: Collection[str]) -> set[str]:
@@ -68,7 +65,7 @@ def _raised(value: Any, bounds: Mapping[str, int], key: str = "") -> Any:
 def _raised_table(table: Table) -> Table:
     """The same object if it has no lower bound."""
     growing = _growing(list(table))
-    marks = {name: table[name] for name in ("open", "to_ns") if name in table and growing}
+    marks = {name: table[name] for name in ("lower_bound", "to_ns") if name in table and growing}
     open_rows = [_is_open(dict(zip(marks, row, strict=True))) for row in zip(*marks.values(), strict=True)]
     columns = dict(table)
     for name, column in table.items():
@@ -79,9 +76,9 @@ def _raised_table(table: Table) -> Table:
         else:
             continue
         values = [_VERY_LARGE if raised else value for value, raised in zip(column, is_raised, strict=True)]
-        columns[name] = _core.column(name, column.unit, column.what, values)
+        columns[name] = _core.column(name, column.unit, column.description, values)
     return (
         table
         if all(columns[name] is table[name] for name in table)
-        else Table(table.name, table.what, columns.values())
+        else Table(table.name, table.description, columns.values())
     )
