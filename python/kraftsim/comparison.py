@@ -62,7 +62,7 @@ class Comparison(ManyRuns):
     effect_size: float  #: the smallest relevant difference, as a fraction of the mean
     has_power: bool  #: whether the seeds suffice to detect the effect size
     interim_analyses: list[Record]  #: each analysis at which it could have stopped: seeds and information_fraction
-    #: each of the `limits` of `compare` for each variant: configuration, limit, passed (None if inconclusive) and entries
+    #: each limit for each variant: configuration, limit, passed (None if inconclusive) and entries
     limits: list[Record]
     notes: list[str]  #: why metrics were not compared, what a commit is in each mode, and how many operations failed
 
@@ -103,15 +103,15 @@ class Comparison(ManyRuns):
 
     def __getitem__(self, which: str | tuple[str, str]) -> Difference:
         metric, name = which if isinstance(which, tuple) else (which, None)
-        *values, missing, entry = self._search.difference(self._number(name), known_metric(metric))
+        found = self._search.difference(self._number(name), known_metric(metric))
         [unit] = [unit for one, unit, *_ in _core.metrics() if one == metric]
-        return Difference(metric, unit, *values, missing or None, entry or None)
+        return Difference(metric, unit, *found[:6], found[6] or None, found[7] or None)
 
     def within(self, metric: str, fraction: float, configuration: str | None = None) -> bool | None:
         """Checks that a variant is worse than the baseline by at most this fraction of the baseline's mean, as
         `kraftsim compare --limit` does. Each `clients` entry must be within the limit by itself.
 
-        `configuration` names the variant; the default is the first. Returns None if the result is inconclusive: the 95 %
+        `configuration` names the variant; the default is the first. Returns None if that is inconclusive: the 95 %
         confidence interval includes the limit, a variant that is within the limit so far has fewer than 20 seeds, or a
         value is only a lower bound. Raises KeyError for an unknown metric or variant.
         """
@@ -157,8 +157,8 @@ def compare(baseline: Source, variants: Source | Mapping[str, Source] | None = N
     - coordination: the metadata mode. Default: every mode of each scenario is a configuration of its own.
     - metrics: the metrics to compare. Default: each loss, outage and recovery that occurs, and latencies if there are
       metadata writes.
-    - limits: the largest acceptable regressions, as for `--limit`: "unavailable_controller=10%", "commit_latency=5ms" or
-      "records_lost=0". `Comparison.limits` and `Comparison.verdict` have the results.
+    - limits: the largest acceptable regressions, as for `--limit`: "unavailable_controller=10%", "commit_latency=5ms"
+      or "records_lost=0". `Comparison.limits` and `Comparison.verdict` have the results.
     - shuffle_ties, max_inconclusive, jobs, executor, progress, resume, save: as for `sweep`.
     - shard: as for `sweep`. It requires `seeds` and no `effect_size`.
     - engine, kafka_home: as for `run`, for every KRaft configuration. To compare engines or releases, make the variants
@@ -170,7 +170,8 @@ def compare(baseline: Source, variants: Source | Mapping[str, Source] | None = N
     metrics = [known_metric(name) for name in ([metrics] if isinstance(metrics, str) else metrics)]
     options = option_texts("compare", {"effect_size": effect_size, "metrics": metrics, "limits": limit_texts(limits)})
     given = _configurations(load(baseline), variants, coordination)
-    points = choose([all_modes(_in_mode(one, coordination), coordination) for one in given.values()], engine, kafka_home)
+    planned = [all_modes(_in_mode(one, coordination), coordination) for one in given.values()]
+    points = choose(planned, engine, kafka_home)
     ranges = seed_ranges(f"1-{_core.MOST_COMPARED_SEEDS}" if seeds is None else seeds)
     base, *others = points
     changes = [_variant_text(name, base, one) for name, one in zip(list(given)[1:], others)]
@@ -221,7 +222,7 @@ def _variant_text(name: str, baseline: Scenario, variant: Scenario) -> str:
     settings = _added(baseline, variant)
     if variant._text != baseline._text or not set(baseline._settings) <= set(variant._settings):
         ours, theirs = baseline.to_dict(), variant.to_dict()
-        removed = {key: [] if isinstance(value, list) else None for key, value in ours.items()}
+        removed: dict[str, object] = {key: [] if isinstance(value, list) else None for key, value in ours.items()}
         settings = [(f"/{key}", json.dumps(value)) for key, value in (removed | theirs).items()
                     if value != ours.get(key) and key not in ("name", "description")]
     return f"{name}: {','.join(setting_texts(settings or [('/version', '1')]))}"

@@ -141,8 +141,9 @@ def lines_of(sweep: ManyRuns, metric: str, where: Mapping[str, Any]) -> tuple[li
                           len(set(seeds)) or sum(map(bool, runs)),
                           tuple(value / scale for value, is_bound in samples if is_bound), one.number))
     digests = [row["digest"] for row in sweep._facts["configurations"]]
-    warn(*(f"'{line.name}' and '{other.name}' have identical runs: the setting that distinguishes them has no effect in "
-           "this scenario" for line, other in combinations(lines, 2) if digests[line.style] == digests[other.style]))
+    warn(*(f"'{line.name}' and '{other.name}' have identical runs: the setting that distinguishes them has no effect "
+           "in this scenario" for line, other in combinations(lines, 2)
+           if digests[line.style] == digests[other.style]))
     return lines, [name for i, name in enumerate(sweep._configurations[0].labels) if i in varied]
 
 

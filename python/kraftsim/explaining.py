@@ -23,7 +23,7 @@ from .spec import Mode
 class Explanation(Paged):
     """The result of `explain`: the faults, settings or timing that caused a symptom. `str()` gives the report.
 
-    Its `summary` names the causes, and its verdict is inconclusive if none was found.
+    Its `summary` names the causes. If none was found, it still passes, and `reasons` has the code "no_cause".
     """
 
     run_verdict: Verdict  #: the verdict of the run that is explained
@@ -103,8 +103,8 @@ def explain(scenario: Source, seed: int | None = None, *, event: str | None = No
     asked = request("explain", scenario, coordination=coordination, event=event, metric=metric, reruns=reruns,
                     forks=forks, at=None if at_ns is None else duration_text(at_ns))
     with engine_for(one_mode(scenario, coordination)):
-        rendered, stopped = _core.explain(scenario.text, scenario.path, seed, coordination, event, at_ns, metric, reruns,
-                                          forks, checked_jobs(jobs), asked, progress)
+        rendered, stopped = _core.explain(scenario.text, scenario.path, seed, coordination, event, at_ns, metric,
+                                          reruns, forks, checked_jobs(jobs), asked, progress)
     found = Explanation(rendered, input_of(scenario.path, scenario._text))
     if isinstance(stopped, KeyboardInterrupt):
         raise Interrupted("the explanation is incomplete", found) from stopped

@@ -68,4 +68,4 @@ def to_xarray(sweep: Sweep) -> Any:
     values = [[value if isinstance(value, (int, float, str)) else label for value, label in zip(of_pointer, of_name)]
               for of_pointer, of_name in zip(sweep.grid.values(), labels)]
     coordinates = dict(zip(names, (*values, labels[-1], numpy.array(seeds, dtype=numpy.uint64))))
-    return xarray.Dataset(variables, coords=coordinates, attrs={"scenario": sweep.scenario.name, "digest": sweep.digest})
+    return xarray.Dataset(variables, coordinates, attrs={"scenario": sweep.scenario.name, "digest": sweep.digest})

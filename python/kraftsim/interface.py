@@ -75,7 +75,9 @@ class Result:
 
     def __getstate__(self) -> dict[str, Any]:
         kind = type(self)
-        return {key: value for key, value in vars(self).items() if not isinstance(getattr(kind, key, 0), cached_property)}
+        return {
+            key: value for key, value in vars(self).items() if not isinstance(getattr(kind, key, 0), cached_property)
+        }
 
     @property
     def passed(self) -> bool:

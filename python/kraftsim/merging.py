@@ -18,6 +18,7 @@ from .swarms import Swarm
 from .sweeps import ManyRuns, Sweep
 
 Part = TypeVar("Part", Sweep, Comparison, Swarm, Exploration, Forecast)
+_CLASSES: dict[str, Any] = {kind.__name__.lower(): kind for kind in (Sweep, Comparison, Swarm, Exploration, Forecast)}
 
 
 @overload
@@ -40,17 +41,17 @@ def merge(
     file cannot be read. Parts of a sweep or comparison may repeat each other's runs, and any other part that adds no
     run at all is ignored.
     """
-    given = [results] if is_path(results) else list(results)
+    given: list[Any] = [results] if is_path(results) else list(results)
     if not given:
         raise ValueError("results: expected at least one result to merge, got none")
     if max_inconclusive is not None:
         checked_tolerance(max_inconclusive)
-    parts = [part for part in given if not is_path(part)]
+    parts: list[Any] = [part for part in given if not is_path(part)]
     kinds = dict.fromkeys(type(part) for part in parts)
     if len(kinds) > 1 or not all(issubclass(kind, Searched) for kind in kinds):
         names = " and ".join(kind.__name__ for kind in kinds)
         raise ValueError(f"results: expected parts of one kind of search, got {names}")
-    header = _core.read_header(os.fspath(given[0])) if is_path(given[0]) else given[0]._header
+    header = _core.read_header(os.fspath(given[0])) if is_path(given[0]) else parts[0]._header
     kind = json.loads(header)["kind"]
     core: Any
     if kind in ("exploration", "forecast"):
@@ -65,9 +66,8 @@ def merge(
         pass
     warn(*core.warnings)
     known = next((part._scenarios if isinstance(part, ManyRuns) else part._input for part in parts), None)
-    classes: dict[str, Any] = {"sweep": Sweep, "swarm": Swarm, "exploration": Exploration, "forecast": Forecast}
-    merged: Sweep | Comparison | Swarm | Exploration | Forecast
-    merged = classes.get(kind, Comparison)(core, sum(part.wall_ns for part in parts), known)
+    wall_ns = sum(part.wall_ns for part in parts)
+    merged: Sweep | Comparison | Swarm | Exploration | Forecast = _CLASSES[kind](core, wall_ns, known)
     merged._property = next((part._property for part in parts if part._property), None)
     merged._home = next((part._home for part in parts if part._home), None)
     return merged

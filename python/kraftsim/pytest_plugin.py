@@ -1,7 +1,7 @@
 """The pytest plugin: collects `*.kraftsim.json` files as tests and saves a shrunk scenario for each failure.
 
 pytest loads the plugin wherever kraftsim is installed. A scenario gives one test per metadata mode, regardless of the
-number of seeds; `--kraftsim-per-test` splits it. A scenario or test function that fails with kraftsim.CheckFailed is shrunk
+number of seeds; `--kraftsim-per-test` splits it. A scenario or test function that fails with CheckFailed is shrunk
 once, after the test ends, because Hypothesis calls a failing function hundreds of times.
 
 Supports pytest 7 to 9 and pytest-xdist, whose workers each collect the same tests.
@@ -262,8 +262,8 @@ class ScenarioTest(pytest.Item):
         session = self.config.stash[SESSION]
         seeds = None if self.seeds == session.seeds else self.seeds
         sweep = session.sweep(self.scenario, seeds, coordination=self.coordination)
-        if (engine := sweep.configurations[0].engine) != "native":
-            self.user_properties.append(("engine", engine))
+        if (ran := sweep.configurations[0]).engine_release:
+            self.user_properties.append(("engine", ran.engine))
         for name in ("engine_release", "known_bugs"):
             if values := sorted({word for text in sweep.runs[name] for word in (text or "").split()}):
                 self.user_properties.append((name, " ".join(values)))

@@ -8,13 +8,14 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core, kafka_home
+from ._core import Column
 from .arguments import Duration, in_seconds
 from .engine import KnownBug, LogLine
 from .engine_choice import engine_for, one_mode
 from .interface import TITLES, Result
 from .request import is_in_file
 from .scenarios import Scenario
-from .tables import Column, Table, Tables
+from .tables import Table, Tables
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
@@ -72,8 +73,8 @@ class Run(Result):
     #: the impact table, with one row per area of the cluster: area, label, status and text. The status is "ok",
     #: "affected" or "not_simulated", which also covers an impact that the run could not rule out.
     impact: list[dict[str, str]]
-    #: whether records or metadata were lost, which can happen in a run that passed. "possible" concerns records that the
-    #: run does not simulate. With None, the data loss row of `impact` says whether the run could rule a loss out.
+    #: whether records or metadata were lost, which can happen in a run that passed. "possible" concerns records that
+    #: the run does not simulate. With None, the data loss row of `impact` says whether the run could rule a loss out.
     data_loss: Literal["observed", "possible"] | None
     #: the metrics that have one value per run, such as "unavailable_controller". An unfinished outage is counted up to
     #: the end of the run.
@@ -211,7 +212,7 @@ class Run(Result):
     @property
     def _engine_arguments(self) -> str:
         """The options for a command that reads `scenario.text`. Only that text can express a mixed quorum."""
-        if self.engine == "native":
+        if not self.engine_release:
             return ""
         return f" --engine {self.engine}" * (self.engine != "mixed") + kafka_home.argument(self.scenario._home)
 

@@ -120,7 +120,9 @@ class Searched(Result):
             f"{'resume: ' * resumes}expected parts of one {theirs['kind']}, with the same seeds, scenario and options, "
             f"got {repr(self).splitlines()[-1]}"
         )
-        free = dict.fromkeys(("seeds", "until", "stops_early") if resumes and isinstance(core, _core.SweepSearch) else ())
+        free = dict.fromkeys(
+            ("seeds", "until", "stops_early") if resumes and isinstance(core, _core.SweepSearch) else ()
+        )
         if ours["kind"] != theirs["kind"] or ours["plan"] | free != theirs["plan"] | free:
             raise error
         try:
@@ -142,9 +144,7 @@ class Work(Protocol):
     def open(self) -> Any:
         """The search in the compiled module, without runs."""
 
-    def run(
-        self, core: _core.Search, gaps: list[Gap], jobs: int, tell: Tell | None, checked: Property | None
-    ) -> None:
+    def run(self, core: _core.Search, gaps: list[Gap], jobs: int, tell: Tell | None, checked: Property | None) -> None:
         """Makes the runs in this process, and tells how many are new. Raises what stops it."""
 
     def part(self, unit: Gap) -> tuple[Work, Gap, int | None]:
@@ -164,9 +164,7 @@ class WholeWork:
         with selected(self.home) if self.releases else nullcontext():
             return self.search(*self.arguments)
 
-    def run(
-        self, core: _core.Search, gaps: list[Gap], jobs: int, tell: Tell | None, checked: Property | None
-    ) -> None:
+    def run(self, core: _core.Search, gaps: list[Gap], jobs: int, tell: Tell | None, checked: Property | None) -> None:
         with engine_choice.ready(self.releases, self.home):
             run_here(core, gaps, jobs, tell, checked.for_core(self.home) if checked else None)
 
@@ -174,9 +172,7 @@ class WholeWork:
         return self, unit, None
 
 
-def drive(
-    work: Work, course: Course, summarise: Callable[[Any, int], Found], checked: Property | None = None
-) -> Found:
+def drive(work: Work, course: Course, summarise: Callable[[Any, int], Found], checked: Property | None = None) -> Found:
     """Makes the missing runs. An exception that stops them has the partial result.
 
     `summarise` makes the result from the search and the nanoseconds that it took.

@@ -78,8 +78,8 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     with the same cause. The cause is the reason for the longest controller outage (the column "reason" of
     `run.tables.unavailable`). If there was no such outage, failing the same expectation is sufficient.
 
-    Raises ValueError if the run does not fail, TimeoutError if the first run exceeds `time_limit`, and ScenarioError for
-    an invalid scenario. Ctrl-C raises Interrupted, and a failure of the Kafka engine EngineError, with the smallest
+    Raises ValueError if the run does not fail, TimeoutError if the first run exceeds `time_limit`, and ScenarioError
+    for an invalid scenario. Ctrl-C raises Interrupted, and a failure of the Kafka engine EngineError, with the smallest
     scenario found so far.
     """
     scenario = load_to_run(scenario, coordination, engine, kafka_home)

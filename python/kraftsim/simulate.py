@@ -34,7 +34,7 @@ class Metric:
     description: str   #: one sentence
     kafka: str         #: the name of the corresponding Kafka metric, or ""
     title: str         #: what reports and plots call it
-    role: str          #: "loss", "outage", "recovery", "latency" or "diagnostic"; reports show the first four by default
+    role: str          #: "loss", "outage", "recovery", "latency" or "diagnostic", which reports omit by default
     subject: str       #: the part of the cluster that it measures, which decides the gaps that make it a lower bound
     event: str | None  #: the kind of timeline entry that it measures, if there is one
 

@@ -9,6 +9,7 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core, distributions, grid, overview
+from ._core import Column
 from .arguments import plain
 from .bounds import Observed, at_least_name, warn_of_lower_bounds
 from .engine_choice import engine_for, one_mode
@@ -19,7 +20,7 @@ from .request import input_of
 from .scenarios import Scenario, saved_scenario
 from .searching import Searched
 from .seeds import stretches, without
-from .tables import Column, Table, Tables, known_metric
+from .tables import Table, Tables, known_metric
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
@@ -127,7 +128,7 @@ class ManyRuns(Searched):
 
     @cached_property
     def _shuffle_ties(self) -> bool:
-        return json.loads(self._header)["shuffle_ties"]
+        return bool(json.loads(self._header)["shuffle_ties"])
 
     def _scenario_of(self, configuration: Configuration) -> Scenario:
         return self._scenarios[1 + configuration.point]
@@ -183,11 +184,10 @@ class ManyRuns(Searched):
     def interval(self, metric: str, quantile: float = 0.5, **where: Any) -> Interval:
         """Returns a quantile of a metric with its 95 % confidence interval.
 
-        `where` filters the runs by metadata mode (`coordination="kraft"`) or by grid parameter (`count=5`, `for_="8s"`).
-        A trailing underscore also selects a parameter that is named like an argument (`quantile_=3`). A comparison also
-        takes `configuration="five"`. By default all runs are used.
-        `entry="orders"` selects one `clients` entry for a metric that each entry has, such as
-        `produce_latency`. By default, the worst entry of each run counts.
+        `where` filters the runs by metadata mode (`coordination="kraft"`), by grid parameter (`count=5`, `for_="8s"`),
+        or in a comparison by name (`configuration="five"`). A trailing underscore also selects a parameter that is
+        named like an argument (`quantile_=3`). By default all runs are used. `entry="orders"` selects one `clients`
+        entry for a metric that each entry has, such as `produce_latency`. By default, each run's worst entry counts.
 
         The interval accounts for correlation between values of the same run. A bound is None if there are too few runs.
         If unfinished outages could raise the quantile, the result's `lower_bound` is True and its `high` is None.
@@ -231,8 +231,8 @@ class ManyRuns(Searched):
 
     @property
     def different_roles(self) -> list[str]:
-        """A warning for each fault that affects different roles in the configurations, such as a dedicated controller in
-        one and a broker in the other. They are then not comparable.
+        """A warning for each fault that affects different roles in the configurations, such as a dedicated controller
+        in one and a broker in the other. They are then not comparable.
         """
         return [row["text"] for row in self._facts["different_roles"]]
 

@@ -110,7 +110,8 @@ class Table(Mapping[str, Column]):
         return _shown(column[row], column.unit)
 
     def _repr_html_(self, most: int = 20) -> str:
-        head = "".join(f'<th title="{html.escape(column.description)}">{html.escape(name)}</th>' for name, column in self.items())
+        head = "".join(f'<th title="{html.escape(column.description)}">{html.escape(name)}</th>'
+                       for name, column in self.items())
         body = "".join(
             "<tr>" + "".join(f"<td>{html.escape(self._cell(column, row))}</td>" for column in self.values())
             + "</tr>" for row in range(min(self.rows, most)))
@@ -158,8 +159,8 @@ class Tables(Mapping[str, Table]):
     @cached_property
     def _declared(self) -> dict[str, Table]:
         frames = _core.tables(self._kind, self._result())
-        return {name: Table(name, *rest) for name, *rest in frames  # a run's JSON repeats some of the catalogue's
-                if name.removeprefix("tables_") not in self._catalogue}
+        return {frame[0]: Table(*frame) for frame in frames  # a run's JSON repeats some of the catalogue's
+                if frame[0].removeprefix("tables_") not in self._catalogue}
 
     def __getitem__(self, name: str) -> Table:
         if name not in self:

@@ -140,7 +140,8 @@ def _check_sweep(result: ManyRuns) -> None:
     if "failed" not in verdicts and (violated or missed and not failed):
         one, expectation, seed = (violated or missed)[0]
         seed = stretches(result._facts["seeds"])[0][0] if seed is None else seed
-        raise SweepFailed(run_loaded(result._scenario_of(one), seed, one.coordination, result._shuffle_ties), expectation)
+        run = run_loaded(result._scenario_of(one), seed, one.coordination, result._shuffle_ties)
+        raise SweepFailed(run, expectation)
     if failed:
         first = min(failed, key=lambda row: (verdicts[row] != "failed", row))
         others = f"; {len(failed)} of {len(verdicts)} runs failed" if len(verdicts) > 1 else ""
