@@ -3,6 +3,7 @@
 import pytest
 
 ZONES = ["a", "b", "c"]
+CLIENT_OUTAGES = ["unavailable_writing_longest", "unavailable_reading_longest"]
 both_modes = pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 
 
@@ -14,11 +15,11 @@ def zoned(replication=3, min_isr=2, brokers=3, voter_racks=ZONES, cluster=None, 
 
 
 def failing(mode):
-    return [row for row in mode["rows"] if row["breaches"]]
+    return [row for row in mode["failures"] if row["verdict"] == "failed"]
 
 
 def classes(mode):
-    return {tuple(trial["stands_for"]) for row in mode["rows"] for trial in row["trials"]}
+    return {tuple(trial["covers"]) for row in mode["failures"] for trial in row["trials"]}
 
 
 def causes(row):
@@ -26,4 +27,16 @@ def causes(row):
 
 
 def row_of(mode, kind, role):
-    return next(row for row in mode["rows"] if (row["failures"][0]["kind"], row["failures"][0]["role"]) == (kind, role))
+    return next(row for row in mode["failures"] if (row["faults"][0]["kind"], row["faults"][0]["role"]) == (kind, role))
+
+
+def client_outage(row):
+    return max(row["worst"][metric] for metric in CLIENT_OUTAGES)
+
+
+def client_limits(duration):
+    return [f"--limit={metric}={duration}" for metric in CLIENT_OUTAGES]
+
+
+def set_options(suggestion):
+    return [word for setting in suggestion["settings"] for word in ("--set", setting)]

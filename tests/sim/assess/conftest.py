@@ -18,10 +18,14 @@ def write(tmp_path):
 
 @pytest.fixture
 def assess(write):
+    """The only configuration of an assessment, with the reasons for its verdict."""
+
     def assessed(scenario, *kinds, options=(), seeds="1", suggest=False, jobs=1):
         arguments = ["--format", "json", "--seeds", seeds, "--jobs", str(jobs), *options]
         arguments += [word for kind in kinds for word in ("--only", kind)] + ([] if suggest else ["--no-suggestions"])
-        [mode] = json.loads(kraftsim("assess", write(scenario), *arguments))["modes"]
-        return mode
+        result = json.loads(kraftsim("assess", write(scenario), *arguments))
+        [mode] = result["configurations"]
+        assert mode["verdict"] == result["verdict"]
+        return mode | {"reasons": result["reasons"]}
 
     return assessed

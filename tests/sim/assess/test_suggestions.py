@@ -1,12 +1,11 @@
 """Suggestions: derived from causes, confirmed by a rerun, and ranked by verdict, durability and cost."""
 
 import random
-import shlex
 
 import pytest
-from assess_cases import ZONES, zoned
+from assess_cases import ZONES, set_options, zoned
 
-SLOW_FAILOVER = ["--max-partition-outage", "8s"]
+SLOW_FAILOVER = ["--limit", "unavailable_acks_all_longest=8s"]
 
 
 def titles(result):
@@ -20,7 +19,7 @@ def test_more_replicas_rank_above_a_lower_min_isr(assess):
     result = assess(zoned(replication=4, min_isr=3, cluster=two_sites), "rack_loss", suggest=True)
     assert "raise the replication factor to 6" in titles(result)[0]
     assert titles(result)[-1] == "lower min.insync.replicas to 2"
-    assert all(each["trade_off"] and each["verdict"] == "pass" for each in result["suggestions"])
+    assert all(each["trade_off"] and each["verdict"] == "passed" for each in result["suggestions"])
 
 
 def test_a_timeout_is_not_shortened_below_the_stated_pauses(assess):
@@ -40,11 +39,11 @@ def test_a_weakness_is_fixed_in_the_terms_of_the_input(assess):
     weaknesses = [{"text": "one replica", "fix": ["offsets.topic.replication.factor=3"]}]
     deployment = {"format": "compose", "variable_prefix": "KAFKA_CFG_", "weaknesses": weaknesses}
     [fix] = assess(zoned(deployment=deployment), "crash", suggest=True)["suggestions"]
-    assert fix["verdict"] == "pass"
+    assert fix["verdict"] == "passed"
     assert fix["changes"][0]["text"].startswith("set KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR=3")
     weaknesses.append({"text": "no known fix"})
     [fix] = assess(zoned(deployment=deployment), "crash", suggest=True)["suggestions"]
-    assert (fix["verdict"], fix["passes"]) == ("inconclusive", False)
+    assert fix["verdict"] == "inconclusive"
 
 
 @pytest.mark.long
@@ -57,8 +56,6 @@ def test_a_suggestion_gives_the_verdict_that_it_states(assess, seed):
     scenario = zoned(replication, replication, cluster={"controllers": voters, "zookeeper": voters, "brokers": brokers})
     scenario["coordination"] = draw.choice(["kraft", "zookeeper"])
     suggestions = assess(scenario, "crash", "rack_loss", suggest=True)["suggestions"]
-    assert suggestions[0]["verdict"] == "pass"
+    assert suggestions[0]["verdict"] == "passed"
     for each in suggestions:
-        assert (
-            assess(scenario, "crash", "rack_loss", options=shlex.split(each["arguments"]))["verdict"] == each["verdict"]
-        )
+        assert assess(scenario, "crash", "rack_loss", options=set_options(each))["verdict"] == each["verdict"]

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import csv
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import xml.etree.ElementTree as ET
@@ -14,6 +16,7 @@ from typing import Any
 
 import jsonschema
 import pytest
+from assess_cases import set_options
 from cli_process import BIN, ROOT, interrupt, kraftsim
 
 EXAMPLE = ROOT / "docs/examples/strimzi.yaml"
@@ -80,7 +83,7 @@ def files(tmp_path: Path) -> list[Path]:
 
 @pytest.mark.parametrize(
     ("replication", "options", "code", "word"),
-    [(3, [], 0, "PASS"), (2, [], 1, "FAIL"), (3, ["--max-partition-outage", "1s"], 1, "FAIL")],
+    [(3, [], 0, "PASS"), (2, [], 1, "FAIL"), (3, ["--limit", "unavailable_acks_all_longest=1s"], 1, "FAIL")],
 )
 def test_the_verdict_comes_first_and_sets_the_exit_code(write, replication, options, code, word):
     done = kraftsim("assess", write(cluster(replication)), *CRASHES, *options)
@@ -97,9 +100,11 @@ def test_a_cluster_that_is_never_writable_fails_in_every_format(write, tmp_path)
 
 
 def test_the_short_report_fits_one_screen_and_the_full_one_has_every_row():
-    short, full = (kraftsim("assess", EXAMPLE, "--seeds", "1", "--jobs", "1", *more).stdout for more in ([], ["--all"]))
+    short, full = (
+        kraftsim("assess", EXAMPLE, "--seeds", "1", "--jobs", "1", *more).stdout for more in ([], ["--verbose"])
+    )
     assert max(map(len, full.replace(str(ROOT), "").splitlines())) <= 100
-    assert len(short.splitlines()) <= 40
+    assert len(short.splitlines()) <= 40 and "--verbose lists every failure" in short
     assert short.startswith("FAIL  topic payments has replication factor 2 with min.insync.replicas 2\n")
     assert len(printed_commands(short)) == 1
     assert len(printed_commands(full)) == 1 + int(re.search(r"(\d+) distinct\sfailures", short)[1])
@@ -108,10 +113,10 @@ def test_the_short_report_fits_one_screen_and_the_full_one_has_every_row():
 
 def test_imported_placement_is_kept_and_nothing_is_written(files, tmp_path):
     done = paste(f"kraftsim assess */*.properties */topics.txt {' '.join(CRASHES)} --format json", tmp_path)
-    [mode] = json.loads(done.stdout)["modes"]
-    failing = {case for row in mode["rows"] if row["breaches"] for case in row["stands_for"]}
+    [mode] = json.loads(done.stdout)["configurations"]
+    failing = {case for row in mode["failures"] if row["verdict"] == "failed" for case in row["covers"]}
     assert (done.returncode, failing) == (1, {"controller:3"})
-    assert [topic["topic"] for topic in mode["rows"][0]["topics"] if topic["lasting"]] == ["lonely"]
+    assert [topic["topic"] for topic in mode["failures"][0]["topics"] if topic["until_failure_ends"]] == ["lonely"]
     assert sorted(path.name for path in tmp_path.iterdir()) == ["bin", files[0].parent.name]
 
 
@@ -119,27 +124,31 @@ def test_commands_for_imported_files_repeat_the_run(files, tmp_path):
     options = [*files, *CRASHES, "--set", '/description=it\'s "mine" --really']
     found = result(*options)
     assert "replication-factor-one" in [problem["code"] for problem in found["import"]["problems"]]
-    row = found["modes"][0]["rows"][0]
+    row = found["configurations"][0]["failures"][0]
     from_text = printed_commands(kraftsim("assess", *options).stdout)[0]
     assert "\\\n" in from_text
-    for command in (from_text, row["reproduce"], row["run_command"]):
+    for command in (from_text, row["command"]):
         done = paste(command, tmp_path)
         assert worst_digest(row) in done.stdout, done.stderr
-    assert paste(row["reproduce"], tmp_path).returncode == 1
+    assert paste(from_text, tmp_path).returncode == 1
 
 
 def test_commands_name_the_mode_of_their_row(write, tmp_path):
-    found = result(write(cluster() | {"coordination": ["kraft", "zookeeper"]}, "a b.json"), *CRASHES)
-    assert [mode["coordination"] for mode in found["modes"]] == ["kraft", "zookeeper"]
-    for mode in found["modes"]:
-        assert worst_digest(mode["rows"][0]) in paste(mode["rows"][0]["reproduce"], tmp_path).stdout
+    path = write(cluster(2) | {"coordination": ["kraft", "zookeeper"]}, "a b.json")
+    found = result(path, *CRASHES)
+    assert [mode["coordination"] for mode in found["configurations"]] == ["kraft", "zookeeper"]
+    printed = printed_commands(kraftsim("assess", path, *CRASHES).stdout)
+    for mode, from_text in zip(found["configurations"], printed, strict=True):
+        row = mode["failures"][0]
+        for command in (from_text, row["command"]):
+            assert worst_digest(row) in paste(command, tmp_path).stdout
 
 
 def test_a_saved_scenario_gives_the_same_assessment(files, tmp_path):
     saved = tmp_path / "saved.json"
     first = result(*files, *CRASHES, "--save-scenario", saved, "--anonymise")
     assert "lonely" not in json.dumps(first) and "topics.txt" not in json.dumps(first)
-    assert first["modes"] == result(saved, *CRASHES)["modes"]
+    assert first["configurations"] == result(saved, *CRASHES)["configurations"]
 
 
 def test_the_zone_of_dedicated_controllers_counts(tmp_path):
@@ -148,13 +157,15 @@ def test_the_zone_of_dedicated_controllers_counts(tmp_path):
         role, listener = ("controller", "CONTROLLER://n{}:9093") if node <= 3 else ("broker", "PLAINTEXT://n{}:9092")
         text = f"node.id={node}\nprocess.roles={role}\nlisteners={listener.format(node)}\nbroker.rack={rack}\n"
         (tmp_path / f"{node}.properties").write_text(common + text)
-    [mode] = result(*sorted(tmp_path.iterdir()), *QUICK, "--only", "rack_loss")["modes"]
-    assert [row["stands_for"] for row in mode["rows"] if row["worst"]["quorum_lasting"]] == [["rack:a"]]
+    [mode] = result(*sorted(tmp_path.iterdir()), *QUICK, "--only", "rack_loss")["configurations"]
+    assert [row["covers"] for row in mode["failures"] if row["worst"]["until_failure_ends"]["controller"]] == [
+        ["rack:a"]
+    ]
 
 
 def test_imported_ephemeral_storage_is_lost():
-    [mode] = result("tests/sim/ops/inputs/strimzi-fragile.yaml", *QUICK, "--only", "disk_loss")["modes"]
-    assert [(row["stands_for"], row["severity"]) for row in mode["rows"]] == [(["controller:1"], "data_loss")]
+    [mode] = result("tests/sim/ops/inputs/strimzi-fragile.yaml", *QUICK, "--only", "disk_loss")["configurations"]
+    assert [(row["covers"], row["severity"]) for row in mode["failures"]] == [(["controller:1"], "data_loss")]
 
 
 def test_json_follows_the_schema_and_a_suggestion_can_be_pasted(tmp_path):
@@ -163,8 +174,10 @@ def test_json_follows_the_schema_and_a_suggestion_can_be_pasted(tmp_path):
     validator = jsonschema.Draft202012Validator(json.loads(kraftsim("schema", "result").stdout))
     validator.validate(found)
     assert not validator.is_valid(found | {"verdict": "held"})
-    fix = next(one for one in found["modes"][0]["suggestions"] if one["passes"])
-    assert paste(f"kraftsim assess '{EXAMPLE}' {' '.join(CRASHES)} {fix['arguments']}", tmp_path).returncode == 0
+    fix = next(one for one in found["configurations"][0]["suggestions"] if one["verdict"] == "passed")
+    assert (
+        paste(shlex.join(["kraftsim", "assess", str(EXAMPLE), *CRASHES, *set_options(fix)]), tmp_path).returncode == 0
+    )
 
 
 class Page(HTMLParser):
@@ -187,11 +200,11 @@ class Page(HTMLParser):
 def test_junit_and_html_have_every_failure_and_keep_names_as_text(write, tmp_path):
     path = write(cluster(racks=[MARKUP, MARKUP, "c"]), "<b>\x1b\udcff.json")  # a control character and invalid UTF-8
     files = ["--junit", tmp_path / "out.xml", "--html", tmp_path / "out.html"]
-    rows = result(path, *QUICK, "--only", "rack_loss", *files)["modes"][0]["rows"]
+    rows = result(path, *QUICK, "--only", "rack_loss", *files)["configurations"][0]["failures"]
 
     [suite] = ET.parse(tmp_path / "out.xml").getroot()
     cases = suite.findall("testcase")
-    assert [case.find("failure") is not None for case in cases] == [bool(row["breaches"]) for row in rows]
+    assert [case.find("failure") is not None for case in cases] == [row["verdict"] == "failed" for row in rows]
     assert (suite.get("tests"), suite.get("failures"), suite.get("errors")) == ("2", "1", "0")
     assert MARKUP in cases[0].get("name") and "reproduce: kraftsim assess" in cases[0].findtext("failure")
 
@@ -215,6 +228,7 @@ def test_an_interrupted_assessment_never_passes(write, tmp_path):
         ("demo --depth 3", 2, "--depth: expected 1 or 2"),
         ("demo --only crash,flood", 2, "got 'flood'"),
         ("demo --seeds 1-1001", 2, "at most 1000 seeds"),
+        ("demo --table failure", 2, "unknown table 'failure'; did you mean failures?"),
         ("demo --fail-on-pairs", 2, "requires --depth 2"),
         ("demo --show crash:broker:1 --only crash", 2, "either --show or --only"),
         ("demo --show crash:broker:99 --seeds 1", 3, "crash:broker:99"),
@@ -261,7 +275,7 @@ def test_a_weakness_that_the_scenario_lacks_prevents_a_pass(tmp_path, name, text
     (tmp_path / name).write_text(text)
     done = kraftsim("assess", tmp_path / name, *CRASHES, "--format", "json")
     assert done.returncode == code, done.stderr
-    assert reason in json.loads(done.stdout)["modes"][0]["reasons"][0]
+    assert reason in json.loads(done.stdout)["reasons"][0]["text"]
 
 
 def test_an_offsets_topic_with_one_replica_fails_and_is_repaired(tmp_path):
@@ -270,16 +284,16 @@ def test_an_offsets_topic_with_one_replica_fails_and_is_repaired(tmp_path):
     (tmp_path / "kafka.yaml").write_text(text)
     done = kraftsim("assess", tmp_path / "kafka.yaml", "--seeds", "1", "--only", "crash", "--format", "json")
     assert done.returncode == 1, done.stderr
-    [mode] = json.loads(done.stdout)["modes"]
-    assert "__consumer_offsets" in json.dumps(mode["rows"])
+    [mode] = json.loads(done.stdout)["configurations"]
+    assert "__consumer_offsets" in json.dumps(mode["failures"])
     assert mode["suggestions"][0]["title"] == "set offsets.topic.replication.factor=3"
 
 
 def test_partitions_keep_their_own_replica_count(tmp_path):
     uneven = SAFE_TOPIC.replace("PartitionCount: 1", "PartitionCount: 2")
     (tmp_path / "t.txt").write_text(uneven + "\tTopic: safe\tPartition: 1\tLeader: 4\tReplicas: 4\tIsr: 4\n")
-    (mode,) = result(tmp_path / "t.txt", *CRASHES)["modes"]
-    assert mode["reasons"] == ["crash of broker 4: 1 partition is unavailable until the failure ends"]
+    (reason,) = result(tmp_path / "t.txt", *CRASHES)["reasons"]
+    assert reason["text"] == "crash of broker 4: 1 partition is unavailable until the failure ends"
 
 
 def test_clients_use_no_more_partitions_than_a_checkpoint_has(files):
@@ -291,3 +305,26 @@ def test_a_pass_names_its_selection_and_the_pairs(write):
     text = " ".join(kraftsim("assess", write(cluster()), *CRASHES, "--depth", "2").stdout.split())
     assert text.startswith("PASS the cluster tolerates the selected failures")
     assert re.search(r"Of \d+ pairs, .* [1-9]\d* cause a lasting outage", text)
+
+
+def test_csv_has_the_failures_and_any_other_table(write):
+    arguments = [write(cluster(2) | {"coordination": ["kraft", "zookeeper"]}), *CRASHES]
+
+    def table(*options: str) -> list[dict[str, str]]:
+        done = kraftsim("assess", *arguments, *options)
+        assert done.returncode == 1, done.stderr
+        return list(csv.DictReader(done.stdout.splitlines()))
+
+    found = result(*arguments)
+    failures = [(mode["coordination"], row) for mode in found["configurations"] for row in mode["failures"]]
+    main = table("--format", "csv")
+    assert main == table("--table", "failures")
+    outage = "unavailable_acks_all_longest"
+    assert [(row["coordination"], row["id"], row["verdict"], int(row[f"worst.{outage}"])) for row in main] == [
+        (mode, str(row["id"]), row["verdict"], row["worst"][outage]) for mode, row in failures
+    ]
+    assert [(row["coordination"], row["failure"], row["digest"]) for row in table("--table", "trials")] == [
+        (mode, str(row["id"]), trial["digest"]) for mode, row in failures for trial in row["trials"]
+    ]
+    assert [row["text"] for row in table("--table", "reasons")] == [reason["text"] for reason in found["reasons"]]
+    assert kraftsim("assess", *arguments, "--table", "limits").stdout == "metric,unit,value\n"

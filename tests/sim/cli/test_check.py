@@ -43,7 +43,7 @@ def test_ten_mistakes_are_ten_messages(tmp_path):
 def test_check_reports_as_json(write):
     done = kraftsim("check", SMALL, write(GOOD | {"warm_up": 3}), "--format", "json")
     assert done.returncode == 3
-    (mistake,) = json.loads(done.stdout)
+    (mistake,) = json.loads(done.stdout)["diagnostics"]
     assert mistake["pointer"] == "/warm_up" and mistake["line"] == 1 and mistake["column"] > 1
 
 
@@ -55,7 +55,7 @@ def test_warnings_are_said_and_change_no_exit_code(write):
     assert checked.returncode == 0 and checked.stdout == f"{path}: valid, with 1 warning\n" and checked.stderr.startswith(said)
     assert run.stderr.splitlines()[0].startswith("kraftsim run") and run.stderr.splitlines()[1].startswith(said)
     assert kraftsim("run", path, "--quiet").stderr == ""
-    (warning,) = json.loads(kraftsim("check", path, "--format", "json").stdout)
+    (warning,) = json.loads(kraftsim("check", path, "--format", "json").stdout)["diagnostics"]
     assert warning["severity"] == "warning" and warning["pointer"].endswith("fetch.timeout.ms")
 
 

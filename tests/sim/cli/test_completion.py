@@ -78,11 +78,15 @@ def test_fish_completes_a_line(options):
 
 
 def test_every_command_and_option_is_a_candidate():
-    commands = [each for group in json.loads(kraftsim("help", "--json").stdout)["groups"] for each in group["commands"]]
+    commands = [
+        each
+        for group in json.loads(kraftsim("help", "--format", "json").stdout)["groups"]
+        for each in group["commands"]
+    ]
     assert kraftsim("completion", "--candidates").stdout.split() == sorted(command["name"] for command in commands)
     for command in commands:
         found = kraftsim("completion", "--candidates", "--", command["name"], "--").stdout.split()
-        assert found == sorted(option["names"][0] for option in command["options"])
+        assert found == sorted(option["name"] for option in command["options"])
 
 
 def test_an_unknown_shell_is_refused():

@@ -40,7 +40,7 @@ COMMANDS = [
     ("explain", "--reruns", "2"),
     ("diff", "--against-seed", "2"),
     ("sweep", "--seeds", "1-2"),
-    ("compare", "--seeds", "1-2", "--set", f"{FETCH_TIMEOUT}=1500"),
+    ("compare", "--seeds", "1-2", "--variant", f"{FETCH_TIMEOUT}=1500"),
     ("swarm", "--print"),
     ("shrink",),
     ("assess", "--seeds", "1"),
@@ -94,11 +94,11 @@ def test_a_seed_list_runs_exactly_its_seeds(saved):
 
 def test_other_commands_take_a_seed_list(saved):
     swarm = json.loads(kraftsim("swarm", "--seeds", "9,1,5", "--format", "json").stdout)
-    assert (swarm["runs"], swarm["seeds"]) == (3, {"first": "1", "last": "9", "list": "1,5,9"})
-    options = ("--seeds", "1,5,9", "--set", f"{FETCH_TIMEOUT}=1500", "--format", "json")
-    assert json.loads(kraftsim("compare", saved(CRASH), *options).stdout)["seeds"]["list"] == "1,5,9"
+    assert (swarm["runs"], swarm["seeds"]) == (3, "1,5,9")
+    options = ("--seeds", "1,5,9", "--variant", f"{FETCH_TIMEOUT}=1500", "--format", "json")
+    assert json.loads(kraftsim("compare", saved(CRASH), *options).stdout)["seeds"] == "1,5,9"
     assessed = kraftsim("assess", "clients_broker_killed", "--only", "crash", "--seeds", "5,1", "--format", "json")
-    assert json.loads(assessed.stdout)["seeds"] == ["1", "5"]
+    assert json.loads(assessed.stdout)["seeds"] == "1,5"
     assert kraftsim("sweep", "demo", "--seeds", "1,,5").returncode == 2
 
 
@@ -164,11 +164,3 @@ def test_commands_that_rewrite_a_scenario_accept_every_built_in_one(command, tmp
         done = subprocess.run([BIN, command[0], name, *command[1:]], cwd=tmp_path, capture_output=True, text=True)
         unexpected = "error:" if name.startswith("mistake_") else "error:|warning:"  # those show the warnings
         assert done.returncode in (0, 1, 2, 4) and not re.search(unexpected, done.stderr), (name, done.stderr)
-
-
-@pytest.mark.long
-def test_an_event_kind_has_a_standard_alias():
-    def explained(kind):
-        return kraftsim("explain", "clients_broker_paused", "--reruns", "1", "--event", kind, "--format", "json").stdout
-
-    assert explained("producers_stalled") == explained("writing_stood") != ""

@@ -98,7 +98,7 @@ ACCEPTED = [
 
 def errors(*arguments) -> list[dict]:
     found = json.loads(kraftsim("check", *arguments, "--format", "json").stdout)
-    return [each for each in found if each["severity"] == "error"]
+    return [each for each in found["diagnostics"] if each["severity"] == "error"]
 
 
 @pytest.mark.parametrize(("scenario", "pointer", "message"), REFUSED)
@@ -128,7 +128,7 @@ def test_engine_native_overrides_every_controller(write):
     plain = result(with_cluster(GOOD, brokers={"count": 1}))
     overridden = result(MIXED | {"engine": "kafka"}, "--engine", "native")
     assert overridden["digest"] == plain["digest"]
-    assert "engine" not in overridden and "known_bugs" not in overridden
+    assert (overridden["engine"], overridden["controller_engines"], overridden["known_bugs"]) == ("native", {}, [])
 
 
 def test_a_saved_file_drops_the_engines_that_its_run_did_not_use(write):

@@ -9,12 +9,13 @@ from cli_process import SMALL, kraftsim
 
 
 def test_an_explanation_depends_on_no_number_of_jobs():
-    told = [kraftsim("explain", SMALL, "--lucks", "6", "--jobs", jobs, "--format", "json").stdout for jobs in "13"]
-    assert told[0] == told[1]
-    found = json.loads(told[0])
-    assert [one["verdict"] for one in found["tried"]] == ["needed"] and found["luck"]["runs"] == 6
+    told = [kraftsim("explain", SMALL, "--reruns", "6", "--jobs", jobs, "--format", "json").stdout for jobs in "13"]
+    found, other = (json.loads(text) | {"wall_ns": 0} for text in told)
+    assert found == other
+    assert [one["finding"] for one in found["candidates"] if not one["is_default"]] == ["necessary"]
+    assert found["baseline_reruns"]["runs"] == 6
     trace = kraftsim("run", SMALL, "--trace", "-", "--quiet").stdout
-    assert all(re.search(rf" #{step['event']}<-", trace) for step in found["steps"])
+    assert all(re.search(rf" #{step['event']}<-", trace) for step in found["causal_chain"])
 
 
 def test_what_the_slowest_have_in_common():
@@ -29,6 +30,6 @@ def test_seeds_that_cannot_be_those_of_the_reruns_are_an_error():
         assert done.returncode == 2 and message in done.stderr
 
 
-def test_a_sweep_warns_of_the_options_that_it_ignores():
+def test_a_sweep_rejects_the_options_that_do_not_apply():
     done = kraftsim("explain", "sweep", SMALL, "--seeds", "1-6", "--event", "controller_lost")
-    assert done.returncode == 0 and "--event does not apply" in done.stderr
+    assert done.returncode == 2 and "--event does not apply" in done.stderr

@@ -87,11 +87,11 @@ def test_another_application_does_not_turn_a_failure_into_a_pass(tmp_path: Path,
     alone = Forecast(tmp_path, changes | {"workload": [orders]}, *options)
     both = Forecast(tmp_path, changes | {"workload": [orders, other][:: (-1) ** seed]}, *options)
     assert alone.done.returncode == both.done.returncode == 1
-    late = both.row("clients", "late_writes_ppm", clients="orders")["value"]
+    late = both.row("clients", "late_writes_ppm", entry="orders")["value"]
     assert late == pytest.approx(alone.row("estimates", "late_writes_ppm")["value"], rel=0.15)
     assert late == both.row("estimates", "late_writes_ppm")["value"]
-    verdicts = {row["clients"]: row["verdict"] for row in json.loads(both.done.stdout)["limits"]}
-    assert verdicts == {"orders": "violated", "metrics": "held"}
+    verdicts = {row["entry"]: row["verdict"] for row in json.loads(both.done.stdout)["limits"]}
+    assert verdicts == {"orders": "failed", "metrics": "passed"}
 
 
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
@@ -160,7 +160,7 @@ def test_the_default_rates_include_the_failures_of_the_site(tmp_path: Path) -> N
     """Overheating takes 36 h every other year, and a PDU failure 6 h in 7 % of the years."""
     limits = ["--limit=unavailable_acks_all=1h", "--limit=loss_probability=1%"]
     year = Forecast(tmp_path, {"failure_rates": None}, *limits, "--format=json")
-    assert [row["verdict"] for row in json.loads(year.done.stdout)["limits"]] == ["violated", "violated"]
+    assert [row["verdict"] for row in json.loads(year.done.stdout)["limits"]] == ["failed", "failed"]
     of_site = year.row("parts", "unavailable_acks_all", part="site_failures")
     assert of_site["low"] < (0.5 * 36 + 0.07 * 6) * HOUR_NS < of_site["high"] < 30 * HOUR_NS
     assert year.row("parts", "unavailable_acks_all", part="other_failures")["value"] < HOUR_NS

@@ -1,4 +1,4 @@
-"""Command groups, the layout of help and lists, the examples in help, and option aliases."""
+"""Command groups, the layout of help and lists, and the examples in help."""
 
 from __future__ import annotations
 
@@ -7,12 +7,11 @@ import re
 import shlex
 import subprocess
 from pathlib import Path
-from typing import Any
 
 import pytest
 from cli_process import BIN, ROOT, kraftsim
 
-HELP = json.loads(kraftsim("help", "--json").stdout)
+HELP = json.loads(kraftsim("help", "--format", "json").stdout)
 COMMANDS = {command["name"]: command for group in HELP["groups"] for command in group["commands"]}
 TOPICS = re.findall(r"^  ([\w-]+) ", COMMANDS["list"]["description"], re.MULTILINE)
 MAX_WIDTH = 120
@@ -23,12 +22,6 @@ def examples(name: str) -> list[list[str]]:
     lines = COMMANDS[name]["examples"].replace("\\\n", " ").splitlines()
     commands = [shlex.split(line.split(" > ")[0], comments=True) for line in lines]
     return [words[1:] for words in commands if words[:1] == ["kraftsim"]]
-
-
-def result(*arguments: str) -> Any:
-    done = kraftsim(*arguments, "--format", "json", "--jobs", "1")
-    assert done.returncode == 0, done.stderr
-    return json.loads(done.stdout)
 
 
 def test_every_command_is_in_exactly_one_group() -> None:
@@ -86,57 +79,12 @@ def test_examples_work_outside_a_checkout(name: str, tmp_path: Path) -> None:
             assert (ROOT / "scenarios" / f"{scenario[0]}.json").exists()
 
 
-@pytest.mark.parametrize(
-    ("arguments", "name", "alias", "value"),
-    [
-        ("explain election_leader_killed", "--reruns", "--lucks", "2"),
-        ("explain election_leader_killed --reruns 1", "--event", "--what", "controller_lost"),
-        ("compare election_leader_killed --seeds 1-2", "--variant", "--design", "/cluster/controllers/count=5"),
-        ("compare election_leader_killed --seeds 1-2 --set /duration=30s", "--effect-size", "--find", "50%"),
-    ],
-)
-@pytest.mark.long
-def test_an_alias_gives_the_same_result(arguments: str, name: str, alias: str, value: str) -> None:
-    words = [*arguments.split(), "--coordination", "kraft"]
-    assert result(*words, name, value) == result(*words, alias, value)
-
-
-@pytest.mark.parametrize(
-    ("command", "names"),
-    [
-        ("sweep", ["--save", "--keep"]),
-        ("compare", ["--variant", "--design"]),
-        ("compare", ["--effect-size", "--find"]),
-        ("explain", ["--event", "--what"]),
-        ("explain", ["--reruns", "--lucks"]),
-    ],
-)
-def test_help_leads_with_the_standard_name_and_mentions_the_alias_once(command: str, names: list[str]) -> None:
-    assert names in [option["names"] for option in COMMANDS[command]["options"]]
-    assert kraftsim("help", command).stdout.count(names[1]) == 1
-
-
-def test_keep_is_an_alias_of_save(tmp_path: Path) -> None:
-    saved = []
-    for option in ("keep", "save"):
-        result("sweep", "election_leader_killed", "--seeds", "1", f"--{option}", str(tmp_path / option))
-        header, *lines = (tmp_path / option).read_text().splitlines()
-        assert lines
-        # The wall time varies, and with it the checksum that precedes each run.
-        saved.append((header, [json.loads(line[line.index("{") :]) | {"wall": 0} for line in lines]))
-    assert saved[0] == saved[1]
-
-
-def test_an_option_and_its_alias_count_as_a_repetition() -> None:
-    assert kraftsim("explain", "demo", "--reruns", "1", "--lucks", "2").returncode == 2
-
-
 def test_json_help_takes_no_command() -> None:
-    assert kraftsim("help", "run", "--json").returncode == 2
+    assert kraftsim("help", "run", "--format", "json").returncode == 2
 
 
 def test_verbose_adds_to_the_report(tmp_path: Path) -> None:
     saved = tmp_path / "saved.runs"
-    sweep = ["sweep", "election_leader_killed", "--seeds", "1", "--keep", str(saved)]
+    sweep = ["sweep", "election_leader_killed", "--seeds", "1", "--save", str(saved)]
     for command in (sweep, ["merge", str(saved)], ["compare", "demo", "--seeds", "1"]):
         assert len(kraftsim(*command, "--verbose").stdout) > len(kraftsim(*command).stdout) > 0

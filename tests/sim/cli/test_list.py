@@ -71,5 +71,5 @@ def test_scenarios_of_no_known_area_are_listed_without_headings(write, tmp_path)
 def test_an_invariant_lists_only_its_own_assumptions():
     rows = json.loads(kraftsim("list", "invariants", "--format", "json").stdout)
     assumes = {row["name"]: row["assumes"] for row in rows}
-    assert "clean leader elections" in assumes["ReadIsKept"]
+    assert "clean leader elections" in assumes["ConsumedRecordsDurable"]
     assert "clean leader elections" not in assumes["Assertion"]

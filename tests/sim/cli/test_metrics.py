@@ -13,11 +13,7 @@ from cli_process import ROOT, kraftsim
 
 IDLE: dict[str, Any] = {"version": 1, "description": "d", "duration": "3s", "coordination": ["kraft", "zookeeper"]}
 WRITES = IDLE | {"workload": [{"create_topics": {"every": "200ms"}}]}
-METRICS = [
-    row["name"]
-    for row in json.loads(kraftsim("list", "metrics", "--format", "json").stdout)
-    if row["name"] != "unavailable_commits"  # an alias
-]
+METRICS = [row["name"] for row in json.loads(kraftsim("list", "metrics", "--format", "json").stdout)]
 STAGES = ["commit_lingered", "commit_leader_durable", "commit_replicated"]
 
 
@@ -35,22 +31,22 @@ def page_data(page: Path) -> Any:
 
 def test_commit_latency_is_compared_by_stage_if_there_are_writes(write: Any) -> None:
     arguments = ["compare", write(WRITES), "--seeds", "1-3"]
-    found = json.loads(output(*arguments, "--format", "json"))["comparison"]
-    rows = {(row["metric"], row["design"]): row for row in found["quantiles"]}
-    assert [metric for metric, design in rows if design == "KRaft"] == [
+    found = json.loads(output(*arguments, "--format", "json"))
+    rows = {(row["metric"], row["configuration"]): row for row in found["quantiles"]}
+    assert [metric for metric, mode in rows if mode == "kraft"] == [
         "commit_latency",
         *STAGES,
         "metadata_propagation",
         "operation_latency",
     ]
-    assert rows["commit_lingered", "KRaft"]["p50"] > rows["commit_lingered", "ZooKeeper"]["p99"] == 0
+    assert rows["commit_lingered", "kraft"]["p50"] > rows["commit_lingered", "zookeeper"]["p99"] == 0
     assert "commit_latency" in [row["metric"] for row in found["findings"]]
     text = " ".join(output(*arguments).split())
     assert "One KRaft commit is a record batch" in text and "One ZooKeeper commit is a transaction" in text
     assert "append linger: none vs 25ms (controller.quorum.append.linger.ms)" in text
     assert "commit stage" not in text
     assert "commit stage: linger KRaft 25.0 ms" in " ".join(output(*arguments, "--verbose").split())
-    idle = json.loads(output("compare", write(IDLE), "--seeds", "1-3", "--format", "json"))["comparison"]
+    idle = json.loads(output("compare", write(IDLE), "--seeds", "1-3", "--format", "json"))
     assert idle["quantiles"] == idle["notes"] == []
 
 
@@ -70,23 +66,30 @@ def test_every_requested_metric_has_values_or_a_reason(
     lacking = {
         (name, i)
         for name in METRICS
-        for i, side in enumerate(result["sides"])
+        for i, side in enumerate(result["configurations"])
         if side["metrics"].get(name, {"count": 0})["count"] == 0
     }
     assert {"sessions_expired", "controller_failover"} <= {name for name, _ in lacking}
     page = page_data(tmp_path / "page.html")
     if verb == ["compare"]:
-        rows = result["comparison"]["quantiles"]
+        rows = result["quantiles"]
         assert [row["metric"] for row in rows[::2]] == METRICS
         assert {(row["metric"], i % 2) for i, row in enumerate(rows) if row["missing"]} == lacking
-        assert page["comparison"]["quantiles"] == rows
+        titles = {"kraft": "KRaft", "zookeeper": "ZooKeeper"}
+        assert page["comparison"]["quantiles"] == [
+            row | {"configuration": titles[row["configuration"]]} for row in rows
+        ]
         notes = page["comparison"]["notes"]
     else:
-        sides = enumerate(result["sides"])
+        sides = enumerate(result["configurations"])
         assert {(row["metric"], i) for i, side in sides for row in side["missing_metrics"]} == lacking
         notes = page["notes"]
-        table = list(csv.DictReader(output(*arguments, "--format", "csv").splitlines()))
-        assert sum(row["metric"] in METRICS for row in table) == len(METRICS) * len(result["sides"])
+        done = kraftsim(*arguments, "--format", "csv")
+        missing = [row for side in result["configurations"] for row in side["missing_metrics"]]
+        absent = [row["metric"] for row in missing if row["reason"] == "other_mode"]
+        listed = [row["metric"] for row in csv.DictReader(done.stdout.splitlines()) if row["metric"] in METRICS]
+        assert sorted(listed + absent) == sorted(METRICS * len(result["configurations"]))
+        assert set(re.findall(r"(\w+) exists only in", done.stderr)) == set(absent)
     samples = kraftsim(*arguments, "--format", "csv", "--samples")
     for text in (" ".join(output(*arguments).split()), " ".join(notes), samples.stderr):
         explained = set(re.findall(r"(\w+) (?:exists only in|has no samples in)", text))
@@ -119,7 +122,7 @@ def test_tune_ranks_no_settings_by_a_metric_that_it_lacks(write: Any, metric: st
     pause = {"at": "1s", "every": "20m", "until": "1h", "pause": {"node": "coordinator:1", "for": "1ms"}}
     path = write(IDLE | {"duration": "1h", "cluster": {"brokers": {"count": 1}}, "faults": [pause]})
     found = json.loads(output("tune", path, "--false-failovers", "60/hour", "--metric", metric, "--format", "json"))
-    assert found["missing_metric"]["reason"] == reason and found["influences"] == []
+    assert found["missing_metric"]["reason"] == reason and found["sensitivity"] == []
 
 
 def test_a_comparison_counts_the_failed_operations_behind_a_latency(write: Any) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import resource
 import shutil
 import signal
@@ -82,7 +83,7 @@ def assert_refused(command: str, reason: str) -> None:
         f"run s.json {ENDLESS} --html",
         f"run link.json {ENDLESS} --trace",
         f"sweep s.json {ENDLESS} --html",
-        f"sweep s.json {ENDLESS} --keep",
+        f"sweep s.json {ENDLESS} --save",
         f"compare demo s.json {ENDLESS} --html",
         "replay s.json --html",
         "shrink s.json --out",
@@ -124,7 +125,7 @@ def test_an_input_directory_is_not_damaged(path: str) -> None:
         "run s.json --trace out --html ./out",
         "run s.json --trace dangling --html out",
         "run s.json --html out --log-dirs out/disks",
-        "sweep s.json --keep out --html here/out",
+        "sweep s.json --save out --html here/out",
         "swarm --seeds 1 --junit out --out out",
     ],
 )
@@ -149,7 +150,7 @@ def test_a_read_only_file_is_not_replaced() -> None:
 def test_a_file_that_holds_no_runs_is_not_appended_to() -> None:
     Path("notes").write_text("one line without a line break")
     before = contents()
-    done = kraftsim("sweep s.json --seeds 1 --keep notes")
+    done = kraftsim("sweep s.json --seeds 1 --save notes")
     assert done.returncode == 74 and "notes:1: expected a header" in done.stderr and contents() == before
 
 
@@ -256,7 +257,7 @@ def test_an_edited_result_of_shrink_is_backed_up() -> None:
 
 
 @pytest.mark.parametrize("name", [f"{LOG}/{0:020}.log", f"{LOG}/quorum-state", "disks/controller-1/meta.properties"])
-@pytest.mark.parametrize("command", ["run s.json --trace", "sweep s.json --seeds 1 --keep"])
+@pytest.mark.parametrize("command", ["run s.json --trace", "sweep s.json --seeds 1 --save"])
 @pytest.mark.usefixtures("imported")
 def test_the_data_of_a_node_is_not_replaced(command: str, name: str) -> None:
     assert_refused(f"{command} {name}", "Kafka or ZooKeeper data file")
@@ -278,23 +279,27 @@ def test_a_shrunk_scenario_finds_its_side_files_from_another_directory(other_pro
 @pytest.mark.usefixtures("imported")
 def test_side_files_are_compared_on_resuming_and_not_needed_for_merging() -> None:
     sweep = "sweep mine.json --set /profile=mine --set /duration=12s --seeds 1-2"
-    whole = {name: kraftsim(f"{sweep} --format {name}").stdout for name in ("text", "json")}
+
+    def report(command: str, name: str) -> str:
+        return re.sub(r'"wall_ns": \d+', "", kraftsim(f"{command} --format {name}").stdout)
+
+    whole = {name: report(sweep, name) for name in ("text", "json")}
     for part in (1, 2):
-        assert kraftsim(f"{sweep} --shard {part}/2 --keep {part}.runs").returncode == 0
+        assert kraftsim(f"{sweep} --shard {part}/2 --save {part}.runs").returncode == 0
     kraftsim("run s.json --set /cluster/topics/0/partitions=9 --log-dirs other")
     kraftsim("import other/controller-1 --out other.json")
     Path("other.checkpoint").replace("mine.checkpoint")
-    assert "profile or checkpoint differs" in kraftsim(f"{sweep} --keep 1.runs").stderr
+    assert "profile or checkpoint differs" in kraftsim(f"{sweep} --save 1.runs").stderr
     for name in ("mine.json", "mine.checkpoint", "profiles/mine.json"):
         Path(name).unlink()
     for name, expected in whole.items():
-        assert kraftsim(f"merge 1.runs 2.runs --format {name}").stdout == expected != ""
+        assert report("merge 1.runs 2.runs", name) == expected != ""
 
 
 def test_a_sweep_has_the_jmx_table_of_its_runs() -> None:
     table = kraftsim("run s.json --table jmx").stdout
     assert table.count("\n") > 1 and kraftsim("sweep s.json --seeds 1 --table jmx").stdout == table
-    for command in ("sweep s.json --seeds 1 --keep plain.runs", "merge plain.runs"):
+    for command in ("sweep s.json --seeds 1 --save plain.runs", "merge plain.runs"):
         assert "--set /jmx=1s" in kraftsim(f"{command} --table jmx").stderr
-    kraftsim("sweep s.json --seeds 1 --set /jmx=1s --keep sampled.runs")
+    kraftsim("sweep s.json --seeds 1 --set /jmx=1s --save sampled.runs")
     assert kraftsim("merge sampled.runs --table jmx").stdout == table

@@ -51,7 +51,8 @@ def test_planned_controllers_are_secured_as_the_brokers_are_and_no_secret_is_sai
         files = {step["id"]: "".join(step["files"].values()).split("\n") for step in result["steps"]}
         for line in files["brokers_migrating"]:  # brokers reach the controllers as the controllers do
             assert line in files["controllers"] or line.startswith(("#", "inter.broker.protocol.version")), line
-        return files["controllers"], "\n".join(f"[{check['state']}] {check['what']}" for check in result["checks"])
+        checks = "\n".join(f"[{check['state']}] {check['description']}" for check in result["checks"])
+        return files["controllers"], checks
 
     controllers, checks = plan(SECURED)
     assert {"listener.security.protocol.map=INTERNAL:SASL_SSL,CLIENT:SASL_SSL,CONTROLLER:SASL_SSL",
@@ -76,7 +77,7 @@ def test_a_plan_makes_up_no_brokers_and_topics_that_nobody_told_it_of(tmp_path):
     assert "Known broker ids: [7]." in " ".join(text.split())
     plan = json.loads(kraftsim("plan", "migration", settings, "--format", "json").stdout)
     assert [plan[key] for key in ("brokers", "topics", "partitions", "metadata_bytes")] == [None] * 4
-    assert not any(step["length"] for step in plan["steps"])
+    assert not any(step["duration"] for step in plan["steps"])
 
 
 def test_a_plan_uses_the_addresses_that_it_knows_and_names_its_stand_ins(tmp_path):
@@ -105,7 +106,7 @@ def test_each_step_of_a_planned_migration_has_the_length_that_runs_gave(write):
     cluster = {"brokers": {"count": 2}, "zookeeper": {"count": 3}, "topics": topics}
     scenario = write(GOOD | {"coordination": "zookeeper", "cluster": cluster})
     plan = json.loads(kraftsim("plan", "migration", scenario, "--seeds", "1-3", "--format", "json", "--quiet").stdout)
-    lengths = {step["id"]: step["length"] for step in plan["steps"]}
+    lengths = {step["id"]: step["duration"] for step in plan["steps"]}
     assert plan["runs"] == 3 and lengths.pop("prepare") is None and lengths.pop("afterwards") is None
     assert list(lengths) == ["controllers", "brokers_migrating", "metadata", "brokers_kraft", "finalised"]
     for length in lengths.values():
@@ -124,7 +125,7 @@ def test_a_plan_names_what_is_wrong_with_brokers_and_passes_their_decisions_on(t
             "broker.id=7\nzookeeper.connect=zk:2181\nnum.partitions=20\ndefault.replication.factor=3\n")
     files = [str(tmp_path / f"{number}.properties") for number in (1, 2)]
     plan = json.loads(kraftsim("plan", "migration", *files, "--no-runs", "--format", "json").stdout)
-    problems = {check["what"]: check["how"] for check in plan["checks"] if check["state"] == "problem"}
+    problems = {check["description"]: check["how"] for check in plan["checks"] if check["state"] == "problem"}
     assert "7" in problems["Broker ids are unique."]
     settings = next(step["files"]["controller.properties"] for step in plan["steps"] if step["id"] == "controllers")
     assert {"num.partitions=20", "default.replication.factor=3"} <= set(settings.splitlines())
@@ -139,7 +140,7 @@ def test_a_plan_tells_where_brokers_differ_in_what_controllers_take_over(tmp_pat
             (tmp_path / f"{number}.properties").write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
         files = [tmp_path / f"{number}.properties" for number in (1, 2, 3)]
         plan = json.loads(kraftsim("plan", "migration", *files, "--no-runs", "--format", "json").stdout)
-        found = {check["what"]: check["how"] for check in plan["checks"] if check["state"] == "problem"}
+        found = {check["description"]: check["how"] for check in plan["checks"] if check["state"] == "problem"}
         return found, next(step["files"]["controller.properties"] for step in plan["steps"] if step["id"] == "controllers")
 
     assert not problems(**{"zookeeper.connect": "b:2181,a:2181/kafka", "log.retention.hours": "9"})[0]

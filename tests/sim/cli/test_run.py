@@ -98,10 +98,10 @@ def test_a_browser_shows_the_page(tmp_path, write):
                               capture_output=True, text=True, timeout=60).stdout
 
     both = shown(BOTH)
-    assert "<h2>KRaft</h2>" in both and "<h2>ZooKeeper</h2>" in both and both.count('data-verdict="held"') == 2
+    assert "<h2>KRaft</h2>" in both and "<h2>ZooKeeper</h2>" in both and both.count('data-verdict="passed"') == 2
     assert both.count("<li data-kind=") >= 2 and re.search(r'id="shown"[^>]*>[\d.]+ s to [\d.]+ s<', both)
     missed = shown(write(FAILING))
-    assert 'data-verdict="violated"' in missed and 'data-failure="Expectation"' in missed
+    assert 'data-verdict="failed"' in missed and 'data-failure="Expectation"' in missed
 
 
 def test_commands_that_are_printed_can_be_pasted(write):
@@ -206,7 +206,8 @@ def test_a_roll_back_says_which_topics_are_lost_with_it(write):
         [run] = json.loads(kraftsim("run", write(what), "--quiet", "--format", "json").stdout)["runs"]
         impact = {row["area"]: row for row in run["impact"]}
         assert impact["migration"]["status"] == "ok" and "rollback is complete" in impact["migration"]["text"]
-        counts = re.findall(r"(\d+) client-created topics are lost", " ".join(entry["text"] for entry in run["story"]))
+        timeline = " ".join(entry["text"] for entry in run["timeline"])
+        counts = re.findall(r"(\d+) client-created topics are lost", timeline)
         assert counts == re.findall(r"(\d+) topics? lost", impact["data_loss"]["text"])
         assert (impact["data_loss"]["status"] == "affected") == bool(counts)
         return counts

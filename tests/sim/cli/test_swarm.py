@@ -12,7 +12,7 @@ def test_a_swarm_holds_whatever_the_number_of_jobs(tmp_path):
     xml = tmp_path / "swarm.xml"
     one, two = (json.loads(kraftsim("swarm", "--seeds", "5-24", "--jobs", jobs, "--format", "json", "--out", tmp_path,
                                     "--junit", xml).stdout) for jobs in ("1", "2"))
-    assert (one["runs"], one["violated"], one["failures"]) == (20, 0, [])
+    assert (one["runs"], one["failed"], one["failures"]) == (20, 0, [])
     assert one | {"wall_ns": 0} == two | {"wall_ns": 0}
     assert '<testsuite name="swarm" tests="1" failures="0"' in xml.read_text()
 

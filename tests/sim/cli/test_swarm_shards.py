@@ -21,7 +21,7 @@ def result(*arguments: str | Path) -> tuple[int, dict[str, Any]]:
     """The exit code and the JSON, without the time and the files that only `swarm` writes."""
     done = kraftsim(*arguments, "--format", "json")
     found = json.loads(done.stdout)
-    return done.returncode, found | {"wall_ns": 0, "failures": [one | {"scenario": 0} for one in found["failures"]]}
+    return done.returncode, found | {"wall_ns": 0, "failures": [one | {"file": None} for one in found["failures"]]}
 
 
 @pytest.fixture
@@ -30,12 +30,12 @@ def saved(tmp_path: Path) -> Path:
     return tmp_path / "1.runs"
 
 
-@pytest.mark.parametrize("stop", [[], ["--stop-at-first"]])
+@pytest.mark.parametrize("stop", [[], ["--fail-fast"]])
 def test_shards_with_failures(write: Callable[..., Path], tmp_path: Path, stop: list[str]) -> None:
     swarm = ["swarm", write(SOMETIMES_FAILS), "--faults", "crash", "--settle", "5s", "--seeds", "1-12,20-31", *stop]
     swarm += ["--no-shrink", "--out", tmp_path / "out"]
     code, whole = result(*swarm)
-    assert code == 1 and (whole["violated"] == 1 if stop else 1 < whole["violated"] < whole["runs"] == 24)
+    assert code == 1 and (whole["failed"] == 1 if stop else 1 < whole["failed"] < whole["runs"] == 24)
     files = [tmp_path / f"{number}.runs" for number in range(1, 5)]
     for number, file in enumerate(files, 1):
         kraftsim(*swarm, "--shard", f"{number}/4", "--save", file)
@@ -70,7 +70,7 @@ def test_other_results_are_refused_and_kept(saved: Path, tmp_path: Path) -> None
     for arguments, reason in (
         (["swarm", "--seeds", "1-7", "--save", saved], "another swarm"),
         (["swarm", "--seeds", "1-6", "--coordination", "zookeeper", "--save", saved], "another swarm"),
-        (["swarm", "--seeds", "1-6", "--stop-at-first", "--save", saved], "another swarm"),
+        (["swarm", "--seeds", "1-6", "--fail-fast", "--save", saved], "another swarm"),
         (["swarm", SMALL, "--seeds", "1-6", "--save", saved], "another swarm"),
         (["sweep", SMALL, "--seeds", "1-6", "--save", saved], "results of a swarm"),
         (["swarm", "--seeds", "1-6", "--save", sweep], "results of a sweep"),
@@ -80,10 +80,18 @@ def test_other_results_are_refused_and_kept(saved: Path, tmp_path: Path) -> None
         done = kraftsim(*arguments)
         assert (done.returncode, done.stdout) == (74, "") and reason in done.stderr, arguments
     assert saved.read_bytes() == before
-    saved.write_bytes(before.replace(b'"held":', b'"held":1'))
-    assert f"{saved}:2: expected a run" in kraftsim("merge", saved).stderr
+
+
+def test_the_runs_of_a_corrupt_line_are_missing(saved: Path) -> None:
+    runs = result("merge", saved)[1]["runs"]
+    header, first, *rest = saved.read_text().splitlines(keepends=True)
+    saved.write_text("".join([header, first[:20] + first[20:].swapcase(), *rest]))
+    done = kraftsim("merge", saved, "--format", "json")
+    assert f"{saved}: damaged, so its runs are missing: line 2" in done.stderr
+    assert done.returncode == 4 and json.loads(done.stdout)["runs"] < runs
 
 
 def test_options_that_do_not_apply(saved: Path) -> None:
-    assert kraftsim("merge", saved, "--table", "runs").returncode == 2
+    assert kraftsim("merge", saved, "--samples").returncode == 2
+    assert kraftsim("merge", saved, "--table", "processes").returncode == 2
     assert kraftsim("swarm", "--for", "1s", "--shard", "1/2").returncode == 2

@@ -16,7 +16,8 @@ def test_a_sweep_that_never_met_what_it_is_about_is_inconclusive(write):
     path = write(GOOD | crash | {"sometimes": ["restart_as_resigned", "truncation"]})
     unmet = kraftsim("sweep", path, "--seeds", "1-3")
     assert unmet.returncode == 4 and "required coverage markers that no run hit: truncation" in unmet.stdout
-    assert json.loads(kraftsim("sweep", path, "--seeds", "1-3", "--format", "json").stdout)["sides"][0]["unmet"] == ["truncation"]
+    [found] = json.loads(kraftsim("sweep", path, "--seeds", "1-3", "--format", "json").stdout)["configurations"]
+    assert found["markers_not_hit"] == ["truncation"]
 
 
 def test_a_sweep_does_not_depend_on_jobs():
@@ -33,8 +34,8 @@ def test_fail_fast_ends_with_the_first_violated_seed(write):
                          "expect": [{"metric": "elected", "p50": {"below": "1ns"}}]})
     done = kraftsim("sweep", path, "--seeds", "3-50", "--jobs", "2", "--fail-fast", "--format", "json")
     assert done.returncode == 1
-    (side,) = json.loads(done.stdout)["sides"]
-    assert side["violated"] == 1 and side["runs"] == 1
+    (side,) = json.loads(done.stdout)["configurations"]
+    assert side["failed"] == 1 and side["runs"] == 1
 
 
 def test_interrupting_a_sweep_keeps_what_has_ended():
@@ -42,4 +43,4 @@ def test_interrupting_a_sweep_keeps_what_has_ended():
     result = json.loads(out)
     assert code == 130 and re.search(r"interrupted after \d+ of 10000000 runs", err)
     assert result["interrupted"] is True
-    assert 0 < result["sides"][0]["runs"] < 10_000_000
+    assert 0 < result["configurations"][0]["runs"] < 10_000_000

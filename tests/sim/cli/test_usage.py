@@ -50,8 +50,8 @@ def test_help_has_examples_that_are_commands(verb):
     (["run", SMALL, "--set", "/duration"], "--set: expected POINTER=VALUE, such as /cluster/brokers/count=15, got '/duration'"),
     (["run", SMALL, "--color", "yes"], "--color: expected one of auto|always|never, got 'yes'"),
     (["run", SMALL, "--trace", "/nowhere/trace"], "--trace /nowhere/trace: directory '/nowhere' does not exist"),
-    (["diff", SMALL, "--format", "csv"], "unknown option '--format'"),
-    (["check", SMALL, "--format", "csv"], "--format: expected one of text|json, got 'csv'"),
+    (["diff", SMALL, "--format", "mermaid"], "--format: expected one of text|json|csv, got 'mermaid'"),
+    (["version", "--format", "csv"], "--format: expected one of text|json, got 'csv'"),
     (["sweep", SMALL, "--seeds", "9-1"], "in ascending order, got '9-1'"),
     (["sweep", SMALL, "--seeds", "1-x"], "expected a seed range such as 1-200, or a list such as 1,5,9-12, got '1-x'"),
     (["sweep", SMALL, "--jobs", "-3"], "kraftsim: "),
@@ -73,7 +73,8 @@ def test_help_has_examples_that_are_commands(verb):
     (["compare", BOTH, "--limit", "elected"], "--limit: expected the largest acceptable regression"),
     (["compare", BOTH, "--limit", "elected=fast"], "elected=10% or elected=500ms"),
     (["compare", BOTH, "--metric", "speed"], "--metric: unknown metric 'speed'"),
-    (["compare", BOTH, "--effect-size", "0.1"], "--effect-size: expected a percentage from 0.1% to 100%, got '0.1'"),
+    (["compare", BOTH, "--effect-size", "0.1"], "--effect-size: expected a percentage from 0% to 100%, got '0.1'"),
+    (["compare", BOTH, "--effect-size", "0%"], "--effect-size: expected a percentage from 0.1% to 100%"),
     (["tune", SMALL], "terminates a process, so a failover after it is not a false failover"),
     (["tune", "gc_mixture"], "does not last until the end of the run"),
     (["tune", "controllers_with_gc", "--false-failovers", "never"], "from 1/week to 60/hour"),
@@ -88,7 +89,7 @@ def test_usage_errors(arguments, said):
 
 def test_commit_hashes_and_hexadecimal_are_seeds():
     commit = "0123456789abcdef0123456789abcdef01234567"
-    shown = [json.loads(kraftsim("run", SMALL, "--seed", seed, "--format", "json").stdout)["seed"]
+    shown = [json.loads(kraftsim("run", SMALL, "--seed", seed, "--format", "json").stdout)["seeds"]
              for seed in (commit, "0x123456789abcdef", str(0x123456789ABCDEF))]
     assert shown == [str(0x123456789ABCDEF)] * 3
 
@@ -104,4 +105,4 @@ def test_what_cannot_be_written_is_said():
 def test_version():
     assert re.match(r"kraftsim \d+\.\d+\.\d+ \(", kraftsim("version").stdout)
     assert kraftsim("--version").stdout == kraftsim("version").stdout
-    assert json.loads(kraftsim("version", "--json").stdout)["scenario_version"] == 1
+    assert json.loads(kraftsim("version", "--format", "json").stdout)["scenario_version"] == 1

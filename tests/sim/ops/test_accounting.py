@@ -347,19 +347,19 @@ def roll(cli, *arguments):
 @pytest.mark.parametrize("seeds", ["7", "3-5"])
 def test_a_roll_without_a_gate_does_not_pass_by_chance(seeds, cli, write):
     result = roll(cli, write("values.yaml", Values().text()), "--seeds", seeds, "--no-suggestions")
-    assert result["verdict"] == "fail"
+    assert result["verdict"] == "failed"
     assert "does not wait until a broker is in sync" in result["summary"]
 
 
 def test_the_suggested_wait_is_read_back_and_needs_no_condition(cli, write):
     files = Values()
     files.controller["podAntiAffinityPreset"] = "hard"
-    [mode] = roll(cli, write("values.yaml", files.text()), "--seeds", 1)["modes"]
+    [mode] = roll(cli, write("values.yaml", files.text()), "--seeds", 1)["configurations"]
     [change] = mode["suggestions"][0]["changes"]
-    assert (change["kind"], mode["suggestions"][0]["verdict"]) == ("roll_wait", "pass")
+    assert (change["kind"], mode["suggestions"][0]["verdict"]) == ("roll_wait", "passed")
     files.controller["readinessProbe"] = {"initialDelaySeconds": int(change["value"])}
-    [mode] = roll(cli, write("values.yaml", files.text()), "--seeds", 1)["modes"]
-    assert (mode["verdict"], mode["conditions"]) == ("pass", [])
+    [mode] = roll(cli, write("values.yaml", files.text()), "--seeds", 1)["configurations"]
+    assert (mode["verdict"], mode["conditions"]) == ("passed", [])
 
 
 @pytest.mark.parametrize(("policy", "is_conditional"), [("Parallel", True), ("OrderedReady", False)])
@@ -367,7 +367,7 @@ def test_a_pass_names_the_kubernetes_release_that_it_needs(policy, is_conditiona
     files = Values()
     files.controller |= {"minReadySeconds": 60, "podManagementPolicy": policy}
     result = roll(cli, write("values.yaml", files.text()), "--seeds", 1)
-    assert result["verdict"] == "pass"
+    assert result["verdict"] == "passed"
     assert ("Kubernetes is 1.34 or later" in result["summary"]) == is_conditional
 
 

@@ -11,7 +11,7 @@ from sound_deployments import Compose, Strimzi
 ZONE, HOST = "topology.kubernetes.io/zone", "kubernetes.io/hostname"
 OWN_PODS = {"labelSelector": {"matchLabels": {"strimzi.io/name": "shop-kafka"}}}
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
-RANKS = {"pass": 0, "inconclusive": 1, "fail": 2, "unhealthy": 2}
+RANKS = {"passed": 0, "inconclusive": 1, "failed": 2}
 OLD_KEYS = {
     "replicaCount": 3,
     "defaultReplicationFactor": 3,
@@ -43,7 +43,7 @@ def assess(cli, write):
         done = cli("assess", write("kafka.yaml", text), *arguments)
         assert done.stdout, done.stderr
         result = json.loads(done.stdout)
-        return result["modes"][0] | {"summary": result["summary"]}
+        return result["configurations"][0] | {key: result[key] for key in ("summary", "reasons", "caveats")}
 
     return assessed
 
@@ -64,8 +64,8 @@ def test_a_chart_version_questions_a_pass(assess):
 
 def test_a_chart_version_that_decides_nothing_leaves_the_verdict(assess):
     sound = OLD_KEYS | NEW_KEYS | {"extraConfig": "default.replication.factor=3"}
-    assert assess(yaml.safe_dump(sound))["verdict"] == "pass"
-    assert assess(yaml.safe_dump(sound | {"zookeeper": {"enabled": True}}))["verdict"] == "fail"
+    assert assess(yaml.safe_dump(sound))["verdict"] == "passed"
+    assert assess(yaml.safe_dump(sound | {"zookeeper": {"enabled": True}}))["verdict"] == "failed"
 
 
 def test_an_unknown_release_is_named_only_if_it_decides(assess, cli, write):
@@ -78,7 +78,10 @@ def test_an_unknown_release_is_named_only_if_it_decides(assess, cli, write):
         return cli("assess", *files, "--seeds", 1, "--no-suggestions", "--only", "crash", *options)
 
     assert verdict().returncode == 0
-    limit = ["--max-partition-outage", "15s"]  # the default session timeout rose from 6 s to 18 s in Kafka 2.5
+    limit = [
+        "--limit",
+        "unavailable_acks_all_longest=15s",
+    ]  # the default session timeout rose from 6 s to 18 s in Kafka 2.5
     assert verdict(*limit).stdout.startswith("INCONCLUSIVE  the Kafka release is unknown")
     assert verdict(*limit, "--set", '/kafka="3.9"').returncode == 1
 
@@ -88,7 +91,7 @@ def test_the_first_kraft_release_is_a_condition_of_a_pass(assess):
     for service in files.services.values():
         service["image"] = "registry.example/kafka:stable"
     result = assess(files.text(), only="power_loss")
-    assert (result["verdict"], "Kafka is 3.4 or later" in result["summary"]) == ("pass", True)
+    assert (result["verdict"], "Kafka is 3.4 or later" in result["summary"]) == ("passed", True)
     assert not assess(files.text(), "--set", '/kafka="4.0"', only="power_loss")["conditions"]
 
 
@@ -134,7 +137,7 @@ def test_the_assumed_topic_does_not_misstate_the_default(assess):
     assert not re.search("default replication factor of 1|defaults has", json.dumps(assess(files.text())))
 
 
-@pytest.mark.parametrize(("factor", "verdict"), [(1, "fail"), (2, "fail"), (3, "pass"), (-1, "pass")])
+@pytest.mark.parametrize(("factor", "verdict"), [(1, "failed"), (2, "failed"), (3, "passed"), (-1, "passed")])
 def test_the_topics_of_kafka_connect_count(factor, verdict, assess):
     connect = {"bootstrapServers": "shop-kafka-bootstrap:9092", "config": {"offset.storage.replication.factor": factor}}
     files = Compose()
@@ -169,7 +172,7 @@ def test_a_region_is_not_three_racks(assess):
 def test_a_pass_names_the_placement_that_it_needs(constraints, rack, replicas, condition, assess):
     pod = {"nodeSelector": {"pool": "kafka"}, "topologySpreadConstraints": constraints}
     result = assess(strimzi(pod, rack, replicas))
-    assert result["verdict"] == "pass"
+    assert result["verdict"] == "passed"
     assert condition in result["summary"] if condition else not result["conditions"]
 
 

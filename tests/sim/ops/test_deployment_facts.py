@@ -117,7 +117,7 @@ def test_a_saved_scenario_keeps_the_weaknesses_of_its_source(cli, imported, node
     assert cli("import", *nodes("abc", settings=SAFE + settings), "--out", "saved.json").returncode == 0
     done = cli("assess", "saved.json", "--only", "crash", "--seeds", "1", "--no-suggestions", "--format", "json")
     assert done.returncode in (1, 4)
-    assert text in " ".join(json.loads(done.stdout)["modes"][0]["weaknesses"])
+    assert text in " ".join(json.loads(done.stdout)["configurations"][0]["weaknesses"])
 
 
 @pytest.mark.parametrize(("mount", "is_ephemeral"), [("/tmp/kafka-logs", False), ("/data", True)])

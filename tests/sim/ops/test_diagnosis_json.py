@@ -88,7 +88,7 @@ def test_every_code_and_input_is_documented():
 
 def test_a_healthy_quorum(diagnose, nodes):
     report = diagnose(*nodes)
-    assert (report["mode"], report["cluster_id"], report["problems"]) == ("kraft", "kFixMetaLogs411-Set01w", [])
+    assert (report["coordination"], report["cluster_id"], report["problems"]) == ("kraft", "kFixMetaLogs411-Set01w", [])
     status = report["status"]
     assert (status["leader_id"], status["leader_epoch"], status["high_watermark"]) == (3, 7, 5261)
     assert [voter["id"] for voter in status["voters"]] == [1, 2, 3]
@@ -248,7 +248,7 @@ def test_secrets_are_not_printed(cli, write, key):
 @pytest.mark.parametrize("name", ["zookeeper-brokers.yaml", "strimzi-zookeeper.yaml", "strimzi-zookeeper-pools.yaml"])
 def test_a_zookeeper_cluster_has_no_quorum_and_no_problems(cli, diagnose, name):
     report = diagnose(INPUTS / name)
-    assert (report["mode"], report["status"], report["problems"]) == ("zookeeper", None, [])
+    assert (report["coordination"], report["status"], report["problems"]) == ("zookeeper", None, [])
     assert "two-voters" not in {check["code"] for check in report["checks_made"] + report["checks_not_made"]}
     assert "ZooKeeper mode and has no controller quorum" in cli("quorum", "describe", INPUTS / name).stdout
 
@@ -260,7 +260,7 @@ def test_a_migrating_cluster_may_have_zookeeper_mode_brokers(diagnose, write):
     migration = {"zookeeper.metadata.migration.enable": "true", "zookeeper.connect": "z:2181"}
     broker = write("b.properties", ZOOKEEPER_BROKER)
     report = diagnose(broker, write("c.properties", properties(controller | migration)))
-    assert (report["mode"], report["problems"]) == ("migrating", [])
+    assert (report["coordination"], report["problems"]) == ("migration", [])
 
 
 @pytest.mark.parametrize(
@@ -284,7 +284,7 @@ def test_zookeeper_mode_brokers_need_distinct_ids(diagnose, write):
 def test_the_cluster_id_is_compared_with_zookeeper(diagnose, unpack, write):
     [data] = unpack("zookeeper_data", "zookeeper-1")
     alone = diagnose(data)
-    assert (alone["mode"], alone["problems"]) == ("zookeeper", [])
+    assert (alone["coordination"], alone["problems"]) == ("zookeeper", [])
     for cluster, expected in ((alone["cluster_id"], []), ("other", ["zookeeper-cluster-id-mismatch"])):
         write("b/meta.properties", f"version=0\nbroker.id=1\ncluster.id={cluster}\n")
         assert codes(diagnose(data, "b")) == expected

@@ -175,6 +175,6 @@ def test_zookeeper_with_kafka_4_is_one_problem(imported, zookeeper_compose):
 def test_a_plan_takes_the_isr_from_the_topics(cli, write, topics, partition, state):
     files = [write(f"{n}.properties", f"broker.id={n}\nzookeeper.connect=z:2181\n") for n in (1, 2, 3)]
     plan = cli("plan", "migration", *files, topics("1,2,3", **partition), "--no-runs", "--format", "json").stdout
-    check = next(check for check in json.loads(plan)["checks"] if check["what"] == "Every replica is in sync.")
+    check = next(check for check in json.loads(plan)["checks"] if check["description"] == "Every replica is in sync.")
     assert check["state"] == state and "According to topics.txt" in check["how"]
     assert "does not include every broker" not in plan and "does not confirm" in plan

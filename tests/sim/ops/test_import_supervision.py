@@ -241,5 +241,6 @@ def test_imported_policy_restarts_a_killed_process(cli, tmp_path, restart, resta
     kills = [{"at": f"{at}s", "crash": {"node": "broker:1"}} for at in (2, 4, 6, 8)]
     options = ["--set", f"/faults={json.dumps(kills)}", "--set", "/duration=10s", "--format", "json", "--samples"]
     result = cli("sweep", "s.json", "--seeds", "1", "--jobs", "1", *options)
-    samples = json.loads(result.stdout)["sides"][0]["metrics"].get("supervisor_restarts", {}).get("samples", [[]])
+    [configuration] = json.loads(result.stdout)["configurations"]
+    samples = configuration["metrics"].get("supervisor_restarts", {"samples": [[]]})["samples"]
     assert sum(samples[0]) == restarts

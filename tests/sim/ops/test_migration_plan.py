@@ -18,7 +18,7 @@ CREATE, DELETE, SET = 1, 2, 5
 
 class Plan(dict):
     def check(self, beginning: str) -> dict:
-        (found,) = [check for check in self["checks"] if check["what"].startswith(beginning)]
+        (found,) = [check for check in self["checks"] if check["description"].startswith(beginning)]
         return found
 
     def step(self, name: str) -> dict:

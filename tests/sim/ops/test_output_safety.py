@@ -13,7 +13,7 @@ ASSESS = ["assess", "--seeds", "1", "--only", "crash", "--no-suggestions"]
 COMMANDS = [
     ["import"],
     ["import", "--show-deployment"],
-    [*ASSESS, "--all", "--html", "out.html", "--junit", "out.xml"],
+    [*ASSESS, "--verbose", "--html", "out.html", "--junit", "out.xml"],
     [*ASSESS, "--format", "json", "--save-scenario", "out.json"],
 ]
 SECRET_VARIABLES = ["KAFKA_SSL_KEY_PASSWORD", "KAFKA_VENDOR_PIN", "KAFKA_SASL_JAAS_CONFIG", "API_TOKEN"]

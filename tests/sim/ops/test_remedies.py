@@ -79,20 +79,20 @@ def run(cli, tmp_path):
         done = cli("run", "s.json", "--format", "json", *options)
         assert done.stdout, done.stderr
         result = json.loads(done.stdout)["runs"][0]
-        return result | {"printed": "\n".join([done.stderr, *(entry["text"] for entry in result["story"])])}
+        return result | {"printed": "\n".join([done.stderr, *(entry["text"] for entry in result["timeline"])])}
 
     return simulate
 
 
 def has_controller(result: dict) -> bool:
     """Whether an active controller can commit at the end."""
-    timeline = result["timeline"]
-    ended = all(span["to_ns"] is not None and span["to_ns"] < result["ended_ns"] for span in timeline["unavailable"])
-    return ended and bool(timeline["controllers"]) and timeline["controllers"][-1]["to_ns"] is None
+    tables = result["tables"]
+    ended = all(span["to_ns"] is not None and span["to_ns"] < result["ended_ns"] for span in tables["unavailable"])
+    return ended and bool(tables["controllers"]) and tables["controllers"][-1]["to_ns"] is None
 
 
 def recovered(result: dict) -> bool:
-    return result["verdict"] == "held" and has_controller(result) and result["operations"]["ok"] > 0
+    return result["verdict"] == "passed" and has_controller(result) and result["metrics"]["operations_ok"] > 0
 
 
 def crash(at: str, node: str, **more: object) -> dict:
@@ -146,8 +146,8 @@ def test_smaller_requests_keep_the_controller_active(run):
 
     large, small = throttle(100), throttle(10)
     printed_remedy("split-request", large["printed"])
-    assert len(large["timeline"]["controllers"]) > 1
-    assert recovered(small) and len(small["timeline"]["controllers"]) == 1
+    assert len(large["tables"]["controllers"]) > 1
+    assert recovered(small) and len(small["tables"]["controllers"]) == 1
 
 
 FAR = {"network": {"latency": "50ms"}}
@@ -168,8 +168,8 @@ SLOW_SNAPSHOT = {"coordination": "zookeeper", "service": {"zookeeper.snapshot_wr
 )
 def test_the_recommended_timeout_stabilises_the_cluster(run, role, key, value, scenario):
     def is_stable(result: dict) -> bool:
-        timeline = result["timeline"]
-        return recovered(result) and not timeline["fencings"] and len(timeline["controllers"]) <= 2
+        tables = result["tables"]
+        return recovered(result) and not tables["fencings"] and len(tables["controllers"]) <= 2
 
     broken = run(cluster={role: {"config": {key: value}}}, **scenario)
     assert not is_stable(broken)
@@ -192,7 +192,7 @@ def plan(cli):
 
 
 def copies(result: dict) -> int:
-    return sum(span["state"] == "ZK_MIGRATION" for span in result["timeline"]["migration"])
+    return sum(span["state"] == "ZK_MIGRATION" for span in result["tables"]["migration"])
 
 
 def test_a_controller_restarted_with_migration_enabled_unblocks_the_migration(run, plan):
@@ -204,12 +204,12 @@ def test_a_controller_restarted_with_migration_enabled_unblocks_the_migration(ru
     scenario = MIGRATION | {"migration": {"last_step": "migrating_brokers"}, "duration": "90s"}
     assert copies(run(**scenario, faults=faults[:1])) == 0
     fixed = run(**scenario, faults=faults)
-    assert recovered(fixed) and fixed["timeline"]["migration"][-1]["state"] == "DUAL_WRITE"
+    assert recovered(fixed) and fixed["tables"]["migration"][-1]["state"] == "DUAL_WRITE"
 
 
 def test_killing_a_controller_that_hangs_in_shutdown_completes_the_migration(run, plan):
     def down_spans(result: dict) -> list[dict]:
-        return [span for span in result["timeline"]["processes"] if span["state"] == "down"]
+        return [span for span in result["tables"]["processes"] if span["state"] == "down"]
 
     printed_remedy("kill-stuck-controller", plan)
     scenario = MIGRATION | {"duration": "200s"}
@@ -225,7 +225,7 @@ def test_killing_a_controller_that_hangs_in_shutdown_completes_the_migration(run
 def rolls_back_and_migrates_again(run, last_step: str) -> None:
     migration = {"last_step": last_step, "roll_back": "5s", "delete_controller": "2s"}
     back = run(**MIGRATION | {"duration": "200s"}, migration=migration)
-    assert recovered(back) and back["timeline"]["controllers"][-1]["controller"].startswith("broker")
+    assert recovered(back) and back["tables"]["controllers"][-1]["controller"].startswith("broker")
     again = run(**MIGRATION | {"duration": "260s"}, migration=migration | {"again": "5s"})
     assert recovered(again) and copies(again) == copies(back) + 1
 

@@ -108,10 +108,11 @@ def test_no_command_prints_a_secret(cli, tmp_path, settings):
 
 
 def test_csv_cells_are_not_formulas(cli):
-    done = cli("compare", INPUTS / "small.json", "--design", "=1+1: /duration=6s", "--seeds", "1-2", "--format", "csv")
-    header = next(csv.reader(done.stdout.splitlines()))
-    assert "'=1+1 count" in header
-    assert not [cell for cell in header if cell.startswith("=")]
+    options = ["--variant", "=1+1: /duration=6s", "--metric", "unavailable_controller", "--seeds", "1-2"]
+    done = cli("compare", INPUTS / "small.json", *options, "--format", "csv")
+    cells = [cell for row in csv.reader(done.stdout.splitlines()) for cell in row]
+    assert "'=1+1" in cells
+    assert not [cell for cell in cells if cell.startswith("=")]
 
 
 @pytest.mark.parametrize("option", ["--html", "--trace"])
