@@ -1,175 +1,79 @@
-"""Observes the interfaces of a build. `interfaces.py COMMIT` adds them to released_interfaces.json."""
+"""Lists the public names of a build. As a script, it writes them to released_interfaces.json."""
 
-import atexit
-import functools
 import inspect
 import json
 import os
-import re
 import subprocess
-import sys
-import tarfile
-import tempfile
+from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import kraftsim
 
 HERE = Path(__file__).resolve().parent
 BIN = os.environ.get("KRAFTSIM_BIN", str(HERE.parents[1] / "build/release/sim/cli/kraftsim"))
-FAILING = '--set /expect=[{"metric":"unavailable_controller","max":{"below":"1ms"}}]'
-JSON_COMMANDS = {  # run among the files of b9e999cf/saved
-    "run": f"run demo {FAILING}",
-    "sweep": f"sweep demo --seeds 1-2 --samples {FAILING}",
-    "compare": f"compare demo --seeds 1-2 --samples {FAILING}",
-    "swarm": "swarm --seeds 1",
-    "explore": "explore operation_add_voter --faults crash --from 1s --to 1001ms",
-    "assess": "assess strimzi.yaml --seeds 1 --only crash --no-suggestions",
-    "explain": "explain election_leader_killed --coordination kraft --reruns 4 --forks 0",
-    "incident": "incident logs",
-    "quorum": "quorum describe strimzi.yaml",
-    "plan": "plan migration demo --no-runs",
-    "check": "check strimzi.yaml",
-    **{f"list {topic}": f"list {topic}" for topic in ("scenarios", "faults", "metrics", "tables", "config")},
-}
-# Keys that depend on what happened in the runs: error codes, coverage markers, generated scenarios and the like.
-DATA_KEYS = re.compile(
-    r".+/(errors|happened|scenario|overrides/value)/|/(tried/faults|runs_with_\w+|inconclusive|passed_with)/"
-)
+Scopes = Iterator[tuple[str, set[str]]]
 
 
-@functools.cache
-def inputs():
-    folder = tempfile.TemporaryDirectory()
-    atexit.register(folder.cleanup)
-    with tarfile.open(HERE / "released_scenarios.tar.xz") as archive:
-        archive.extractall(folder.name, [member for member in archive if member.name.startswith("b9e999cf/saved/")])
-    return Path(folder.name, "b9e999cf/saved")
+def output(command: str) -> str:
+    return subprocess.run([BIN, *command.split()], capture_output=True, text=True, timeout=300, check=True).stdout
 
 
-@functools.cache
-def output(*arguments):
-    return subprocess.run([BIN, *arguments], cwd=inputs(), capture_output=True, text=True, timeout=300).stdout
+def printed(command: str) -> Any:
+    return json.loads(output(f"{command} --format json"))
 
 
-def keys(value, prefix=""):
-    """JSON pointers without list indices."""
-    if isinstance(value, dict):
-        for key, inner in value.items():
-            yield f"{prefix}/{key}"
-            yield from keys(inner, f"{prefix}/{key}")
-    elif isinstance(value, list):
-        for inner in value:
-            yield from keys(inner, prefix)
+def keys(schema: Any) -> set[str]:
+    """The keys that a schema declares, at any depth."""
+    if not isinstance(schema, dict):
+        return set()
+    return set(schema.get("properties", ())).union(*map(keys, schema.values()))
 
 
-@functools.cache
-def json_keys(command):
-    return set(keys(json.loads(output(*JSON_COMMANDS[command].split(), "--format", "json"))))
+def command_names() -> Scopes:
+    commands = [command for group in printed("help")["groups"] for command in group["commands"]]
+    yield "commands", {command["name"] for command in commands}
+    for command in commands:
+        flags = {option[spelling] for option in command["options"] for spelling in ("name", "short")}
+        yield f"flags {command['name']}", flags - {"", None}
+    schema = json.loads(output("schema result"))
+    for result in schema["oneOf"]:
+        yield f"json {result['title']}", keys(result) | keys(schema["$defs"])
+    for topic in ("scenarios", "faults", "metrics", "tables", "config"):
+        yield f"json list {topic}", set(printed(f"list {topic}")[0])
+    for command in ("sweep", "compare"):
+        yield f"csv {command}", set(output(f"{command} demo --seeds 1 --format csv").splitlines()[0].split(","))
+    yield "metrics", {metric["name"] for metric in printed("list metrics")}
+    tables = kraftsim.sweep("election_leader_killed", "1", coordination="kraft").tables
+    yield "tables", set(tables)
+    yield from ((f"table {name}", set(table)) for name, table in tables.items())
 
 
-def flags(command):
-    usage, options = output("help", command).split("\nOptions:")
-    assert usage.startswith(f"usage: kraftsim {command}")
-    declared = re.findall(r"^  (-\S+)(?: \[ (--\S+))?", options, re.MULTILINE)
-    return {flag for pair in declared for flag in pair if flag}
-
-
-def csv_rows(command):
-    return [line.split(",") for line in output(command, "demo", "--seeds", "1", "--format", "csv").splitlines()]
-
-
-def tables():
-    timeline = kraftsim.sweep("election_leader_killed", "1", coordination="kraft").timeline
-    return {name: list(table) for name, table in timeline.items()}
-
-
-def scenario_keys():
-    return {key.rpartition("/")[2] for key in keys(json.loads(output("schema"))) if re.search(r"/properties/\w+$", key)}
-
-
-def pointer_columns():
-    """The keys of a scenario, by how the command and Python name the column of a grid over that key."""
-    names = sorted(scenario_keys())
-    short = set(kraftsim._core.column_names([f"/{name}" for name in names])) & set(names)
-    return {"last_segment": sorted(short), "whole_pointer": sorted(set(names) - short)}
-
-
-def python_object(name):
-    return functools.reduce(lambda owner, part: getattr(owner, part, None), name.split("."), kraftsim)
-
-
-def python_members(name):
-    """The arguments of a function, or the public attributes of a class or module."""
-    found = python_object(name)
-    assert found is not None, name
+def python_names(path: str, found: Any) -> Scopes:
+    """The arguments of a function, or the members of a class or module and then their own names."""
     if inspect.isfunction(found):
-        return list(inspect.signature(found).parameters)
-    known = kraftsim.run("demo", coordination="kraft") if name == "Run" else found
-    return sorted({*dir(known), *getattr(known, "__annotations__", ())})
-
-
-def positional_arguments(name):
-    parameters = inspect.signature(python_object(name)).parameters.values()
-    return [parameter.name for parameter in parameters if parameter.kind <= parameter.POSITIONAL_OR_KEYWORD]
-
-
-def python_names(names):
-    """These names with their members, then the methods of the classes and the definitions of the modules among them."""
-    for name in names:
-        found = python_object(name)
-        members = [member for member in python_members(name) if not member.startswith("_")]
+        yield f"python {path}", set(inspect.signature(found).parameters) - {"self"}
+    elif inspect.isclass(found) or inspect.ismodule(found):
         if inspect.ismodule(found):
-            members = [one for one in members if getattr(getattr(found, one), "__module__", "") == found.__name__]
-        elif inspect.isclass(found):
-            inherited = {
-                one for base in found.__mro__ if not base.__module__.startswith("kraftsim") for one in dir(base)
-            }
-            members = [one for one in members if one not in inherited]
-        yield name, members
-        if not inspect.isfunction(found):
-            inner = {f"{name}.{member}": getattr(found, member, None) for member in members}
-            yield from python_names(
-                key for key, one in inner.items() if inspect.isfunction(one) or inspect.isclass(one)
-            )
+            own = (name for name, one in vars(found).items() if getattr(one, "__module__", "").startswith("kraftsim"))
+            members = {*getattr(found, "__all__", ()), *(own if found is not kraftsim else ())}
+        else:
+            members = set(dir(found)).union(*(getattr(base, "__annotations__", ()) for base in found.__mro__))
+        members = {member for member in members if not member.startswith("_")}
+        yield f"python {path}", members
+        for member in members:
+            yield from python_names(f"{path}.{member}", getattr(found, member, None))
 
 
-def observe(earlier):
-    """JSON keys that one of the earlier releases has are left out."""
-
-    def new_keys(command):
-        added = json_keys(command).difference(*(release["json_keys"].get(command, ()) for release in earlier))
-        return sorted(key for key in added if not DATA_KEYS.match(key))
-
-    commands = [one["name"] for group in json.loads(output("help", "--json"))["groups"] for one in group["commands"]]
-    python = dict(python_names(kraftsim.__all__))
-    return {
-        "commands": {command: sorted(flags(command)) for command in sorted(commands)},
-        "json_keys": {command: new_keys(command) for command in JSON_COMMANDS},
-        "metrics": [metric.name for metric in kraftsim.metrics()],
-        "csv_header": {command: csv_rows(command)[0] for command in ("sweep", "compare")},
-        "tables": tables(),
-        "pointer_columns": pointer_columns(),
-        "python": python,
-        "positional": {
-            name: arguments
-            for name in python
-            if inspect.isfunction(python_object(name))
-            and (arguments := positional_arguments(name)) not in ([], ["self"])
-        },
-    }
+def public_names() -> dict[str, set[str]]:
+    """By scope, such as "flags sweep", "json run" or "python kraftsim.Run"."""
+    return dict([*command_names(), *python_names("kraftsim", kraftsim)])
 
 
-def formatted(value, indent=""):
-    """JSON with each list on one line."""
-    if not isinstance(value, dict):
-        return json.dumps(value)
-    lines = (f'{indent}  "{key}": {formatted(inner, indent + "  ")}' for key, inner in value.items())
-    return "{\n" + ",\n".join(lines) + f"\n{indent}}}"
+def record(release: str, names: dict[str, set[str]]) -> None:
+    lines = ",\n".join(f'  "{scope}": {json.dumps(sorted(names[scope]))}' for scope in sorted(names) if names[scope])
+    (HERE / "released_interfaces.json").write_text(f'{{"release": "{release}", "names": {{\n{lines}\n}}}}\n')
 
 
 if __name__ == "__main__":
-    [commit], path = sys.argv[1:], HERE / "released_interfaces.json"
-    releases = json.loads(path.read_text())
-    if commit in releases or not json.loads(output("version", "--json"))["commit"].startswith(commit):
-        sys.exit(f"expected a build of {commit}, and no record of that release yet")
-    path.write_text(formatted(releases | {commit: observe(releases.values())}) + "\n")
+    record(printed("version")["version"], public_names())

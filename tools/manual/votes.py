@@ -88,11 +88,11 @@ def draw_attempt(axes: Axes, attempt: list[Message], roles: list[dict[str, Any]]
 def draw(scenario: str, seed: int) -> Figure:
     """One panel for each attempt of two surviving voters to elect a leader after the scenario's first fault."""
     run = kraftsim.run(scenario, seed=seed, trace=True)
-    fault_ns = run.timeline.faults.to_dicts()[0]["at_ns"]
+    fault_ns = run.tables.faults.to_dicts()[0]["at_ns"]
     groups = attempts(messages(run, fault_ns))
     figure, [panels] = plt.subplots(1, len(groups), figsize=(5 * len(groups), 4.2), squeeze=False)
     for axes, attempt in zip(panels, groups, strict=True):
-        draw_attempt(axes, attempt, run.timeline.roles.to_dicts(), fault_ns)
+        draw_attempt(axes, attempt, run.tables.roles.to_dicts(), fault_ns)
     panels[0].set_ylabel("time since the fault")
     handles = [Patch(color=colour, label=role) for role, colour in ROLES.items()]
     figure.legend(handles=handles, loc="lower center", ncols=len(handles), frameon=False)
