@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import inspect
 import json
 import os
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Literal, NamedTuple
 
 from . import _core
-from .arguments import Duration, FilePath, nanoseconds
+from .arguments import Duration, FilePath, duration_text, nanoseconds
 from .engine import EngineError
 from .engine_choice import choose, engine_for, load_to_run, one_mode, with_result
 from .interface import Result
@@ -121,10 +122,11 @@ def tune(
     raises Interrupted, and a failure of the Kafka engine EngineError, with the partial result.
     """
     loaded = load_to_run(scenario, coordination, engine, kafka_home)
-    asked = request("tune", loaded, coordination=coordination, false_failovers=false_failovers, metric=metric)
+    flags = _changed(tune, false_failovers=false_failovers, metric=metric, coordination=coordination)
+    asked = request("tune", loaded, **flags)
     with engine_for(one_mode(loaded, coordination)):
         rendered, stopped = _core.tune(
-            loaded.text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs), asked
+            loaded._whole_text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs), asked
         )
     found = Tuning(rendered, input_of(loaded.path, loaded._text))
     if isinstance(stopped, EngineError):
@@ -293,9 +295,9 @@ def plan_migration(
     """
     ranges = None if seeds is None else seed_ranges(seeds)
     if not isinstance(restart, str):
-        restart = f"{nanoseconds('restart', restart)}ns"
+        restart = duration_text(nanoseconds("restart", restart))
     paths = [os.fspath(one) for one in (path, *more)]
-    flags: dict[str, Any] = {"controllers": controllers, "static_quorum": bool(static_quorum), "restart": restart}
+    flags = _changed(plan_migration, controllers=controllers, static_quorum=bool(static_quorum), restart=restart)
     asked = request("plan", "migration", *paths, seeds=ranges, no_runs=ranges is None, **flags)
     rendered, markdown, failed = _core.plan_migration(
         paths, controllers, static_quorum, restart, ranges, checked_jobs(jobs), asked
@@ -303,6 +305,12 @@ def plan_migration(
     if failed:
         warn(f"{failed} runs did not pass; the durations of the steps do not include them")
     return MigrationPlan(rendered, markdown)
+
+
+def _changed(function: Callable[..., object], **arguments: Any) -> dict[str, Any]:
+    """Those that differ from the function's defaults, which are also the command's."""
+    parameters = inspect.signature(function).parameters
+    return {name: value for name, value in arguments.items() if value != parameters[name].default}
 
 
 def _json_path(out: FilePath | None) -> str | None:

@@ -103,8 +103,8 @@ def explain(scenario: Source, seed: int | None = None, *, event: str | None = No
     asked = request("explain", scenario, coordination=coordination, event=event, metric=metric, reruns=reruns,
                     forks=forks, at=None if at_ns is None else duration_text(at_ns))
     with engine_for(one_mode(scenario, coordination)):
-        rendered, stopped = _core.explain(scenario.text, scenario.path, seed, coordination, event, at_ns, metric,
-                                          reruns, forks, checked_jobs(jobs), asked, progress)
+        rendered, stopped = _core.explain(scenario._whole_text, scenario.path, seed, coordination, event, at_ns,
+                                          metric, reruns, forks, checked_jobs(jobs), asked, progress)
     found = Explanation(rendered, input_of(scenario.path, scenario._text))
     if isinstance(stopped, KeyboardInterrupt):
         raise Interrupted("the explanation is incomplete", found) from stopped

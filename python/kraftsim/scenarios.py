@@ -140,6 +140,11 @@ class Scenario:
         """The scenario as JSON text, ready to be written to a file."""
         return _core.document(self._text, self._all_settings, self._checked)
 
+    @property
+    def _whole_text(self) -> str | bytes:
+        """`text`, but as it was written if nothing is set, so that a result has the hash that the command reports."""
+        return self.text if self._all_settings else self._text
+
     def to_dict(self) -> dict[str, Any]:
         """Returns the scenario as a dict, as `json.load` would."""
         return json.loads(self.text)

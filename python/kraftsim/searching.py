@@ -103,6 +103,7 @@ class Searched(Result):
     _header: str
     _property: Property | None = None
     _home: KafkaHome | None = None
+    _was_stopped = False
 
     def _keep(self, core: _core.Search, rendered: _core.Rendered, given: Input | None) -> None:
         Result.__init__(self, rendered, given)
@@ -192,7 +193,9 @@ def drive(work: Work, course: Course, summarise: Callable[[Any, int], Found], ch
     def stopped() -> tuple[str, Found]:
         core.stop(False)
         done, planned = counts()
-        return f"{done:,}{f' of {planned:,}' * (not core.is_open_ended)} {core.unit} completed", result()
+        found = result()
+        found._was_stopped = True
+        return f"{done:,}{f' of {planned:,}' * (not core.is_open_ended)} {core.unit} completed", found
 
     try:
         _restore(core, course)

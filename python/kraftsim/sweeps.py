@@ -62,6 +62,8 @@ class ManyRuns(Searched):
         while core.extend():  # repeats the interim analyses
             pass
         vars(self).update(state, _search=core)
+        if self._was_stopped:
+            core.stop(False)
 
     def _lines(self) -> list[str]:
         return self._search.lines()
@@ -75,9 +77,11 @@ class ManyRuns(Searched):
         return self._search.report(self._wall_ns)
 
     def to_text(self, verbose: bool = False) -> str:
+        """Returns the report that the command prints, optionally as with `--verbose`."""
         return self._rendered[3 if verbose else 2]
 
     def to_junit(self) -> str:
+        """Returns the JUnit XML that `--junit` writes."""
         return self._rendered[4]
 
     @cached_property
@@ -370,7 +374,7 @@ class Sweep(ManyRuns):
 
     def __repr__(self) -> str:
         rows = self._facts["configurations"]
-        losses = " (some with data loss)" * any(row["losses"] and row["passed"] for row in rows)
+        losses = f" ({self._search.passes_with_loss})" * bool(self._search.passes_with_loss)
         planned = len(rows) * sum(last - first + 1 for first, last in stretches(self._facts["seeds"]))
         runs = f"{len(self)}{f' of {planned}' * (planned > len(self))} runs"
         passed = f"{sum(row['passed'] for row in rows)} passed{losses}"
