@@ -147,7 +147,7 @@ class Checker {
   LiveFollowerDeniesPreVote live_follower_denies_pre_vote_;
   PreVoteChangesNothing pre_vote_changes_nothing_;
   CandidacyNeedsPreVotes candidacy_needs_pre_votes_;
-  HigherEpochHeeded higher_epoch_heeded_;
+  HigherEpochAdopted higher_epoch_heeded_;
   FetchAcknowledgesOnlyDurable fetch_acknowledges_only_durable_;
   OneFetchInFlight one_fetch_in_flight_;
   StaleResponseIgnored stale_response_ignored_;
@@ -155,7 +155,7 @@ class Checker {
   FetchWakesOnCommit fetch_wakes_on_commit_;
   CheckQuorum check_quorum_;
   MajorityKeepsLeader majority_keeps_leader_;
-  LeaderTellsVoters leader_tells_voters_;
+  BeginQuorumEpochResent leader_tells_voters_;
   FetchTimeoutHolds fetch_timeout_holds_;
   NoBusyLoop no_busy_loop_;
   NoFatalFault no_fatal_fault_;
@@ -166,8 +166,8 @@ class Checker {
   RestartNeverLeads restart_never_leads_;
   LeadershipHeldOnce leadership_held_once_;
   LegalTransitions legal_transitions_;
-  WaitsAreDrawn waits_are_drawn_;
-  DamageIsNoticed damage_is_noticed_;
+  ElectionTimeoutsRandomised waits_are_drawn_;
+  CorruptionDetected damage_is_noticed_;
   QuorumStateMatchesDisk quorum_state_matches_disk_;
   LeaderHasMajority leader_has_majority_;
   ElectionSafety election_safety_;
@@ -200,7 +200,7 @@ class Checker {
   NoVoterChangeBeforeOwnCommit no_voter_change_before_own_commit_;
   RemovedLeaderResigns removed_leader_resigns_;
   SnapshotInLog snapshot_in_log_;
-  SnapshotTellsVoters snapshot_tells_voters_;
+  SnapshotHasVoterSet snapshot_tells_voters_;
   JoinsWithoutWaiting joins_without_waiting_;
 };
 

@@ -132,7 +132,7 @@ Effect of_metric(const Scenario& scenario, const RunResult& run, const std::vect
                  const measure::Metric& metric, std::optional<Time> at = {}) {
   const measure::Censored samples(samples_of(metric, run.measures, at));
   if (!samples.max()) throw std::invalid_argument(fmt::format("this run has no sample of '{}'", metric.name));
-  const bool is_time = metric.unit != measure::Unit::kCount;
+  const bool is_time = measure::is_time(metric.unit);
   const measure::Sample largest = *samples.max();
   const std::string size =
       (largest.open ? "at least " : "") + (is_time ? about(Duration(largest.value)) : measure::grouped(largest.value));

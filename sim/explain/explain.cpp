@@ -143,13 +143,13 @@ std::uint64_t ExplainOptions::other_seed(std::uint64_t number) const {
 
 std::string line(Tried::Verdict verdict) {
   switch (verdict) {
-    case Tried::Verdict::kNeeded: return "needed";
-    case Tried::Verdict::kEnough: return "enough alone, as others were";
-    case Tried::Verdict::kTogether: return "enough together";
-    case Tried::Verdict::kAdds: return "adds to it";
-    case Tried::Verdict::kReduces: return "the change makes it worse";
-    case Tried::Verdict::kSlight: return "makes a small difference";
-    case Tried::Verdict::kIrrelevant: return "makes no difference";
+    case Tried::Verdict::kNeeded: return "necessary";
+    case Tried::Verdict::kEnough: return "sufficient_alone";
+    case Tried::Verdict::kTogether: return "jointly_sufficient";
+    case Tried::Verdict::kAdds: return "contributes";
+    case Tried::Verdict::kReduces: return "worse";
+    case Tried::Verdict::kSlight: return "small_effect";
+    case Tried::Verdict::kIrrelevant: return "no_effect";
     case Tried::Verdict::kUnknown: return "unknown";
   }
   return {};

@@ -79,7 +79,7 @@ struct Tried {
 
   [[nodiscard]] bool is_cause() const { return verdict <= Verdict::kAdds; }
 };
-[[nodiscard]] std::string line(Tried::Verdict verdict);  // "needed"
+[[nodiscard]] std::string line(Tried::Verdict verdict);  // "necessary"
 
 /// What other lucks make of the same run with nothing changed.
 struct Luck {

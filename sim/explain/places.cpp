@@ -58,7 +58,7 @@ Tried& add_setting(std::vector<Tried>& tried, const std::string& text, const std
 }
 
 std::int64_t default_of(const cluster::ClusterSpec& spec, const cluster::ConfigKey& key) {
-  return key.declared->number(settings_of(spec.release, spec.coordination, key.role));
+  return key.declared->number(cluster::settings_of(spec.release, spec.coordination, key.role));
 }
 
 Tried key_change(const Document& document, const cluster::ClusterSpec& spec, const cluster::KnownKey& known,

@@ -7,10 +7,10 @@
 #include <map>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/explain/explain_candidates.hpp"
 #include "sim/explain/places.hpp"
 #include "sim/scenario/names.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/scenario/warnings/warnings.hpp"
 
 namespace kraftsim::scenario {
@@ -26,8 +26,8 @@ bool builds_on_release(const Document& value) {
 }
 
 std::string_view newest_release(Coordination coordination) {
-  return *std::find_if(kafka_versions().rbegin(), kafka_versions().rend(),
-                       [&](std::string_view version) { return has(version, coordination); });
+  return *std::find_if(cluster::kafka_versions().rbegin(), cluster::kafka_versions().rend(),
+                       [&](std::string_view version) { return cluster::has(version, coordination); });
 }
 
 /// "broker:1, broker:2", of one target or a list of them.
@@ -152,9 +152,10 @@ std::vector<Tried> tickets_to_try(const Document& document, const cluster::Clust
   for (const auto& [mode, key] : known_keys()) {
     if (mode != spec.coordination) continue;
     std::vector<std::string_view> tickets;
-    for (const VersionChange& change : version_changes()) {
+    for (const cluster::VersionChange& change : cluster::version_changes()) {
       if (change.coordination != mode || change.role != key.role || change.key != key.name) continue;
-      if (!includes(spec.release, change) && includes(newest_release(mode), change)) tickets.push_back(change.ticket);
+      if (!cluster::includes(spec.release, change) && cluster::includes(newest_release(mode), change))
+        tickets.push_back(change.ticket);
     }
     for (const std::string& pointer : places_of(document, key)) {
       if (tickets.empty() || !find_stated(document, pointer).empty()) continue;

@@ -30,33 +30,33 @@ struct KindDescriptor {
 // Each row has an enumerator and the members of its KindDescriptor.
 #define KRAFTSIM_EPISODE_KINDS(ROW)                                                                             \
   ROW(kFault, "fault", "fault", 1, kNothing)                                                                    \
-  ROW(kFaultOver, "fault_over", "end of a fault", 0, kNothing)                                                  \
+  ROW(kFaultOver, "fault_ended", "end of a fault", 0, kNothing)                                                 \
   ROW(kProcessEnded, "process_ended", "process exit", 1, kAnything, kAlways)                                    \
-  ROW(kDamageFound, "damage_found", "disk corruption detected", 2, kAnything, kLaterStarts)                     \
-  ROW(kGaveUp, "gave_up", "leader resignation", 2, kAnything, kRepeats)                                         \
+  ROW(kDamageFound, "corruption_detected", "disk corruption detected", 2, kAnything, kLaterStarts)              \
+  ROW(kGaveUp, "leader_resigned", "leader resignation", 2, kAnything, kRepeats)                                 \
   ROW(kStopped, "stopped", "controlled shutdown", 2, kNothing, kAlways)                                         \
   ROW(kControllerLost, "controller_lost", "no active controller", 2, kAnything)                                 \
   ROW(kController, "controller", "new active controller", 1, kAnything)                                         \
   ROW(kEnsembleLeader, "ensemble_leader", "new ZooKeeper leader", 1, kAnything)                                 \
   ROW(kSessionsExpired, "sessions_expired", "ZooKeeper sessions expired", 2, kAnything)                         \
-  ROW(kSessionsBack, "sessions_back", "ZooKeeper sessions re-established", 0, kNothing)                         \
+  ROW(kSessionsBack, "sessions_restored", "ZooKeeper sessions re-established", 0, kNothing)                     \
   ROW(kBrokersFenced, "brokers_fenced", "brokers fenced or deregistered", 2, kPartitions, kRepeats)             \
-  ROW(kBrokersBack, "brokers_back", "brokers unfenced or re-registered", 0, kNothing, kRepeats)                 \
-  ROW(kPartitionsUnserved, "partitions_unserved", "partitions without an available leader", 2, kNothing)        \
-  ROW(kWritingStood, "writing_stood", "producers could not write", 2, kNothing)                                 \
-  ROW(kReadingStood, "reading_stood", "consumers could not read", 2, kNothing)                                  \
+  ROW(kBrokersBack, "brokers_unfenced", "brokers unfenced or re-registered", 0, kNothing, kRepeats)             \
+  ROW(kPartitionsUnserved, "partitions_offline", "partitions without an available leader", 2, kNothing)         \
+  ROW(kWritingStood, "producers_stalled", "producers could not write", 2, kNothing)                             \
+  ROW(kReadingStood, "consumers_stalled", "consumers could not read", 2, kNothing)                              \
   ROW(kRecordsLost, "records_lost", "acknowledged records lost", 4, kNothing)                                   \
-  ROW(kChangesStood, "changes_stood", "metadata writes unavailable", 2, kNothing)                               \
-  ROW(kChangesHung, "changes_hung", "stalled metadata operations", 2, kNothing)                                 \
+  ROW(kChangesStood, "metadata_writes_unavailable", "metadata writes unavailable", 2, kNothing)                 \
+  ROW(kChangesHung, "metadata_operations_stalled", "stalled metadata operations", 2, kNothing)                  \
   ROW(kVotersChange, "voters_change", "voter set change", 2, kAnything)                                         \
   ROW(kVoterBehind, "voter_behind", "lagging voter", 2, kNothing)                                               \
-  ROW(kMove, "move", "migration step", 2, kAnything)                                                            \
-  ROW(kMoveState, "move_state", "migration driver state", 2, kAnything)                                         \
-  ROW(kMoveStood, "move_stood", "migration stalled", 2, kNothing)                                               \
-  ROW(kMoveStuck, "move_stuck", "controller unable to write to ZooKeeper", 2, kAnything)                        \
-  ROW(kMoveEnded, "move_ended", "migration finalised prematurely", 2, kAnything)                                \
+  ROW(kMove, "migration_step", "migration step", 2, kAnything)                                                  \
+  ROW(kMoveState, "migration_state", "migration driver state", 2, kAnything)                                    \
+  ROW(kMoveStood, "migration_stalled", "migration stalled", 2, kNothing)                                        \
+  ROW(kMoveStuck, "zookeeper_writes_failed", "controller unable to write to ZooKeeper", 2, kAnything)           \
+  ROW(kMoveEnded, "migration_finalised_early", "migration finalised prematurely", 2, kAnything)                 \
   ROW(kTopicsDeleted, "topics_deleted", "unrequested topic deletion", 2, kAnything)                             \
-  ROW(kNeverStruck, "never_struck", "fault never injected", 4, kNothing)                                        \
+  ROW(kNeverStruck, "fault_not_injected", "fault never injected", 4, kNothing)                                  \
   ROW(kMetadataLost, "metadata_lost", "committed metadata lost", 4, kAnything)                                  \
   ROW(kIsrShrunk, "isr_shrunk", "ISR shrink", 1, kPartitions, kRepeats)                                         \
   ROW(kIsrExpanded, "isr_expanded", "ISR expansion", 0, kNothing, kRepeats)                                     \
@@ -67,7 +67,7 @@ struct KindDescriptor {
   ROW(kProbeFailed, "probe_failed", "termination by a probe", 2, kAnything, kAlways)                            \
   ROW(kSupervisorRestart, "supervisor_restart", "restart by the supervisor", 1, kAnything, kAlways)             \
   ROW(kStartLimitReached, "start_limit_reached", "start limit reached", 2, kAnything, kAlways)                  \
-  ROW(kNameFailure, "name_failure", "connection failure caused by DNS", 2, kAnything)                           \
+  ROW(kNameFailure, "dns_failure", "connection failure caused by DNS", 2, kAnything)                            \
   ROW(kWritesCached, "writes_cached", "appends absorbed by the page cache", 2, kNothing)                        \
   ROW(kAppendsBlocked, "appends_blocked", "appends blocked by the disk", 4, kAnything)                          \
   ROW(kDiskFull, "disk_full", "metadata disk full", 4, kAnything, kRepeats)                                     \

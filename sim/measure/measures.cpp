@@ -31,10 +31,10 @@ bool Data::has(bool readers) const {
 std::string line(Missed::What what) {
   switch (what) {
     case Missed::What::kController: return "controller";
-    case Missed::What::kChanges: return "changes";
+    case Missed::What::kChanges: return "metadata_writes";
     case Missed::What::kPartitions: return "partitions";
-    case Missed::What::kWriting: return "writing";
-    case Missed::What::kReading: return "reading";
+    case Missed::What::kWriting: return "produce";
+    case Missed::What::kReading: return "consume";
     case Missed::What::kAcksAll: return "acks_all";
   }
   return {};

@@ -241,7 +241,7 @@ struct Data {
   std::int64_t lost = 0;                      // records that were acknowledged and are gone
   std::int64_t failed = 0;                    // that producers gave up
   std::map<std::string, std::int64_t> errors; // that were answered by another try, by Kafka's name
-  std::vector<ClientImpact> impacts;          // by client; results that release 0.4.0 or older has saved have none
+  std::vector<ClientImpact> impacts;          // by client; empty if not recorded
   std::vector<ClientStall> stalls;
   std::vector<LatencyQuantiles> produce_latencies;
   std::vector<LatencyQuantiles> end_to_end_latencies;

@@ -172,9 +172,7 @@ Clauses partition_effects(const Measures& measures) {
   std::int64_t peak = 0;
   for (const Missed& outage : measures.missed) {
     if (outage.what != Missed::What::kPartitions) continue;
-    // Results of release 0.2.0 do not record the longest wait of an outage.
-    if (outage.longest == Duration{} || outage.longest >= kNoticed)
-      peak = std::max(peak, outage.partitions.value_or(0));
+    if (outage.longest >= kNoticed) peak = std::max(peak, outage.partitions.value_or(0));
   }
   // The timeline omits waits shorter than kNoticed, but the peak includes them.
   const std::int64_t listed = tally(measures.events, Kind::kPartitionsUnserved).count;

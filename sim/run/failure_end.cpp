@@ -33,7 +33,7 @@ std::int64_t sum_of(const measure::Metric& metric, const measure::Measures& meas
 
 /// Lost records and fencings are open while they are not known yet, which does not mean that there will be more.
 bool grows_while_open(const measure::Metric& metric) {
-  return metric.unit != measure::Unit::kCount ||
+  return is_time(metric.unit) ||
          (metric.subject != measure::Subject::kRecords && metric.subject != measure::Subject::kBrokers);
 }
 

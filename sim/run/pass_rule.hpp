@@ -17,7 +17,7 @@ namespace kraftsim::scenario {
 enum class Ending : std::uint8_t {
   kComplete,
   kShardComplete,
-  kFirstFailure,  // --stop-at-first
+  kFirstFailure,  // --fail-fast
   kBudget,
   kInterrupted,
   kEngineError,

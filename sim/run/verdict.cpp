@@ -52,8 +52,8 @@ static_assert(kReasonRows.size() == static_cast<std::size_t>(kReasonRows.back().
 
 std::string line(Verdict verdict) {
   switch (verdict) {
-    case Verdict::kHeld: return "held";
-    case Verdict::kViolated: return "violated";
+    case Verdict::kHeld: return "passed";
+    case Verdict::kViolated: return "failed";
     case Verdict::kInconclusive: return "inconclusive";
   }
   return {};

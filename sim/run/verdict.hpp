@@ -10,7 +10,7 @@
 namespace kraftsim::scenario {
 
 enum class Verdict : std::uint8_t { kHeld, kViolated, kInconclusive };
-[[nodiscard]] std::string line(Verdict verdict);  // "held"
+[[nodiscard]] std::string line(Verdict verdict);  // "passed"
 /// Violated before inconclusive before held.
 [[nodiscard]] Verdict worse_of(Verdict a, Verdict b);
 

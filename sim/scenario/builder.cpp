@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/cluster/versions.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
 #include "sim/measure/final_state.hpp"
 #include "sim/scenario/action_reader.hpp"
@@ -22,7 +23,6 @@
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/deployment/real_names.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
@@ -256,7 +256,7 @@ class Builder {
   void check_release() {
     for (const Coordination each : wanted_) {
       const std::string_view release = clusters_.release(each);
-      if (release.empty() || has(release, each)) continue;
+      if (release.empty() || cluster::has(release, each)) continue;
       view_.wrong(problems_, "kafka", release_conflict(release, each));
     }
   }
@@ -544,7 +544,7 @@ class Builder {
   void bounds(const ObjectView& view, const Expectation& metric) {
     const measure::Metric* const known = measure::find_metric(metric.metric);
     if (known == nullptr) return;  // that was said already
-    const bool counts = known->unit == measure::Unit::kCount;
+    const bool counts = !is_time(known->unit);
     if (counts != view.has("most")) {
       const char* const right = counts ? "'{}' is a count; expected a limit such as \"most\": 0"
                                        : "'{}' is a duration; expected a bound such as \"p99\": {{\"below\": \"5s\"}}";

@@ -206,7 +206,7 @@ class Checker {
       const std::string at = pointer_to(pointer, member.name);
       if (member.name == "source") {
         read_.text(member.value, at);
-      } else if (std::ranges::count(names, member.name) + std::ranges::count(kRetiredServices, member.name) > 0) {
+      } else if (std::ranges::count(names, member.name) > 0) {
         read_.latency(member.value, at);
       } else {
         problems_.add_unknown(member.name_place, at,

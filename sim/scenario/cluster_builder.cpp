@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/versions.hpp"
 #include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -15,7 +16,6 @@
 #include "sim/scenario/deployment/real_names.hpp"
 #include "sim/scenario/supervision_reader.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/zookeeper/service_costs.hpp"
 #include "sim/scenario/replica_assignment.hpp"
 
@@ -74,7 +74,7 @@ void overlay(const ObjectView& view, world::DiskProfile& disk) {
 void overlay(const Value* times, cluster::ServiceTimes& service) {
   if (times == nullptr) return;
   for (const Member& member : times->members) {
-    if (member.name == "source" || std::ranges::count(kRetiredServices, member.name) > 0) continue;
+    if (member.name == "source") continue;
     if (const auto time = ValueReader(nullptr).latency(member.value, {})) service[member.name] = *time;
   }
 }
@@ -183,13 +183,13 @@ void ClusterBuilder::lay_over(const ObjectView& view) {
 
 std::string_view ClusterBuilder::release() const {
   const Value* stated = scenario_.find("kafka");
-  if (stated == nullptr || !is_release(stated->text)) return {};
+  if (stated == nullptr || !cluster::is_release(stated->text)) return {};
   return stated->text;
 }
 
 std::string_view ClusterBuilder::release(Coordination coordination) const {
   const bool for_engine_only = coordination == Coordination::kZookeeper && !engine_keys(scenario_).empty() &&
-                               !release().empty() && !has(release(), coordination);
+                               !release().empty() && !cluster::has(release(), coordination);
   return for_engine_only ? std::string_view() : release();
 }
 
@@ -298,7 +298,7 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
     const bool broker = cluster::is_broker(ids->front());
     auto& among = broker ? spec.brokers : spec.coordinators;
     NodeSpec& node = *std::ranges::find(among, ids->front(), &NodeSpec::id);
-    if (is_release(view.text("kafka"))) node.release = view.text("kafka");
+    if (cluster::is_release(view.text("kafka"))) node.release = view.text("kafka");
     if (view.has("rack")) node.rack = view.text("rack");
     if (view.has("clock")) {
       const ObjectView clock = view.object("clock");

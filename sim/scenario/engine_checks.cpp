@@ -9,11 +9,11 @@
 
 #include "core/metadata/feature_control.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_support.hpp"
 #include "sim/scenario/replication_checks.hpp"
-#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
 namespace engine_checks {
@@ -210,7 +210,7 @@ void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& pr
     if (!load.object("finalize").has("kraft_version") || engine_can_finalize(newest)) continue;
     load.wrong(problems, "finalize",
                fmt::format("expected Kafka {} or later to upgrade kraft.version on a Kafka engine, got {}",
-                           kFirstReleaseToUpgradeQuorum, newest));
+                           cluster::kFirstReleaseToUpgradeQuorum, newest));
   }
 }
 

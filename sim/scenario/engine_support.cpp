@@ -12,8 +12,8 @@
 
 #include "sim/cluster/keys/catalog.hpp"
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/external/releases.hpp"
-#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
 namespace engine_limits {
@@ -93,15 +93,16 @@ std::optional<std::string> engine_refuses_key(cluster::Engine engine, std::strin
   if (known->declared == &keys::kMetadataLogCleanInterval) return std::nullopt;  // the host replaces Kafka's constant
   if (engine == Engine::kKafkaRaft && !key.starts_with("controller.quorum.")) return std::nullopt;
   const std::string full = external::full_release(release);
-  const std::int64_t fixed = known->declared->number(settings_of(full, cluster::Coordination::kKraft, known->role));
+  const std::int64_t fixed =
+      known->declared->number(cluster::settings_of(full, cluster::Coordination::kKraft, known->role));
   if (fixed == value) return std::nullopt;
   if (known->declared->simulator_only) {
     return fmt::format(
         "{} is not a Kafka key, so a Kafka engine cannot honour it: expected {}, the behaviour of Kafka {}, got {}",
         key, fixed, full, value);
   }
-  const std::string_view since = first_release_of_key(key);
-  if (since.empty() || version_number(full) >= version_number(since)) return std::nullopt;
+  const std::string_view since = cluster::first_release_of_key(key);
+  if (since.empty() || cluster::version_number(full) >= cluster::version_number(since)) return std::nullopt;
   return fmt::format("{} requires Kafka {} or later on a Kafka engine: expected {}, the behaviour of Kafka {}, got {}",
                      key, since, fixed, full, value);
 }
@@ -115,7 +116,8 @@ std::optional<std::string> engine_refuses_quorum(const cluster::ClusterSpec& spe
     return "expected engine \"kafka\" on all controllers or on none in an upgrade or at a given metadata.version, "
            "because kraftsim's controller models only two features; use \"kafka-raft\" instead";
   }
-  if (!mixed || version_number(release) >= version_number(kNativeMetadataVersion)) return std::nullopt;
+  if (!mixed || cluster::version_number(release) >= cluster::version_number(kNativeMetadataVersion))
+    return std::nullopt;
   return fmt::format(
       "expected Kafka {0} or later to mix engine \"kafka\" with another, got {1}, which cannot read the "
       "metadata.version "
@@ -136,7 +138,8 @@ std::optional<std::string> engine_refuses_fault(const cluster::FaultAction& acti
 }
 
 bool engine_can_finalize(std::string_view release) {
-  return version_number(external::full_release(release)) >= version_number(kFirstReleaseToUpgradeQuorum);
+  return cluster::version_number(external::full_release(release)) >=
+         cluster::version_number(cluster::kFirstReleaseToUpgradeQuorum);
 }
 
 }  // namespace kraftsim::scenario

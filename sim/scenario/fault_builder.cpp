@@ -9,11 +9,11 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/versions.hpp"
 #include "sim/scenario/condition_builder.hpp"
 #include "sim/scenario/engine_support.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
-#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -73,7 +73,7 @@ class Reads final : public cluster::Keys {
     }
   }
   void release(const Key& key, std::string& release) override {
-    if (is_release(view_.text(key.name))) release = view_.text(key.name);
+    if (cluster::is_release(view_.text(key.name))) release = view_.text(key.name);
   }
   void metadata_version(const Key& key, std::string& version) override {
     if (!view_.has(key.name)) return;

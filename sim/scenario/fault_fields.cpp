@@ -2,9 +2,9 @@
 #include "sim/scenario/fault_fields.hpp"
 
 #include "sim/cluster/faults/fault.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/scenario/failure_rate.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/scenario/condition_builder.hpp"
 
 namespace kraftsim::scenario {
@@ -33,7 +33,7 @@ class Describes final : public cluster::Keys {
   void settings(const Key& key, cluster::ConfigValues&) override { add(key, Kind::kConfig); }
   void release(const Key& key, std::string&) override {
     Field& field = add(key, Kind::kChoice);
-    field.choices = kafka_versions();
+    field.choices = cluster::kafka_versions();
     field.accepts_patch_releases = true;
   }
   void metadata_version(const Key& key, std::string&) override {

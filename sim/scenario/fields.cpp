@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/check/marker.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/measure/jmx.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
@@ -14,7 +15,6 @@
 #include "sim/scenario/recovery_reader.hpp"
 #include "sim/scenario/supervision_reader.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
-#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -45,8 +45,8 @@ std::vector<std::string_view> node_engines() {
 std::vector<std::string_view> metric_names() {
   std::vector<std::string_view> names;
   for (const measure::Metric& metric : measure::metrics()) {
-    const bool bounded = metric.unit == measure::Unit::kNanoseconds || metric.unit == measure::Unit::kCount;
-    if (bounded && !metric.is_alias()) names.push_back(metric.name);
+    const bool bounded = metric.unit != measure::Unit::kPartitionNanoseconds;
+    if (bounded) names.push_back(metric.name);
   }
   return names;
 }
@@ -131,7 +131,7 @@ ObjectType scenario() {
                    "ZooKeeper mode and is migrated to KRaft (KIP-866)."},
           {.name = "migration", .kind = Kind::kObject, .of = "migration",
            .what = "Timing and steps of the migration (migration only)."},
-          {.name = "kafka", .kind = Kind::kChoice, .choices = kafka_versions(), .accepts_patch_releases = true,
+          {.name = "kafka", .kind = Kind::kChoice, .choices = cluster::kafka_versions(), .accepts_patch_releases = true,
            .what = "The Kafka release to simulate. Defaults to the newest supported. An older release, such as "
                    "\"3.6\", reverts later changes in behaviour (`kraftsim list versions`). \"3.9\" means 3.9.0; a "
                    "patch release, such as \"3.9.2\", includes its backports. Explicit settings take precedence. "
@@ -356,7 +356,7 @@ ObjectType node() {
                    "discards this value."},
           {.name = "clock", .kind = Kind::kObject, .of = "node_clock",
            .what = "Initial clock offset and drift."},
-          {.name = "kafka", .kind = Kind::kChoice, .choices = kafka_versions(), .accepts_patch_releases = true,
+          {.name = "kafka", .kind = Kind::kChoice, .choices = cluster::kafka_versions(), .accepts_patch_releases = true,
            .what = "The Kafka release of this node, if it differs from the scenario's `kafka`."},
           {.name = "voters",
            .what = "Overrides controller.quorum.voters to simulate a misconfiguration: "
@@ -681,7 +681,7 @@ std::vector<ObjectType> workload_objects() {
                     "clients."},
            {.name = "producers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
             .what = "Number of producers. Each repeatedly writes a record to every partition in use."},
-           {.name = "acks", .kind = Kind::kChoice, .choices = {"0", "1", "all"}, .deprecated_choices = {"-1"},
+           {.name = "acks", .kind = Kind::kChoice, .choices = {"0", "1", "all"}, .synonyms = {"-1"},
             .fallback = "all",
             .what = "The acknowledgements that producers wait for: none, the leader's, or those of all in-sync "
                     "replicas. As in Kafka, -1 means all."},
@@ -745,7 +745,6 @@ std::vector<ObjectType> expectation_objects() {
           {.name = "metric",
            .kind = Kind::kChoice,
            .choices = metric_names(),
-           .deprecated_choices = {"unavailable_commits"},
            .what = "The metric to bound; see `kraftsim list metrics`."},
           {.name = "coordination", .kind = Kind::kChoice, .choices = coordinations(),
            .what = "The metadata mode that the expectation applies to. Defaults to all modes of the scenario."},

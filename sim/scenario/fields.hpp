@@ -45,7 +45,7 @@ struct Field {
   Shape shape = Shape::kOne;
   std::string_view of{};
   std::vector<std::string_view> choices{};
-  std::vector<std::string_view> deprecated_choices{};  // still accepted, but never suggested
+  std::vector<std::string_view> synonyms{};  // accepted because Kafka does, but never suggested
   bool accepts_patch_releases = false;                 // the choices are Kafka release series: "3.9" allows "3.9.2"
   std::optional<cluster::KeyRole> role{};
   bool required = false;

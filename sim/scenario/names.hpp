@@ -23,9 +23,6 @@ struct KnownService {
   cluster::ServiceName service;
 };
 [[nodiscard]] const std::vector<KnownService>& known_services();
-/// Kinds of work that earlier versions of kraftsim had. They are accepted with a warning and have no effect.
-inline constexpr std::array<std::string_view, 2> kRetiredServices{"client.response", "controller.partition"};
-
 [[nodiscard]] cluster::KeyRole key_role(kraft::NodeId node, cluster::Coordination coordination);
 /// "controllers", "brokers", "ZooKeeper servers".
 [[nodiscard]] std::string_view plural(cluster::KeyRole role);

@@ -19,6 +19,7 @@
 #include "sim/scenario/action_reader.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/scenario/rejected_settings.hpp"
+#include "sim/scenario/upgrade.hpp"
 #include "sim/scenario/warnings/config_warnings.hpp"
 #include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -43,9 +44,10 @@ std::optional<Value> parse(std::uint32_t source, Problems& problems) {
 }
 
 /// Null if the source is not JSON.
-std::shared_ptr<const Value> read_profile(std::uint32_t source, Problems& problems) {
+std::shared_ptr<const Value> read_profile(std::uint32_t source, Problems& problems, std::vector<JsonProblem>& dropped) {
   auto tree = parse(source, problems);
   if (!tree) return nullptr;
+  upgrade(*tree, dropped);
   check(*tree, object_type("profile"), problems);
   return std::make_shared<const Value>(std::move(*tree));
 }
@@ -60,7 +62,8 @@ struct DefaultProfile {
   DefaultProfile() : text(find(built_in_profiles(), default_profile_name())->text) {
     Problems problems;
     problems.add_source({});
-    tree = read_profile(problems.add_source({.path = {}, .text = std::string(text)}), problems);
+    std::vector<JsonProblem> dropped;
+    tree = read_profile(problems.add_source({.path = {}, .text = std::string(text)}), problems, dropped);
     ENSURE(!problems.any(), "the default profile is valid");
   }
 
@@ -70,7 +73,7 @@ struct DefaultProfile {
 
 /// The profile that the scenario names, checked; null after a report.
 std::shared_ptr<const Value> profile(const Value& root, const std::optional<std::filesystem::path>& folder,
-                                     Problems& problems) {
+                                     Problems& problems, std::vector<JsonProblem>& dropped) {
   const Value* stated = root.find("profile");
   if (stated != nullptr && stated->kind != Value::Kind::kString) return {};
   const std::string name(stated != nullptr ? stated->text : default_profile_name());
@@ -89,7 +92,7 @@ std::shared_ptr<const Value> profile(const Value& root, const std::optional<std:
     static const DefaultProfile kDefault;
     if (problems.sources()[number].text == kDefault.text) return kDefault.tree;
   }
-  return read_profile(number, problems);
+  return read_profile(number, problems, dropped);
 }
 
 /// `root` is a checked object, and `surroundings` its profile or null. The result is valid unless there are problems.
@@ -183,15 +186,18 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   }
   if (!root) throw ScenarioError(problems.diagnostics());
   apply(options.overrides, *root, problems);
+  std::vector<JsonProblem> dropped;
+  upgrade(*root, dropped);
   check(*root, object_type("scenario"), problems);
   if (root->kind != Value::Kind::kObject) throw ScenarioError(problems.diagnostics());
 
   const std::filesystem::path file(path);
   const BuiltIn* same_name = find(built_in_scenarios(), path);
   const bool built_in = same_name != nullptr && same_name->text == text;
-  const auto surroundings = options.side_files
-                                ? profile(*root, built_in ? std::nullopt : std::optional(file.parent_path()), problems)
-                                : profile(Value{}, std::nullopt, problems);
+  const auto surroundings =
+      options.side_files
+          ? profile(*root, built_in ? std::nullopt : std::optional(file.parent_path()), problems, dropped)
+          : profile(Value{}, std::nullopt, problems, dropped);
   Scenario scenario = assemble(*root, surroundings.get(), path, options, problems);
   if (problems.any()) throw ScenarioError(problems.diagnostics());
   warn(*root, scenario, problems);
@@ -201,8 +207,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
     warn_of_release(view, scenario, problems);
     warn_of_engines(view, scenario, problems);
     warn_of_usage(view, scenario, problems);
-    warn_of_retired_services(*root, problems);
-    if (surroundings) warn_of_retired_services(*surroundings, problems);
+    for (const auto& [place, pointer, message] : dropped) problems.add(place, pointer, message);
   }
   scenario.warnings = problems.diagnostics();
   for (Diagnostic& warning : scenario.warnings) warning.is_warning = true;
@@ -219,12 +224,14 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   return scenario;
 }
 
-std::optional<Scenario> read_tree(const Value& root, const std::string& path) {
+std::optional<Scenario> read_tree(Value root, const std::string& path) {
   Problems problems;
+  std::vector<JsonProblem> dropped;
+  upgrade(root, dropped);
   problems.add_source({.path = path, .text = {}});
   check(root, object_type("scenario"), problems);
   if (problems.any()) return std::nullopt;
-  const auto surroundings = profile(root, std::filesystem::path(path).parent_path(), problems);
+  const auto surroundings = profile(root, std::filesystem::path(path).parent_path(), problems, dropped);
   Scenario scenario = assemble(root, surroundings.get(), path, {}, problems);
   if (problems.any()) return std::nullopt;
   return scenario;

@@ -60,6 +60,6 @@ struct ReadOptions {
 [[nodiscard]] Scenario read_text(std::string_view text, const std::string& path, const ReadOptions& options = {});
 /// Validates and builds a tree as `read_text` does, for a scenario that is only run: the result has no warnings, hash
 /// or `stated` values. None if the scenario is invalid; `read_text` reports the errors.
-[[nodiscard]] std::optional<Scenario> read_tree(const Value& root, const std::string& path);
+[[nodiscard]] std::optional<Scenario> read_tree(Value root, const std::string& path);
 
 }  // namespace kraftsim::scenario

@@ -84,11 +84,6 @@ Json service_object() {
     latency["description"] = known.service.what;
     properties[std::string(known.service.name)] = latency;
   }
-  for (const std::string_view name : kRetiredServices) {
-    Json latency = ref("latency");
-    latency["deprecated"] = true;
-    properties[std::string(name)] = latency;
-  }
   return {{"type", "object"}, {"properties", properties}, {"additionalProperties", false}};
 }
 
@@ -174,7 +169,7 @@ Json choice_schema(const Field& field) {
   for (const std::string_view choice : field.choices) {
     if (choice.size() == 1 && choice[0] >= '0' && choice[0] <= '9') values.push_back(choice[0] - '0');
   }
-  for (const std::string_view alias : field.deprecated_choices) {
+  for (const std::string_view alias : field.synonyms) {
     values.push_back(alias);
     if (alias == "-1") values.push_back(-1);
   }

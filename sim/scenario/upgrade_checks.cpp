@@ -7,8 +7,8 @@
 #include <set>
 
 #include "core/metadata/feature_control.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/kraft/installation.hpp"
-#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
 namespace upgrade_rules {
@@ -47,7 +47,7 @@ void report(const ObjectView& view, std::string_view key, std::string mistake, P
 
 /// No cluster starts whose nodes cannot run the levels that it is formatted with.
 std::string unsupported_at_start(std::string_view release, const ClusterSpec& spec) {
-  if (!cluster::tracks_releases(spec) || !has(release, Coordination::kKraft)) return {};
+  if (!cluster::tracks_releases(spec) || !cluster::has(release, Coordination::kKraft)) return {};
   const metadata::SupportedLevels levels = metadata::levels_of_release(release);
   const std::int16_t level = kraft_host::initial_metadata_version(spec);
   if (levels.metadata_version.contains(level)) return {};
@@ -84,7 +84,7 @@ void check_nodes(const ObjectView& cluster, Clusters clusters, Problems& problem
                           member.value.place);
     const auto target = cluster::parse_target(member.name);
     const std::string release = node.text("kafka");
-    if (!target || !is_release(release)) continue;
+    if (!target || !cluster::is_release(release)) continue;
     std::string mistake = mistake_in_release(release, clusters);
     if (mistake.empty()) {
       mistake = first_mistake(clusters,
@@ -102,7 +102,7 @@ const std::vector<std::string_view>& metadata_versions() {
   static const std::vector<std::string_view> kVersions = [] {
     namespace metadata = kraft::metadata;
     std::vector<std::string_view> versions;
-    for (const std::string_view release : kafka_versions()) {
+    for (const std::string_view release : cluster::kafka_versions()) {
       if (metadata::metadata_version_level(release) > 0) versions.push_back(release);
     }
     for (std::int16_t level = 1; level <= metadata::kNewestMetadataVersion; ++level) {
@@ -119,7 +119,7 @@ std::string release_conflict(std::string_view release, cluster::Coordination mod
     return fmt::format(R"(KRaft is production-ready only since Kafka 3.3; use coordination "zookeeper" for {})",
                        release);
   }
-  if (!has(release, Coordination::kZookeeper)) {
+  if (!cluster::has(release, Coordination::kZookeeper)) {
     return fmt::format("Kafka {} does not support ZooKeeper; the last release that does is 3.9", release);
   }
   return fmt::format(R"(a migration is simulated only with Kafka 3.9, got {}; use "3.9" or remove this key)", release);
@@ -131,7 +131,7 @@ std::string mistake_in_release(std::string_view release, Clusters clusters) {
     if (spec.coordination == Coordination::kMigration) {
       return "all nodes run one release during a migration; simulate the upgrade in a scenario of its own";
     }
-    if (has(release, spec.coordination)) return upgrade_rules::without_releases(spec);
+    if (cluster::has(release, spec.coordination)) return upgrade_rules::without_releases(spec);
     return release_conflict(release, spec.coordination);
   });
 }

@@ -11,8 +11,8 @@
 #include <fmt/ranges.h>
 
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/scenario/names.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
@@ -228,8 +228,8 @@ std::optional<cluster::Target> ValueReader::target(const Value& value, Pointer p
 
 std::optional<std::string> ValueReader::choice(const Value& value, Pointer pointer, const Field& field) const {
   const bool known =
-      std::ranges::count(field.choices, value.text) + std::ranges::count(field.deprecated_choices, value.text) > 0 ||
-      (field.accepts_patch_releases && is_release(value.text));
+      std::ranges::count(field.choices, value.text) + std::ranges::count(field.synonyms, value.text) > 0 ||
+      (field.accepts_patch_releases && cluster::is_release(value.text));
   // A release and acks may be written as numbers.
   if ((value.kind == Value::Kind::kString || is_number(value)) && known) return value.text;
   if (problems_ != nullptr) {

@@ -123,8 +123,8 @@ std::string line(Finding finding) {
   switch (finding) {
     case Finding::kBetter: return "better";
     case Finding::kWorse: return "worse";
-    case Finding::kAlike: return "alike";
-    case Finding::kOpen: return "open";
+    case Finding::kAlike: return "equivalent";
+    case Finding::kOpen: return "inconclusive";
   }
   ENSURE(false, "a finding without a name");
   return {};

@@ -71,7 +71,9 @@ class Client {
   /// Of an idle client; zero unless it is connected.
   [[nodiscard]] Duration ping_interval() const { return is_connected() ? timeout_ / 3 : Duration::zero(); }
   /// The ping from which the following ones count.
-  [[nodiscard]] Time ping_at() const { return aligned_at_ != kraft::kNever ? aligned_at_ : last_sent_ + ping_interval(); }
+  [[nodiscard]] Time ping_at() const {
+    return aligned_at_ != kraft::kNever ? aligned_at_ : last_sent_ + ping_interval();
+  }
   /// Sends an additional ping at `at`, from which the following ones count. The client must be connected.
   void align_pings(Time at) {
     aligned_at_ = at;

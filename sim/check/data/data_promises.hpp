@@ -1,7 +1,7 @@
 // What producers and consumers rely on, judged by what the data plane tells of it, under either coordination.
 //
-// AcknowledgedIsKept and ReadIsKept: what was acknowledged with acks=all, or read, is in the log of every later leader,
-// unless a broker lost unflushed records or an election was unclean. OneLeaderInAnEpoch is why.
+// AcknowledgedRecordsDurable and ConsumedRecordsDurable: what was acknowledged with acks=all, or read, is in the log of
+// every later leader, unless a broker lost unflushed records or an election was unclean. OneLeaderPerEpoch is why.
 #pragma once
 
 #include <fmt/format.h>
@@ -19,12 +19,13 @@ namespace kraftsim::check {
 class DataPromises {
  public:
   static constexpr Card kAcknowledged{
-      "AcknowledgedIsKept", "A record acknowledged with acks=all is in the log of every later partition leader.",
+      "AcknowledgedRecordsDurable",
+      "A record acknowledged with acks=all is in the log of every later partition leader.",
       "Apache Kafka documentation, Replication; KIP-497", PromiseKind::kHistory, assumes::kCompleteLeaders};
   static constexpr Card kRead{
-      "ReadIsKept", "A record that a consumer has read is in the log of every later partition leader.",
+      "ConsumedRecordsDurable", "A record that a consumer has read is in the log of every later partition leader.",
       "Apache Kafka documentation, Replication", PromiseKind::kHistory, assumes::kCompleteLeaders};
-  static constexpr Card kOneLeader{"OneLeaderInAnEpoch", "A partition has at most one leader in each leader epoch.",
+  static constexpr Card kOneLeader{"OneLeaderPerEpoch", "A partition has at most one leader in each leader epoch.",
                                    "KIP-101", PromiseKind::kHistory, assumes::kContinuousMetadata};
 
   [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact, const cluster::ControlPlane& plane,

@@ -24,9 +24,9 @@ const std::vector<Card>& ensemble_invariants() {
   // tidy: allow(static) because it is a constant table.
   static const std::vector<Card> kCards = {
       OneEnsembleLeader::kCard,        SameTransactions::kCard,     LeaderHasCommitted::kCard,
-      MajorityHasCommitted::kCard,     EphemeralsLiveAsSessions::kCard, SessionsExpireOfSilence::kCard,
-      ClientsNeverGoBack::kCard,       WatchesFireOnce::kCard,      WatchesMissNothing::kCard,
-      OneControllerAnEpoch::kCard,     OldControllersWriteNothing::kCard, PartitionStatesSound::kCard,
+      MajorityHasCommitted::kCard,     EphemeralsMatchSessions::kCard, NoEarlySessionExpiry::kCard,
+      MonotonicReads::kCard,       WatchesFireOnce::kCard,      WatchesMissNothing::kCard,
+      OneControllerPerEpoch::kCard,     OldControllersWriteNothing::kCard, PartitionStatesSound::kCard,
   };
   return kCards;
 }

@@ -27,12 +27,12 @@ class EnsembleChecker {
   ensemble::SameTransactions same_transactions_;
   ensemble::LeaderHasCommitted leader_has_committed_;
   ensemble::MajorityHasCommitted majority_has_committed_;
-  ensemble::EphemeralsLiveAsSessions ephemerals_live_as_sessions_;
-  ensemble::SessionsExpireOfSilence sessions_expire_of_silence_;
-  ensemble::ClientsNeverGoBack clients_never_go_back_;
+  ensemble::EphemeralsMatchSessions ephemerals_live_as_sessions_;
+  ensemble::NoEarlySessionExpiry sessions_expire_of_silence_;
+  ensemble::MonotonicReads clients_never_go_back_;
   ensemble::WatchesFireOnce watches_fire_once_;
   ensemble::WatchesMissNothing watches_miss_nothing_;
-  ensemble::OneControllerAnEpoch one_controller_an_epoch_;
+  ensemble::OneControllerPerEpoch one_controller_an_epoch_;
   ensemble::OldControllersWriteNothing old_controllers_write_nothing_;
   ensemble::PartitionStatesSound partition_states_sound_;
 };

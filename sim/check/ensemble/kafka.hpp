@@ -24,9 +24,9 @@ namespace kraftsim::check::ensemble {
   return nullptr;
 }
 
-class OneControllerAnEpoch {
+class OneControllerPerEpoch {
  public:
-  static constexpr Card kCard{"OneControllerAnEpoch", "At most one broker is the controller in each controller epoch.",
+  static constexpr Card kCard{"OneControllerPerEpoch", "At most one broker is the controller in each controller epoch.",
                               "KAFKA-6082; KafkaZkClient.registerControllerAndIncrementControllerEpoch", kDelta,
                               assumes::kContinuousMetadata};
 

@@ -14,9 +14,9 @@
 
 namespace kraftsim::check::ensemble {
 
-class EphemeralsLiveAsSessions {
+class EphemeralsMatchSessions {
  public:
-  static constexpr Card kCard{"EphemeralsLiveAsSessions",
+  static constexpr Card kCard{"EphemeralsMatchSessions",
                               "An ephemeral znode exists for exactly as long as the session that created it.",
                               "ZooKeeper Programmer's Guide, Ephemeral Nodes", kDelta, assumes::kNothing};
 
@@ -68,10 +68,10 @@ class EphemeralsLiveAsSessions {
   std::array<bool, Path::kKinds> ephemeral_kinds_{};  // true for every kind of path that was ever in `own_`
 };
 
-class SessionsExpireOfSilence {
+class NoEarlySessionExpiry {
  public:
   static constexpr Card kCard{
-      "SessionsExpireOfSilence",
+      "NoEarlySessionExpiry",
       "A session expires only after the ensemble leader has seen no activity from it for the full session timeout.",
       "ZooKeeper Programmer's Guide, ZooKeeper Sessions", kDelta, assumes::kNothing};
 
@@ -136,10 +136,10 @@ class SessionsExpireOfSilence {
   std::map<std::pair<NodeId, ConnectionKey>, SessionId> sockets_;
 };
 
-class ClientsNeverGoBack {
+class MonotonicReads {
  public:
   static constexpr Card kCard{
-      "ClientsNeverGoBack",
+      "MonotonicReads",
       "A ZooKeeper client never receives a response from a state older than one it has already seen.",
       "ZooKeeper Programmer's Guide, Consistency Guarantees", kDelta, assumes::kNothing};
 

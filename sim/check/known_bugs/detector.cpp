@@ -116,7 +116,7 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& 
   std::optional<KnownBugId> bug;
   if (violation.invariant == VotersMatchLog::kCard.name) {
     bug = own->scan.explain_voters(*step.after);
-  } else if (violation.invariant == SnapshotTellsVoters::kCard.name) {
+  } else if (violation.invariant == SnapshotHasVoterSet::kCard.name) {
     bug = own->scan.explain_snapshot(*step.after);
   } else if (violation.invariant == NoBusyLoop::kCard.name && step.busy_loop != nullptr) {
     bug = match_busy_loop(step, *own);

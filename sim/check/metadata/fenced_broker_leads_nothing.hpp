@@ -1,7 +1,7 @@
 // FencedBrokerLeadsNothing: a broker that is fenced in what is committed leads no partition in it (KIP-631): the
 // change and the elections that follow from it are one batch. Looked at are the brokers that a batch registers, fences
 // or makes leaders. A migration from ZooKeeper copies the leaders that it finds, though their brokers may not be
-// unfenced yet (see NobodyFencedJoins): so a migrating broker is looked at only when it is fenced.
+// unfenced yet (see FencedBrokerJoinsNoIsr): so a migrating broker is looked at only when it is fenced.
 #pragma once
 
 #include <span>

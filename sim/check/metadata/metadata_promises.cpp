@@ -227,8 +227,8 @@ bool each_has_a_place(const Changed& p) {
 }
 
 constexpr const char* kPartitionsSound = "PartitionsSound";
-constexpr const char* kNobodyFencedJoins = "NobodyFencedJoins";
-constexpr const char* kLeaderHasItsLog = "LeaderHasItsLog";
+constexpr const char* kNobodyFencedJoins = "FencedBrokerJoinsNoIsr";
+constexpr const char* kLeaderHasItsLog = "LeaderLogDirectoryOnline";
 constexpr const char* kUncleanElectionClearsElr = "UncleanElectionClearsElr";
 
 /// Whether two adjacent records of one heartbeat change the broker's state and then its log directories.
@@ -310,7 +310,7 @@ constexpr PartitionPromise kOfPartitions[] = {
     {{kNobodyFencedJoins, "A broker that joins an ISR is neither fenced nor in controlled shutdown.", "KIP-841", kDelta,
       assumes::kConsensus},
      nobody_fenced_joins},
-    {{"LeaderHasEverything",
+    {{"LeaderFromIsrOrElr",
       "A new partition leader was in the ISR or ELR, or the record marks it as recovering from an unclean election.",
       "KIP-966; KIP-704", kDelta, assumes::kConsensus},
      leader_has_everything},
@@ -324,7 +324,7 @@ constexpr PartitionPromise kOfPartitions[] = {
       "A replica that a reassignment adds or removes stays in the replica set until the reassignment completes.",
       "KIP-455", kBasic, assumes::kConsensus},
      reassignment_is_sound},
-    {{"ReplicasGoLast",
+    {{"ReplicasRemovedAfterSync",
       "A reassignment removes replicas only after all remaining replicas are in sync. From Kafka 4.3, the added "
       "replicas suffice unless it lowers the replication factor.",
       "KIP-455; PartitionReassignmentReplicas", kDelta, assumes::kConsensus},
@@ -338,7 +338,7 @@ constexpr PartitionPromise kOfPartitions[] = {
     {{kLeaderHasItsLog, "A replica in a failed log directory does not become the partition leader.",
       "KIP-858; ReplicationControlManager.LeaderAcceptor", kBasic, assumes::kConsensus},
      can_read},
-    {{"EachReplicaHasAPlace", "A partition that lists log directories lists one for each replica.",
+    {{"EachReplicaHasLogDirectory", "A partition that lists log directories lists one for each replica.",
       "KIP-858; PartitionRegistration", kBasic, assumes::kConsensus},
      each_has_a_place},
 };
@@ -479,10 +479,10 @@ struct RecordPromise {
   bool (*holds)(const MetadataRecord& record, const Image& before, const Written& written, const Image& after);
 };
 constexpr RecordPromise kOfRecords[] = {
-    {{"NobodyWaitsInVain", "A leaderless partition gets a leader when a broker that may lead it returns.",
+    {{"LeaderlessPartitionElects", "A leaderless partition gets a leader when a broker that may lead it returns.",
       "ReplicationControlManager.handleBrokerUnfenced", kBasic, assumes::kConsensus},
      of<BrokerRegistrationChangeRecord, nobody_waits_in_vain>},
-    {{"TopicNamesApart", "No two topic names differ only in '.' and '_'.", "common.internals.Topic.hasCollision",
+    {{"TopicNamesDoNotCollide", "No two topic names differ only in '.' and '_'.", "common.internals.Topic.hasCollision",
       kBasic, assumes::kConsensus},
      of<TopicRecord, names_are_apart>},
     {{"DeletedTopicLeavesNothing", "Deleting a topic also deletes its partitions and its configuration.",
@@ -490,10 +490,10 @@ constexpr RecordPromise kOfRecords[] = {
      of<RemoveTopicRecord, leaves_nothing>},
     {{"ProducerIdsGivenOnce", "No producer ID is allocated twice.", "KIP-730", kDelta, assumes::kConsensus},
      of<ProducerIdsRecord, was_given_once>},
-    {{"TokensEndInTime", "Renewal never extends a delegation token beyond its maximum lifetime.",
+    {{"TokenLifetimeBounded", "Renewal never extends a delegation token beyond its maximum lifetime.",
       "KIP-48; DelegationTokenControlManager", kDelta, assumes::kConsensus},
      of<DelegationTokenRecord, ends_in_time>},
-    {{"AccessRulesDiffer", "There are no duplicate ACLs.", "AclControlManager.createAcls", kBasic, assumes::kConsensus},
+    {{"NoDuplicateAcls", "There are no duplicate ACLs.", "AclControlManager.createAcls", kBasic, assumes::kConsensus},
      of<AccessControlEntryRecord, is_said_once>},
     {{"TopicConfigsValid", "A topic's configuration contains only keys and values that brokers can parse.",
       "ControllerConfigurationValidator", kDelta, assumes::kNothing},

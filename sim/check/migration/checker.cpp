@@ -23,11 +23,11 @@ constexpr Card kEquals{
     "topics that a broker was creating for clients when KRaft took over, or to writes that the controller skipped "
     "because ZooKeeper lacks part of such a topic or the session expired.",
     "KIP-866; KRaftMigrationDriver.MetadataChangeEvent", kDelta, assumes::kContinuousMetadata};
-constexpr Card kArrives{"EverythingArrives",
+constexpr Card kArrives{"MigrationCopiesAllMetadata",
                         "Once the KRaft controller serves clients, it has exactly one copy of every topic, partition, "
                         "configuration, quota, ACL, credential, delegation token and producer ID that ZooKeeper had.",
                         "KIP-866; ZkMigrationClient.readAllMetadata", kDelta, assumes::kContinuousMetadata};
-constexpr Card kOutlive{"TopicsOutliveTheMove", "A topic disappears from ZooKeeper only if it was deleted.",
+constexpr Card kOutlive{"MigrationKeepsTopics", "A topic disappears from ZooKeeper only if it was deleted.",
                         "KIP-866; KRaftMigrationZkWriter.handleTopicsSnapshot", kDelta, assumes::kContinuousMetadata};
 constexpr Card kCatchesUp{
     "ZookeeperCatchesUp",
@@ -40,7 +40,7 @@ constexpr Card kEpochs{"ControllerEpochsRise",
                        "KIP-866; KAFKA-6082", kDelta, assumes::kContinuousMetadata};
 
 constexpr Card kReplicas{
-    "BrokersHearOfTheirReplicas",
+    "BrokersNotifiedOfReplicas",
     "In dual-write mode, a ZooKeeper-mode broker is notified of every replica that it gains or loses. A broker that "
     "has no replica when a controller takes over may keep stray replicas, because Kafka sends it no full LeaderAndIsr "
     "request.",

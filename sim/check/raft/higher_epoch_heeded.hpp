@@ -1,4 +1,4 @@
-// HigherEpochHeeded: who is told of a newer epoch by a Vote, BeginQuorumEpoch or EndQuorumEpoch request gives its own
+// HigherEpochAdopted: who is told of a newer epoch by a Vote, BeginQuorumEpoch or EndQuorumEpoch request gives its own
 // up at once, leader or not (Raft §5.1). A Fetch of a newer epoch is only refused (UNKNOWN_LEADER_EPOCH), as Kafka
 // has it.
 #pragma once
@@ -9,9 +9,9 @@
 
 namespace kraftsim::check {
 
-class HigherEpochHeeded {
+class HigherEpochAdopted {
  public:
-  static constexpr Card kCard{"HigherEpochHeeded",
+  static constexpr Card kCard{"HigherEpochAdopted",
                               "A voter that receives a request with a higher epoch transitions to that epoch.",
                               "Raft §5.1; KIP-595", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections;

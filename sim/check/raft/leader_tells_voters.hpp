@@ -1,4 +1,4 @@
-// LeaderTellsVoters: a leader goes on telling voters that do not fetch from it that it leads (BeginQuorumEpoch;
+// BeginQuorumEpochResent: a leader goes on telling voters that do not fetch from it that it leads (BeginQuorumEpoch;
 // KIP-595, KAFKA-16926).
 //
 // After one period and one request timeout, the voter counts as silent and no request to it is in flight. From the
@@ -17,9 +17,9 @@
 
 namespace kraftsim::check {
 
-class LeaderTellsVoters {
+class BeginQuorumEpochResent {
  public:
-  static constexpr Card kCard{"LeaderTellsVoters",
+  static constexpr Card kCard{"BeginQuorumEpochResent",
                               "The leader keeps sending BeginQuorumEpoch to a voter that does not fetch.",
                               "KIP-595; KAFKA-17030; KAFKA-16926", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;

@@ -1,4 +1,4 @@
-// SnapshotTellsVoters: a snapshot says who votes where it ends, as the log of its maker has it, for the log before it
+// SnapshotHasVoterSet: a snapshot says who votes where it ends, as the log of its maker has it, for the log before it
 // may go (KIP-853).
 #pragma once
 
@@ -12,9 +12,9 @@ namespace kraftsim::check {
          (quorum.kraft_version == 0 || snapshot.header.voters == to_record(quorum.voters));
 }
 
-class SnapshotTellsVoters {
+class SnapshotHasVoterSet {
  public:
-  static constexpr Card kCard{"SnapshotTellsVoters", "A snapshot records the voter set as of its end offset.",
+  static constexpr Card kCard{"SnapshotHasVoterSet", "A snapshot records the voter set as of its end offset.",
                               "KIP-853", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kSnapshots;
 

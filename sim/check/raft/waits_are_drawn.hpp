@@ -1,7 +1,7 @@
-// WaitsAreDrawn: time-outs of elections are random (Raft §5.2), or voters that stood together once would stand together
-// for ever. Three waits in a row that are equal to the nanosecond, anywhere in the cluster, were not drawn. Judged by
-// how long a role lasted that a timer ended; a wait that a pause, a busy process or a clock that jumped drew out
-// proves nothing, and is equal to no other.
+// ElectionTimeoutsRandomised: time-outs of elections are random (Raft §5.2), or voters that stood together once would
+// stand together for ever. Three waits in a row that are equal to the nanosecond, anywhere in the cluster, were not
+// drawn. Judged by how long a role lasted that a timer ended; a wait that a pause, a busy process or a clock that
+// jumped drew out proves nothing, and is equal to no other.
 #pragma once
 
 #include <algorithm>
@@ -17,9 +17,9 @@
 
 namespace kraftsim::check {
 
-class WaitsAreDrawn {
+class ElectionTimeoutsRandomised {
  public:
-  static constexpr Card kCard{"WaitsAreDrawn",
+  static constexpr Card kCard{"ElectionTimeoutsRandomised",
                               "Election timeouts are randomised: no three consecutive waits have the same duration.",
                               "Raft §5.2; KAFKA-18345", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;

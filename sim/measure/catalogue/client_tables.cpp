@@ -79,17 +79,17 @@ TableCard clients_table() {
                        +[](const Measures& m, std::size_t i) { return m.data.clients[i].rack.value_or(""); }},
                       {"longest_outage_ns", Unit::kNanoseconds, "longest time that they could not use one partition",
                        +[](const Measures& m, std::size_t i) { return Number(m.data.impacts[i].longest.count()); }},
-                      {"open", Unit::kCount, "1 if that time is only a lower bound",
+                      {"lower_bound", Unit::kCount, "1 if that time is only a lower bound",
                        +[](const Measures& m, std::size_t i) { return Number(is_open(m, i) ? 1 : 0); }},
                       {"partitions_stalled", Unit::kCount, "partitions that have a row in client_stalls",
                        +[](const Measures& m, std::size_t i) { return Number(m.data.impacts[i].partitions); }},
-                      {"failed_records", Unit::kCount, "records that these producers failed",
+                      {"records_failed", Unit::kCount, "records that these producers failed",
                        +[](const Measures& m, std::size_t i) {
                          return m.data.clients[i].reads ? Number() : Number(m.data.impacts[i].failed);
                        }},
                       {"rebalances", Unit::kCount, "rebalances of this consumer group",
                        +[](const Measures& m, std::size_t i) { return if_group(m, i, m.data.impacts[i].rebalances); }},
-                      {"reread_records", Unit::kCount, "records that this consumer group read again",
+                      {"records_reread", Unit::kCount, "records that this consumer group read again",
                        +[](const Measures& m, std::size_t i) { return if_group(m, i, m.data.impacts[i].reread); }},
                       {"longest_commit_outage_ns", Unit::kNanoseconds, "longest time that it could not commit offsets",
                        +[](const Measures& m, std::size_t i) {
@@ -130,9 +130,9 @@ TableCard client_stalls_table() {
            }},
           {"from_ns", Unit::kNanoseconds, "start of the stall",
            +[](const Measures& m, std::size_t i) { return Number(m.data.stalls[i].from.time_since_epoch().count()); }},
-          {"length_ns", Unit::kNanoseconds, "its duration",
+          {"duration_ns", Unit::kNanoseconds, "its duration",
            +[](const Measures& m, std::size_t i) { return Number(m.data.stalls[i].length.count()); }},
-          {"open", Unit::kCount, "1 if it lasted until the end of the run",
+          {"lower_bound", Unit::kCount, "1 if it lasted until the end of the run",
            +[](const Measures& m, std::size_t i) { return Number(m.data.stalls[i].open ? 1 : 0); }}}};
 }
 

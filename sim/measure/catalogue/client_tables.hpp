@@ -1,5 +1,5 @@
 // The tables of producers and consumers: their impact by clients entry, and their stalls by partition.
-// Results that release 0.4.0 or older has saved have no rows in them.
+// Saved results that did not record them have no rows.
 #pragma once
 
 #include "sim/measure/catalogue/tables.hpp"

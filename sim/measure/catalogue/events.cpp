@@ -5,7 +5,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <map>
 #include <stdexcept>
 #include <vector>
 
@@ -75,24 +74,10 @@ bool is_operation(Kind event) {
 }
 
 Kind kind_named(const std::string& name) {
-  using enum Kind;
-  // Standard terms for the kinds whose released names are not.
-  const std::map<Kind, std::string> aliases{{kGaveUp, "leader_resigned"},
-                                            {kWritingStood, "producers_stalled"},
-                                            {kReadingStood, "consumers_stalled"},
-                                            {kChangesStood, "metadata_writes_unavailable"},
-                                            {kChangesHung, "metadata_operations_stalled"},
-                                            {kMove, "migration_step"},
-                                            {kMoveState, "migration_state"},
-                                            {kMoveStood, "migration_stalled"},
-                                            {kMoveStuck, "zookeeper_writes_failed"},
-                                            {kMoveEnded, "migration_finalised_early"},
-                                            {kNeverStruck, "fault_not_injected"}};
   std::vector<std::string> names;
   for (int i = 0; i < kKinds; ++i) {
     const auto kind = static_cast<Kind>(i);
-    names.push_back(aliases.contains(kind) ? aliases.at(kind) : line(kind));
-    if (names.back() == name || line(kind) == name) return kind;
+    if (names.emplace_back(line(kind)) == name) return kind;
   }
   const std::string meant = scenario::nearest(name, names);
   throw std::invalid_argument(fmt::format("unknown event type '{}'{}; expected one of: {}", name,

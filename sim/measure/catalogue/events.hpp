@@ -41,7 +41,7 @@ struct Symptom {
 /// A request of an administrator, or a step of a migration.
 [[nodiscard]] bool is_operation(Kind event);
 
-/// By its JSON name, such as "controller_lost", or by its standard term. Throws std::invalid_argument.
+/// By its name, such as "controller_lost". Throws std::invalid_argument.
 [[nodiscard]] Kind kind_named(const std::string& name);
 
 }  // namespace kraftsim::measure

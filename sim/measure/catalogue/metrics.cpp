@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <numeric>
 
 #include "core/base/check.hpp"
@@ -106,19 +107,20 @@ constexpr std::optional<Kind> kNoEvent;
 using enum Role;
 using enum Subject;
 
-constexpr Metric kUnavailableController =
-    Metric{"unavailable_controller",
-           "controller unavailability",
-           kOutage,
-           kController,
-           Kind::kControllerLost,
-           Unit::kNanoseconds,
-           "run",
-           "total time without a controller that can commit: none is active, or it is paused or has no majority",
-           "kafka.controller:type=KafkaController,name=ActiveControllerCount",
-           [](const Measures& m, std::size_t) { return Value(m.unavailable.controller.count()); }}
-        .open_if(so_far::controller)
-        .total_of("unavailable_controller_longest");
+/// The time within at least one outage of this type.
+Value total_outage(const Measures& measures, Missed::What what) {
+  std::multimap<Time, Time> outages;
+  for (const Missed& outage : measures.missed) {
+    if (outage.what == what) outages.emplace(outage.from, outage.to.value_or(measures.end));
+  }
+  Duration total{};
+  Time reached = Time::min();
+  for (const auto& [from, to] : outages) {
+    total += std::max(to, reached) - std::max(from, reached);
+    reached = std::max(reached, to);
+  }
+  return total.count();
+}
 
 constexpr std::array kMetrics{
     // After the fault, until ...
@@ -233,7 +235,18 @@ constexpr std::array kMetrics{
     Metric{"commit_latency_after", "commit latency after faults", kDiagnostic, kLatencies, kNoEvent,
            Unit::kNanoseconds, "run",
            "median commit_latency after the faults", "", commit_median<When::kAfter>},
-    kUnavailableController,
+    Metric{"unavailable_controller",
+           "controller unavailability",
+           kOutage,
+           kController,
+           Kind::kControllerLost,
+           Unit::kNanoseconds,
+           "run",
+           "total time without a controller that can commit: none is active, or it is paused or has no majority",
+           "kafka.controller:type=KafkaController,name=ActiveControllerCount",
+           [](const Measures& m, std::size_t) { return Value(m.unavailable.controller.count()); }}
+        .open_if(so_far::controller)
+        .total_of("unavailable_controller_longest"),
     Metric{"unavailable_controller_longest", "longest controller outage", kOutage, kController, Kind::kControllerLost,
            Unit::kNanoseconds, "run",
            "longest interval without an active controller that can commit", "",
@@ -276,6 +289,11 @@ constexpr std::array kMetrics{
            "peak number of partitions without an available leader", "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions_most); }}
         .open_if(so_far::recent_partitions).needs(Input::kTopics),
+    Metric{"unavailable_acks_all", "acks=all unavailability", kOutage, kPartitions, Kind::kAcksAllUnavailable,
+           Unit::kNanoseconds, "run", "total time in which some partition could not acknowledge acks=all writes", "",
+           [](const Measures& m, std::size_t) {
+             return m.availability ? total_outage(m, Missed::What::kAcksAll) : Value();
+           }}.open_if(so_far::acks_all).needs(Input::kTopics).total_of("unavailable_acks_all_longest"),
     Metric{"unavailable_acks_all_longest", "longest acks=all outage", kOutage, kPartitions, Kind::kAcksAllUnavailable,
            Unit::kNanoseconds, "run",
            "longest time that any partition could not acknowledge acks=all writes", "",
@@ -290,6 +308,11 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) {
              return m.availability ? Value(m.availability->partitions_with_loss()) : Value();
            }}.open_if(so_far::partitions_with_loss).needs(Input::kTopics),
+    Metric{"unavailable_writing", "produce unavailability", kOutage, kClients, Kind::kWritingStood,
+           Unit::kNanoseconds, "run", "total time in which some producer was stalled", "",
+           [](const Measures& m, std::size_t) {
+             return m.data.has(/*readers=*/false) ? total_outage(m, Missed::What::kWriting) : Value();
+           }}.open_if(so_far::writing).total_of("unavailable_writing_longest"),
     Metric{"unavailable_writing_longest", "longest produce outage", kOutage, kClients, Kind::kWritingStood,
            Unit::kNanoseconds, "run",
            "longest time that producers could not write to one of their partitions", "",
@@ -328,7 +351,8 @@ constexpr std::array kMetrics{
         .open_if(EndToEndLatency::so_far).never_if(EndToEndLatency::failed)
         .of_each(ClientRole::kConsumers, EndToEndLatency::client),
     Metric{"failed_writes_ppm", "failed writes per million", kDiagnostic, kClients, kNoEvent,
-           Unit::kCount, "client", "records that the producers of an entry failed, per million that they wrote",
+           Unit::kPartsPerMillion, "client",
+           "records that the producers of an entry failed, per million that they wrote",
            "kafka.producer:type=producer-metrics record-error-rate, record-send-rate",
            [](const Measures& m, std::size_t i) { return failed_per_million(m.data, i); }}
         .open_if(so_far::pending_writes).of_each(ClientRole::kProducers, own_row),
@@ -443,7 +467,7 @@ constexpr std::array kMetrics{
            Unit::kCount, "run", "processes terminated by a failed startup or liveness probe", "",
            [](const Measures& m, std::size_t) { return m.probe_kills; }},
     Metric{"metadata_disk_peak_bytes", "peak metadata disk usage", kDiagnostic, kMetadataDisk, kNoEvent,
-           Unit::kCount, "run",
+           Unit::kBytes, "run",
            "most bytes of metadata log and snapshots on any disk that has a disk.size", "", metadata_disk_peak},
     Metric{"metadata_disk_time_to_full", "time until a metadata disk is full", kDiagnostic, kMetadataDisk,
            Kind::kDiskFull, Unit::kNanoseconds, "run",
@@ -474,7 +498,6 @@ constexpr std::array kMetrics{
            Unit::kCount, "run",
            "topics created by clients and lost in a rollback because they were never written to ZooKeeper", "",
            [](const Measures& m, std::size_t) { return Value(m.topics_lost); }}.only_in(kMigration),
-    kUnavailableController.deprecated_as("unavailable_commits", "deprecated: the same as unavailable_controller"),
 };
 
 constexpr bool is_well_formed(const Metric& metric) {
@@ -497,6 +520,8 @@ std::string line(Unit unit) {
     case Unit::kNanoseconds: return "ns";
     case Unit::kPartitionNanoseconds: return "partition ns";
     case Unit::kCount: return "count";
+    case Unit::kBytes: return "bytes";
+    case Unit::kPartsPerMillion: return "ppm";
   }
   ENSURE(false, "a unit without a name");
   return {};
@@ -565,8 +590,7 @@ std::span<const Metric> metrics() { return kMetrics; }
 
 const Metric* find_metric(std::string_view name) {
   const auto found = std::ranges::find(kMetrics, name, &Metric::name);
-  if (found == kMetrics.end()) return nullptr;
-  return found->is_alias() ? find_metric(found->parent) : &*found;
+  return found == kMetrics.end() ? nullptr : &*found;
 }
 
 Sorted commit_latency(const Measures& measures, When when) { return Sorted(commit_latencies(measures, when)); }

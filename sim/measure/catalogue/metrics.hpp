@@ -25,8 +25,13 @@ enum class Unit : std::uint8_t {
   kNanoseconds,
   kPartitionNanoseconds,
   kCount,
+  kBytes,
+  kPartsPerMillion,
 };
-[[nodiscard]] std::string line(Unit unit);  // "", "ns", "partition ns", "count"
+[[nodiscard]] std::string line(Unit unit);  // "", "ns", "partition ns", "count", "bytes", "ppm"
+[[nodiscard]] constexpr bool is_time(Unit unit) {
+  return unit == Unit::kNanoseconds || unit == Unit::kPartitionNanoseconds;
+}
 
 /// What a metric means to an operator. The first three are harm, in order of severity.
 enum class Role : std::uint8_t {
@@ -46,7 +51,6 @@ enum class Derivation : std::uint8_t {
   kNone,
   kTotal,  // the sum of the outages of which that one is the longest
   kStage,  // one of the parts that add up to that latency
-  kAlias,  // a deprecated name: data formats keep it, reports for people omit it
 };
 
 /// The clients whose records a metric measures, separately for each entry of the workload.
@@ -114,17 +118,9 @@ struct Metric {
   [[nodiscard]] constexpr Metric stage_of(std::string_view latency) const {
     return with(&Metric::derivation, Derivation::kStage).with(&Metric::parent, latency);
   }
-  /// The same metric under a name that an earlier release used.
-  [[nodiscard]] constexpr Metric deprecated_as(std::string_view old_name, std::string_view note) const {
-    Metric alias = with(&Metric::derivation, Derivation::kAlias).with(&Metric::parent, name);
-    alias.name = old_name;
-    alias.what = note;
-    return alias;
-  }
 
-  [[nodiscard]] constexpr bool is_alias() const { return derivation == Derivation::kAlias; }
   [[nodiscard]] constexpr bool is_harm() const { return role <= Role::kRecovery; }
-  [[nodiscard]] constexpr bool is_outage_duration() const { return role == Role::kOutage && unit != Unit::kCount; }
+  [[nodiscard]] constexpr bool is_outage_duration() const { return role == Role::kOutage && is_time(unit); }
   /// If false, `observed` gives the values of `samples`, and none of them is open.
   [[nodiscard]] constexpr bool can_be_open() const { return so_far != nullptr; }
   /// False for a saved result of a release that did not store this metric.
@@ -143,7 +139,7 @@ struct Metric {
 [[nodiscard]] std::span<const Metric> metrics();
 /// Whether designs are compared by this failover of a run; see Metric::compared.
 [[nodiscard]] bool is_compared(const Measures& measures, const Failover& failover);
-/// nullptr if there is none of that name. A deprecated name gives the metric that replaces it.
+/// nullptr if there is none of that name.
 [[nodiscard]] const Metric* find_metric(std::string_view name);
 /// The samples of commit_latency of one time, as against the faults.
 [[nodiscard]] Sorted commit_latency(const Measures& measures, When when);

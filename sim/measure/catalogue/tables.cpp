@@ -59,7 +59,7 @@ std::vector<TableCard> make_tables() {
        .what = "the verdict of each run, and all per-run metrics",
        .rows = +[](const Measures&) { return std::size_t{1}; },
        .columns = {}},
-      {.name = "story",
+      {.name = "timeline",
        .per = "entry",
        .what = "the event narrative, as in the report's timeline",
        .rows = rows<Entry, &Measures::story>,
@@ -81,7 +81,8 @@ std::vector<TableCard> make_tables() {
                       const auto& duration = m.story[i].duration;
                       return duration ? Number(duration->count()) : Number();
                     }},
-                   {"open", Unit::kNone, "1 if it was ongoing at the end of the run, so duration_ns is a lower bound",
+                   {"lower_bound", Unit::kNone,
+                    "1 if it was ongoing at the end of the run, so duration_ns is a lower bound",
                     +[](const Measures& m, std::size_t i) { return Number(m.story[i].open ? 1 : 0); }},
                    {"key", Unit::kNone, "the configuration key of its main reason",
                     +[](const Measures& m, std::size_t i) { return main_reason(m.story[i]).key; }},
@@ -148,11 +149,12 @@ std::vector<TableCard> make_tables() {
       {.name = "brokers",
        .per = "broker",
        .what = "time from the fault until each broker discovers the new controller, per failover (KRaft)",
-       .rows = +[](const Measures& m) {
-         std::size_t count = 0;
-         for (const Failover& failover : m.failovers) count += failover.brokers.size();
-         return count;
-       },
+       .rows =
+           +[](const Measures& m) {
+             std::size_t count = 0;
+             for (const Failover& failover : m.failovers) count += failover.brokers.size();
+             return count;
+           },
        .columns = {{"broker", Unit::kNone, "the broker",
                     +[](const Measures& m, std::size_t i) { return who(m, turned_at(m, i).second->broker); }},
                    {"failover", Unit::kNone, "zero-based row of its failover within the run",
@@ -169,7 +171,7 @@ std::vector<TableCard> make_tables() {
                     +[](const Measures& m, std::size_t i) { return time(m.fencings[i].from); }},
                    {"to_ns", Unit::kNanoseconds, "time from which it could lead again; missing if not during the run",
                     +[](const Measures& m, std::size_t i) { return time(m.fencings[i].to); }},
-                   {"why", Unit::kNone, "silence (its session expired) or clean stop (controlled shutdown)",
+                   {"reason", Unit::kNone, "silence (its session expired) or clean stop (controlled shutdown)",
                     +[](const Measures& m, std::size_t i) {
                       return std::string(m.fencings[i].asked ? "clean stop" : "silence");
                     }}},
@@ -188,7 +190,7 @@ std::vector<TableCard> make_tables() {
        .what = "outages of the controller, metadata operations, partition leaders, acks=all writes, "
                "producers and consumers",
        .rows = rows<Missed, &Measures::missed>,
-       .columns = {{"what", Unit::kNone, "controller, changes, partitions, acks_all, writing or reading",
+       .columns = {{"type", Unit::kNone, "controller, metadata_writes, partitions, acks_all, produce or consume",
                     +[](const Measures& m, std::size_t i) { return line(m.missed[i].what); }},
                    {"from_ns", Unit::kNanoseconds, kFrom,
                     +[](const Measures& m, std::size_t i) { return time(m.missed[i].from); }},
@@ -197,7 +199,7 @@ std::vector<TableCard> make_tables() {
                    {"partitions", Unit::kCount,
                     "peak number of partitions; for writing and reading, all affected partitions",
                     +[](const Measures& m, std::size_t i) { return m.missed[i].partitions; }},
-                   {"why", Unit::kNone,
+                   {"reason", Unit::kNone,
                     "cause of a controller outage: interrupted (the same one resumed), election, split vote, "
                     "no majority, or only controller (the sole controller was unavailable)",
                     +[](const Measures& m, std::size_t i) { return line(m.missed[i].why); }},
@@ -250,9 +252,9 @@ std::vector<TableCard> make_tables() {
        .per = "operation",
        .what = "metadata operations requested by clients",
        .rows = +[](const Measures& m) { return m.operations.asked.size(); },
-       .columns = {{"asked_at_ns", Unit::kNanoseconds, "time of the request",
+       .columns = {{"requested_at_ns", Unit::kNanoseconds, "time of the request",
                     +[](const Measures& m, std::size_t i) { return time(m.operations.asked[i].at); }},
-                   {"took_ns", Unit::kNanoseconds, "time until the response, client timeout or end of the run",
+                   {"duration_ns", Unit::kNanoseconds, "time until the response, client timeout or end of the run",
                     +[](const Measures& m, std::size_t i) { return Number(m.operations.asked[i].took.count()); }},
                    {"error", Unit::kNone, "the Kafka error code; empty on success",
                     +[](const Measures& m, std::size_t i) { return m.operations.asked[i].error; }}}},

@@ -10,13 +10,13 @@
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/remedy.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/data/config.hpp"
 #include "sim/kraft/installation.hpp"
 #include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/rejected_settings.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/scenario/warnings/key_effects.hpp"
 #include "sim/scenario/warnings/release_warnings.hpp"
 

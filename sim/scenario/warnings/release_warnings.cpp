@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/versions.hpp"
+#include "sim/cluster/versions.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -15,12 +15,12 @@ namespace {
 /// The stated release, or the newest one that supports the mode.
 std::string simulated_release(const ObjectView& root, Coordination mode) {
   if (root.has("kafka")) return root.text("kafka");
-  const auto supports = [&](std::string_view release) { return has(release, mode); };
-  return std::string(*std::find_if(kafka_versions().rbegin(), kafka_versions().rend(), supports));
+  const auto supports = [&](std::string_view release) { return cluster::has(release, mode); };
+  return std::string(*std::find_if(cluster::kafka_versions().rbegin(), cluster::kafka_versions().rend(), supports));
 }
 
 std::string missing_in(std::string_view release, std::string_view feature, std::string_view since) {
-  if (version_number(release) >= version_number(since)) return {};
+  if (cluster::version_number(release) >= cluster::version_number(since)) return {};
   return fmt::format("{} requires Kafka {} or later, but the release is {}; the results do not apply to that release",
                      feature, since, release);
 }
@@ -43,7 +43,7 @@ bool changes_release_by(const ObjectView& root, kraft::Duration time) {
 }  // namespace
 
 std::string key_missing_in_release(const ObjectView& root, const Configured& configured, std::string_view key) {
-  const std::string_view since = first_release_of_key(key);
+  const std::string_view since = cluster::first_release_of_key(key);
   if (since.empty() || configured.value(key) == 0) return {};  // 0 disables the feature
   return missing_in(simulated_release(root, configured.spec->coordination), key, since);
 }
@@ -66,7 +66,7 @@ void warn_of_release(const ObjectView& root, const Scenario& scenario, Problems&
     for (const char* field : {"add_voter", "remove_voter"}) uses(load, field, "changing the voters (KIP-853)", "3.9");
     const ObjectView finalize = load.object("finalize");
     if (!finalize.has("kraft_version") || changes_release_by(root, finalize.duration("at"))) continue;
-    uses(load, "finalize", "upgrading a static quorum to kraft.version 1", kFirstReleaseToUpgradeQuorum);
+    uses(load, "finalize", "upgrading a static quorum to kraft.version 1", cluster::kFirstReleaseToUpgradeQuorum);
   }
 }
 

@@ -43,9 +43,6 @@ void warn_of_expectation(const ObjectView& root, const ObjectView& expected, Pro
   const std::string name = expected.text("metric");
   const measure::Metric* metric = measure::find_metric(name);
   if (metric == nullptr) return;
-  if (metric->name != name) {
-    expected.wrong(problems, "metric", fmt::format("'{}' is a deprecated name of '{}'", name, metric->name));
-  }
   const bool per_fault = metric->per == "failover" || metric->per == "fencing";
   const bool has_one_sample = metric->per == "run" || (per_fault && !repeats_faults(root));
   if (expected.has("over") || !has_one_sample) return;
@@ -120,19 +117,6 @@ void warn_of_client_racks(const ObjectView& root, const Scenario& scenario, Prob
   }
 }
 
-void find_retired_services(const Value& object, const std::string& pointer, Problems& problems) {
-  for (const Member& member : object.members) {
-    if (std::ranges::count(kRetiredServices, member.name) > 0) {
-      problems.add(member.name_place, pointer_to(pointer, member.name),
-                   fmt::format("the service time '{}' is retired and ignored; `kraftsim list services` shows the "
-                               "current ones",
-                               member.name));
-    } else if (!member.value.members.empty()) {
-      find_retired_services(member.value, pointer_to(pointer, member.name), problems);
-    }
-  }
-}
-
 }  // namespace
 
 void warn_of_usage(const ObjectView& root, const Scenario& scenario, Problems& problems) {
@@ -152,10 +136,6 @@ void warn_of_usage(const ObjectView& root, const Scenario& scenario, Problems& p
   if (std::ranges::none_of(scenario.clusters, [](const auto& spec) { return spec.recovery != nullptr; })) {
     for (const ObjectView& fault : root.objects("faults")) warn_of_broker_disks(fault, problems);
   }
-}
-
-void warn_of_retired_services(const Value& document, Problems& problems) {
-  find_retired_services(document, {}, problems);
 }
 
 }  // namespace kraftsim::scenario
