@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/experiment/missing_metrics.hpp"
+#include "sim/measure/catalogue/events.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -34,7 +35,8 @@ measure::Metrics default_metrics(const std::vector<Summary>& sides) {
   measure::Metrics shown;
   for (const measure::Metric* harm : measure::harm_metrics()) {
     const measure::Metric* const total = total_of(*harm);
-    const measure::Metric* const metric = total != nullptr && total->unit == harm->unit ? total : harm;
+    // A total over partitions or clients hides how long any one of them waited.
+    const measure::Metric* const metric = total != nullptr && !depends_on_partitions(harm->subject) ? total : harm;
     if (std::ranges::any_of(sides, [&](const Summary& side) { return may_be_nonzero(side, *metric); })) {
       shown.push_back(metric);
     }
@@ -64,7 +66,7 @@ measure::Metrics differing_metrics(const Summary& a, const Summary& b) {
         differs = differs || (other.observed && other != each.means);
       }
     });
-    if (differs && !metric.is_alias()) differing.push_back(&metric);
+    if (differs) differing.push_back(&metric);
   }
   return differing;
 }

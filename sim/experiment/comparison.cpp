@@ -38,7 +38,7 @@ measure::Censored values_of_entry(const Summary& side, const Metric& metric, con
 }
 
 MetricQuantiles quantiles_row(const std::vector<Summary>& sides, std::size_t side, const Metric& metric,
-                              const std::string& entry, const SampleLookup& lookup) {
+                              const std::string& entry) {
   MetricQuantiles row{.side = side, .metric = &metric, .missing = why_missing(sides[side], metric), .entry = entry};
   if (!row.missing && !entry.empty() && std::ranges::count(entries_with(sides[side], metric), entry) == 0) {
     row.missing = Missing::kNoSamples;
@@ -46,20 +46,19 @@ MetricQuantiles quantiles_row(const std::vector<Summary>& sides, std::size_t sid
   if (row.missing) return row;
   const measure::Censored samples = !entry.empty() && metric.client == nullptr
                                         ? values_of_entry(sides[side], metric, entry)
-                                    : lookup ? lookup(side, metric, entry)
-                                             : compared_on(*sides[side].side, metric, entry);
+                                        : compared_on(*sides[side].side, metric, entry);
   row.count = samples.count();
   row.p50 = samples.quantile(500'000);
   row.p99 = samples.quantile(990'000);
   return row;
 }
 
-std::vector<MetricQuantiles> quantiles_of(const std::vector<Summary>& sides, const std::vector<const Metric*>& metrics,
-                                          const SampleLookup& lookup) {
+std::vector<MetricQuantiles> quantiles_of(const std::vector<Summary>& sides,
+                                          const std::vector<const Metric*>& metrics) {
   std::vector<MetricQuantiles> rows;
   for (const Metric* metric : with_stages(metrics)) {
     for (const std::string& entry : compared_entries(sides.front(), sides, *metric)) {
-      for (std::size_t i = 0; i < sides.size(); ++i) rows.push_back(quantiles_row(sides, i, *metric, entry, lookup));
+      for (std::size_t i = 0; i < sides.size(); ++i) rows.push_back(quantiles_row(sides, i, *metric, entry));
     }
   }
   return rows;
@@ -156,13 +155,13 @@ LimitKept check_limit(const Summary& baseline, const Summary& variant, const Lim
 }
 
 Comparison compare(const std::vector<Summary>& sides, const Question& question, std::vector<measure::Look> before,
-                   bool last, const SampleLookup& samples) {
+                   bool last) {
   ENSURE_GE(sides.size(), 2U);
   const Side& baseline = *sides.front().side;
   Comparison comparison;
   comparison.question = question;
   comparison.metrics = question.metrics.empty() ? default_metrics(sides) : question.metrics;
-  comparison.quantiles = quantiles_of(sides, comparison.metrics, samples);
+  comparison.quantiles = quantiles_of(sides, comparison.metrics);
   std::vector<measure::Pairs> family;
   for (const Metric* metric : comparison.metrics) {
     if (is_of_other_mode(*metric, baseline.coordination)) continue;

@@ -103,15 +103,9 @@ struct Comparison {
 /// The default limit of a sequential comparison.
 inline constexpr std::uint64_t kMostComparedSeeds = 1000;
 
-/// Returns the samples of all runs of a side that it is compared by.
-using SampleLookup =
-    std::function<measure::Censored(std::size_t side, const measure::Metric& metric, const std::string& entry)>;
-
 /// At least two sides. `before`: the looks at fewer seeds of the same runs. `last`: see measure::judge.
-/// `samples` replaces Side::runs for a caller that has kept only Summary::values.
 [[nodiscard]] Comparison compare(const std::vector<Summary>& sides, const Question& question,
-                                 std::vector<measure::Look> before = {}, bool last = true,
-                                 const SampleLookup& samples = {});
+                                 std::vector<measure::Look> before = {}, bool last = true);
 /// The finding for this side and metric; null if there is none. Without `entry`, the worst of all entries.
 [[nodiscard]] const Versus* find_versus(const Comparison& comparison, std::size_t side, const measure::Metric& metric,
                                         std::optional<std::string_view> entry = {});

@@ -23,7 +23,7 @@ std::optional<double> number_before(const std::string& text, std::string_view su
 }
 
 std::optional<double> amount_in_unit(const std::string& text, measure::Unit unit) {
-  if (unit == measure::Unit::kCount) return number_before(text, "");
+  if (!is_time(unit)) return number_before(text, "");
   const auto duration = scenario::parse_duration(text).value;
   return duration ? std::optional(static_cast<double>(duration->count())) : std::nullopt;
 }
@@ -32,25 +32,21 @@ std::string side_label(const Configuration& configuration, cluster::Coordination
   const bool name_suffices = configuration.is_named && configuration.scenario->coordination.size() == 1;
   std::string label = modes_differ && !name_suffices ? title(mode) : std::string();
   if (!configuration.name.empty()) label += (label.empty() ? "" : ", ") + configuration.name;
-  return label.empty() ? "as it is" : label;
+  return label.empty() ? "baseline" : label;
 }
 
 }  // namespace
 
-std::vector<Side> sides_of(std::span<const Configuration> configurations,
-                           std::span<const scenario::SweepResult> results) {
-  ENSURE_EQ(configurations.size(), results.size());
+std::vector<std::string> labels_of(std::span<const Configuration> configurations) {
   const std::vector<cluster::Coordination> first_mode{configurations.front().scenario->coordination.front()};
   const bool modes_differ = std::ranges::any_of(
       configurations, [&](const Configuration& each) { return each.scenario->coordination != first_mode; });
-  std::vector<Side> sides;
-  for (std::size_t i = 0; i < configurations.size(); ++i) {
-    for (Side& side : sides_of(*configurations[i].scenario, results[i])) {
-      if (configurations.size() > 1) side.label = side_label(configurations[i], side.coordination, modes_differ);
-      sides.push_back(std::move(side));
-    }
+  std::vector<std::string> labels;
+  for (const Configuration& each : configurations) {
+    for (const cluster::Coordination mode : each.scenario->coordination)
+      labels.push_back(configurations.size() > 1 ? side_label(each, mode, modes_differ) : line(mode));
   }
-  return sides;
+  return labels;
 }
 
 std::vector<std::vector<std::string>> varied_pointers(std::span<const Configuration> configurations) {
@@ -80,20 +76,7 @@ Limit parse_limit(const std::string& text) {
   }
   throw std::invalid_argument(
       fmt::format("expected the largest acceptable regression, such as {0}=10% or {0}={1}, got '{2}'", metric->name,
-                  metric->unit == measure::Unit::kCount ? "3" : "500ms", text));
-}
-
-Comparison run_comparison(const Question& question, std::uint64_t most, bool stops_early, const RunSeeds& run_seeds,
-                          const SampleLookup& samples) {
-  ENSURE_GE(most, 1U);
-  constexpr std::uint64_t kFirstLook = 50;
-  Comparison comparison;
-  for (std::uint64_t seeds = stops_early ? std::min(kFirstLook, most) : most;; seeds = std::min(2 * seeds, most)) {
-    const std::vector<Summary>& sides = run_seeds(seeds);
-    const bool is_last = seeds == most || !sides.front().side->complete;
-    comparison = compare(sides, question, std::move(comparison.looks), is_last, samples);
-    if (is_last || comparison.enough) return comparison;
-  }
+                  !is_time(metric->unit) ? "3" : "500ms", text));
 }
 
 scenario::Conclusion comparison_conclusion(const std::vector<Summary>& sides, const Comparison& comparison,

@@ -32,7 +32,7 @@ std::vector<Column> endings(Runs runs) {
   using Texts = Column::Texts;
   using Numbers = Column::Numbers;
   return {
-      column<Texts>("verdict", Unit::kNone, "held (passed), violated or inconclusive", runs,
+      column<Texts>("verdict", Unit::kNone, "passed, failed or inconclusive", runs,
                     [](Run run) { return line(run.verdict); }),
       column<Texts>("invariant", Unit::kNone, "the violated invariant, if any", runs,
                     [](Run run) { return run.invariant.value_or(""); }),
@@ -46,6 +46,14 @@ std::vector<Column> endings(Runs runs) {
                       [](Run run) { return run.simulated.count(); }),
       column<Numbers>("wall_ns", Unit::kNanoseconds, "wall-clock time of the run", runs,
                       [](Run run) { return run.wall.count(); }),
+      column<Texts>("engine_release", Unit::kNone, "the release of Kafka that ran; empty for the native engine", runs,
+                    [](Run run) { return run.engine_release; }),
+      column<Texts>("known_bugs", Unit::kNone, "the known Kafka bugs of the run, separated by spaces", runs,
+                    [](Run run) {
+                      std::string names;
+                      for (const auto& bug : run.known_bugs) names += (names.empty() ? "" : " ") + bug.name;
+                      return names;
+                    }),
   };
 }
 
@@ -159,17 +167,12 @@ Frame frame(const measure::TableCard& table, const RunResult& run) {
   return frame(table, one, {});
 }
 
-Frame frame(const measure::TableCard& table, std::span<const RunResult> runs) {
-  std::vector<const RunResult*> all;
-  for (const RunResult& run : runs) all.push_back(&run);
-  return frame(table, all, owners(table, all));
-}
+Frame frame(const measure::TableCard& table, Runs runs) { return frame(table, runs, owners(table, runs)); }
+
+std::string parameter_column(std::string_view name) { return fmt::format("param_{}", name); }
 
 std::vector<std::string> names_of(const std::vector<std::string>& pointers) {
-  // The scenario keys that named a result column in release 0.5.0. Adding one would rename a column in users' programs.
-  std::multiset<std::string> taken{
-      "broker", "controller", "coordination", "digest", "error", "invariant", "library", "log_recovery", "metric",
-      "node", "nodes", "partition", "partitions", "pre_vote", "rack", "seed", "state", "text", "verdict"};
+  std::multiset<std::string> taken{"coordination"};
   std::vector<std::string> names;
   for (const std::string& pointer : pointers) {
     std::string name = pointer.substr(pointer.rfind('/') + 1);

@@ -16,6 +16,7 @@ namespace kraftsim::report {
 
 struct Column {
   using Numbers = std::vector<std::int64_t>;
+  using Reals = std::vector<double>;
   using Seeds = std::vector<std::uint64_t>;
   struct Texts {
     std::vector<std::int64_t> offsets{0};  // where each text begins, and where the last one ends
@@ -29,7 +30,7 @@ struct Column {
   std::string name;
   std::string unit;  // as measure::Unit has it
   std::string what;
-  kraft::Variant<Numbers, Seeds, Texts> values;
+  kraft::Variant<Numbers, Seeds, Texts, Reals> values;
   std::vector<std::uint8_t> valid{};  // of numbers, 1 where there is one; empty: there is one in every row
 
   [[nodiscard]] std::size_t size() const;
@@ -46,14 +47,16 @@ struct Frame {
 
 /// "active_at_least": the column that holds the lower bound of a metric, in the rows where that is all that is known.
 [[nodiscard]] std::string at_least_name(std::string_view metric);
-/// "story.kind": how Measures::not_recorded names a column that is not a metric.
+/// "timeline.kind": how Measures::not_recorded names a column that is not a metric.
 [[nodiscard]] std::string qualified_name(const measure::TableCard& table, const measure::ColumnCard& column);
 /// One run's rows of a table.
 [[nodiscard]] Frame frame(const measure::TableCard& table, const scenario::RunResult& run);
 /// Those of many runs, in their order, behind two columns that tell the runs apart: coordination and seed.
-[[nodiscard]] Frame frame(const measure::TableCard& table, std::span<const scenario::RunResult> runs);
-/// What the columns of a grid are called: each pointer's last part, or all of it if that part is shared or reserved.
+[[nodiscard]] Frame frame(const measure::TableCard& table, std::span<const scenario::RunResult* const> runs);
+/// The names of the parameters of a grid: each pointer's last part, or all of it if that part is shared.
 [[nodiscard]] std::vector<std::string> names_of(const std::vector<std::string>& pointers);
+/// "param_count": the column of a parameter, which no result is named like.
+[[nodiscard]] std::string parameter_column(std::string_view name);
 /// Samples the table `jmx` every second, unless the scenario states an interval.
 void sample_jmx(scenario::Scenario& scenario);
 /// Every event of a traced run.

@@ -1,5 +1,5 @@
-// The members of a run's result that `sweep --keep` saves. Each is stored under its C++ name, so a new member only has
-// to be added here. A list that omits a member does not compile. Renaming a member changes the file format.
+// The members of a run's result that `sweep --save` saves. Each is stored under its C++ name.
+// A list that omits a member does not compile, and a change of a list is a change of the file format (kept_runs.hpp).
 #pragma once
 
 #include <boost/preprocessor/seq/for_each.hpp>

@@ -4,17 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <limits>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 #include <type_traits>
 
-#include "core/base/digest.hpp"
 #include "sim/experiment/frame.hpp"
-#include "sim/experiment/kept_format1.hpp"
 #include "sim/experiment/kept_members.hpp"
 #include "sim/measure/jmx.hpp"
-#include "sim/measure/outages.hpp"
 #include "sim/narrative/timeline.hpp"
 #include "sim/support/document.hpp"
 
@@ -41,11 +37,11 @@ template <class T>
 concept KeptArray = requires { typename IndexOf<T>::type; };
 
 [[noreturn]] void fail_on_name(std::string_view name) {
-  throw std::runtime_error(fmt::format("'{}' is newer than this kraftsim", name));
+  throw std::runtime_error(fmt::format("this kraftsim does not know '{}'", name));
 }
 
-template <class Enum> Enum enumerator_named(const std::string& name) {
-  for (int i = 0; i <= std::numeric_limits<std::uint8_t>::max(); ++i) {
+template <class Enum> Enum enumerator_named(const std::string& name, std::size_t count = UINT8_MAX + 1) {
+  for (std::size_t i = 0; i < count; ++i) {
     if (line(static_cast<Enum>(i)) == name) return static_cast<Enum>(i);
   }
   fail_on_name(name);
@@ -103,8 +99,9 @@ std::size_t jmx_metric_named(const std::string& name) {
   return static_cast<std::size_t>(found - all.begin());
 }
 
-/// `value` starts out as its default, which a member that the file lacks keeps.
+/// `value` starts out as its default, and keeps that for null. Every member must be present.
 template <class T> void decode(Json& json, T& value) {
+  if (json.is_null()) return;
   if constexpr (std::is_arithmetic_v<T> || std::same_as<T, std::string>) {
     value = json.get<T>();
   } else if constexpr (std::is_enum_v<T>) {
@@ -116,18 +113,20 @@ template <class T> void decode(Json& json, T& value) {
   } else if constexpr (std::same_as<T, kraft::NodeId>) {
     value = kraft::NodeId(json.get<std::int32_t>());
   } else if constexpr (KeptOptional<T>) {
-    if (!json.is_null()) decode(json, value.emplace());
+    decode(json, value.emplace());
   } else if constexpr (KeptStruct<T>) {
     if constexpr (std::same_as<T, measure::JmxSample>) json["metric"] = jmx_metric_named(json.at("metric"));
     KeptMembers<T>::visit(value, [&]<class Member>(const char* name, Member& member) {
       if constexpr (!NotKept<Member>) {
-        if (const auto found = json.find(name); found != json.end()) decode(*found, member);
+        if (is_derived(value, &member)) return;
+        if (!json.contains(name)) throw std::runtime_error(fmt::format("it lacks the member '{}'", name));
+        decode(json[name], member);
       }
     });
   } else if constexpr (KeptArray<T>) {
-    for (std::size_t i = 0; i < value.size(); ++i) {
-      const auto found = json.find(line(static_cast<typename IndexOf<T>::type>(i)));
-      if (found != json.end()) decode(*found, value[i]);
+    for (auto& item : json.items()) {
+      const auto index = enumerator_named<typename IndexOf<T>::type>(item.key(), value.size());
+      decode(item.value(), value[static_cast<std::size_t>(index)]);
     }
   } else if constexpr (KeptMap<T>) {
     for (auto& item : json.items()) decode(item.value(), value[item.key()]);
@@ -136,56 +135,14 @@ template <class T> void decode(Json& json, T& value) {
   }
 }
 
-/// Results of releases up to 0.3.0 hold these only as text, or in their timeline.
-void derive_typed_members(measure::Measures& measures) {
-  for (measure::Failover& failover : measures.failovers) {
-    failover.is_of_a_fault = !failover.fault.empty() && !failover.fault.starts_with(measure::kEndOf);
-    const auto fault = std::ranges::find(measures.faults, failover.fault_at, &measure::Struck::at);
-    if (fault != measures.faults.end()) failover.faults = {static_cast<std::size_t>(fault - measures.faults.begin())};
-  }
-  for (const measure::Entry& entry : measures.events) {
-    if (entry.kind == measure::Kind::kVotersChange || entry.kind == measure::Kind::kAdminChange) {
-      measures.admin_changes_failed += entry.count.value_or(0);
-    }
-  }
-}
-
-std::string checksum(std::string_view text) {
-  kraft::Digest digest;
-  digest.add(text);
-  return kraft::hex(digest.value());
-}
-
 }  // namespace
 
-std::string with_checksum(const std::string& text) { return checksum(text) + text; }
+scenario::Document saved_run(const RunResult& run) { return encoded(run); }
 
-std::string_view without_checksum(std::string_view line) {
-  constexpr std::size_t kChecksum = 16;
-  if (line.size() < kChecksum || line.substr(0, kChecksum) != checksum(line.substr(kChecksum))) {
-    throw std::runtime_error("its checksum does not match, so it was edited or truncated");
-  }
-  return line.substr(kChecksum);
-}
-
-std::string kept_text(const RunResult& run) {
-  return with_checksum(encoded(run).dump(-1, ' ', false, Json::error_handler_t::replace));
-}
-
-RunResult kept_run(std::string_view text, int format) {
-  Json json = scenario::parse_document(without_checksum(text));
-  if (format == 1) json = from_format1(json);
+RunResult parse_run(scenario::Document json) {
   RunResult run;
   decode(json, run);
-  // Releases up to 0.4.0 saved only the timeline.
-  if (!json.at("measures").contains("events")) run.measures.events = run.measures.story;
   run.measures.story = measure::timeline(run.measures.events);
-  if (!json.at("measures").contains("admin_changes_failed")) derive_typed_members(run.measures);
-  if (!json.contains("reason") && run.verdict == scenario::Verdict::kInconclusive) run.reason.subject = run.detail;
-  // Releases up to 0.5.0 saved the acks=all outages only in the availability.
-  if (std::ranges::count(run.measures.missed, measure::Missed::What::kAcksAll, &measure::Missed::what) == 0) {
-    add_acks_all_outages(run.measures);
-  }
   return run;
 }
 

@@ -1,8 +1,8 @@
-// Saved results: one line of JSON for each run, so that a sweep can be sharded and resumed. A run that is read back
-// gives the same reports, byte for byte.
+// A run's result as a document, for results files and for other processes. A run that is read back gives the same
+// reports, byte for byte.
 //
-// Format 1 stored members by position. Format 2 stores them by name (kept_members.hpp) and stores enumerators by their
-// names in JSON results. Readers ignore unknown members, so adding one does not need a new format.
+// Members (kept_members.hpp) and enumerators are stored by name, and one that is missing or unknown is an error. Adding
+// or renaming one therefore needs a new format, and a row in sim/search/upgrade.cpp.
 #pragma once
 
 #include <string>
@@ -10,20 +10,13 @@
 #include <vector>
 
 #include "sim/run/run.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 
-inline constexpr int kKeptFormat = 2;
-
-/// A line of a results file starts with a checksum of its text.
-[[nodiscard]] std::string with_checksum(const std::string& text);
-/// Throws std::runtime_error unless the checksum matches.
-[[nodiscard]] std::string_view without_checksum(std::string_view line);
-
-/// One line, without a line break.
-[[nodiscard]] std::string kept_text(const scenario::RunResult& run);
-/// Throws std::exception for text that is not a run in this format.
-[[nodiscard]] scenario::RunResult kept_run(std::string_view text, int format = kKeptFormat);
+[[nodiscard]] scenario::Document saved_run(const scenario::RunResult& run);
+/// Throws std::exception for any other document.
+[[nodiscard]] scenario::RunResult parse_run(scenario::Document json);
 
 /// The metrics and table columns that this build saves. A file lists them, so that a later build knows which of its own
 /// were not recorded (Measures::not_recorded).

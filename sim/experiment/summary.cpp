@@ -208,6 +208,19 @@ std::vector<scenario::ExpectationResult> expectations_on(const Side& side) {
   return results;
 }
 
+void mark_exact_means(Summary& summary) {
+  const auto mark = [&](Samples& samples) {
+    samples.is_mean_exact = std::ranges::none_of(summary.values, [&](const RunValues& run) {
+      const std::optional<measure::RunValue>& mean = run.of(*samples.metric, samples.entry).observed;
+      return mean && mean->open;
+    });
+  };
+  for (Samples& samples : summary.metrics) {
+    mark(samples);
+    std::ranges::for_each(samples.entries, mark);
+  }
+}
+
 }  // namespace
 
 Summary summarise(const Side& side) {
@@ -238,17 +251,11 @@ Summary summarise(const Side& side) {
   return summary;
 }
 
-void mark_exact_means(Summary& summary) {
-  const auto mark = [&](Samples& samples) {
-    samples.is_mean_exact = std::ranges::none_of(summary.values, [&](const RunValues& run) {
-      const std::optional<measure::RunValue>& mean = run.of(*samples.metric, samples.entry).observed;
-      return mean && mean->open;
-    });
-  };
-  for (Samples& samples : summary.metrics) {
-    mark(samples);
-    std::ranges::for_each(samples.entries, mark);
-  }
+std::vector<Summary> summarise(const std::vector<Side>& sides) {
+  std::vector<Summary> summaries;
+  summaries.reserve(sides.size());
+  for (const Side& side : sides) summaries.push_back(summarise(side));
+  return summaries;
 }
 
 std::vector<check::Marker> unmet_markers(const Side& side, const check::MarkerCounts& hits) {

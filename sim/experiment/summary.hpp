@@ -23,6 +23,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/stats/paired.hpp"
 #include "sim/stats/statistics.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 
@@ -31,6 +32,8 @@ struct PointValue {
   std::string name;     // of its column
   std::string pointer;  // where it stands in the scenario
   std::string value;    // as it was written
+
+  [[nodiscard]] scenario::Document json() const { return scenario::setting_value(value); }
 };
 
 struct Side {
@@ -69,7 +72,7 @@ struct Verdicts {
 /// The samples of one metric on one side.
 struct Samples {
   const measure::Metric* metric = nullptr;
-  measure::Sorted all;         // Metric::samples, which the released JSON keys and CSV columns describe
+  measure::Sorted all;         // Metric::samples
   measure::Censored observed;  // Metric::observed: with the waits that had not ended, as lower bounds
   bool recorded = true;        // false: saved results lack this metric
   std::string entry{};         // empty: the whole run (entries.hpp)
@@ -117,8 +120,8 @@ struct Summary {
   [[nodiscard]] scenario::Evidence evidence() const;
 };
 [[nodiscard]] Summary summarise(const Side& side);
-/// Sets Samples::is_mean_exact from Summary::values.
-void mark_exact_means(Summary& summary);
+/// The sides must outlive the result.
+[[nodiscard]] std::vector<Summary> summarise(const std::vector<Side>& sides);
 /// Of all runs, expectations and required coverage markers. Each side must pass by itself.
 [[nodiscard]] scenario::Conclusion sweep_conclusion(const std::vector<Summary>& sides, const scenario::PassRule& rule);
 /// Summary::unmet.

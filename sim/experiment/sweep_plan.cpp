@@ -76,7 +76,7 @@ std::vector<ScenarioSource> sources_of(const Plan& plan) {
   return sources;
 }
 
-std::vector<Point> points_of(const Plan& plan, bool side_files) {
+std::vector<std::vector<PointValue>> point_values(const Plan& plan) {
   std::vector<std::string> pointers;
   pointers.reserve(plan.grid.size());
   for (const Axis& axis : plan.grid) {
@@ -84,16 +84,25 @@ std::vector<Point> points_of(const Plan& plan, bool side_files) {
                                                   : axis.pointer);
   }
   const std::vector<std::string> names = names_of(pointers);
-  const std::vector<ScenarioSource> sources = sources_of(plan);
-  std::vector<Point> points;
+  std::vector<std::vector<PointValue>> points;
   for (const auto& choice : grid_indices(axis_sizes(plan))) {
-    const ScenarioSource& source = sources.at(points.size());
-    const scenario::ReadOptions options{
-        .overrides = source.settings, .only = plan.coordination, .side_files = side_files};
-    std::vector<PointValue> values;
-    values.reserve(choice.size());
+    std::vector<PointValue>& values = points.emplace_back();
     for (std::size_t i = 0; i < choice.size(); ++i)
       values.push_back({names[i], pointers[i], plan.grid[i].values[choice[i]]});
+  }
+  if (plan.grid.empty() && !plan.point_sources.empty()) points.resize(plan.point_sources.size());
+  return points;
+}
+
+std::vector<Point> points_of(const Plan& plan, bool side_files) {
+  const std::vector<ScenarioSource> sources = sources_of(plan);
+  const bool has_variants = plan.grid.empty() && sources.size() > 1;
+  std::vector<Point> points;
+  for (std::vector<PointValue>& values : point_values(plan)) {
+    const ScenarioSource& source = sources.at(points.size());
+    scenario::ReadOptions options{.overrides = source.settings, .only = plan.coordination, .side_files = side_files};
+    if (has_variants && std::ranges::count(source.settings, "/coordination", &scenario::Override::pointer) > 0)
+      options.only.reset();
     points.push_back({.values = std::move(values), .scenario = scenario::read_text(source.text, source.path, options)});
     if (plan.shuffle_ties) points.back().scenario.arguments += " --shuffle-ties";
   }

@@ -32,6 +32,7 @@ struct Plan {
   ScenarioSource source;
   std::vector<Axis> grid;
   /// One for each point, if a program has built their scenarios; the axes then only name the points. Otherwise empty.
+  /// Without a grid, these are the configurations of a comparison, which may set their own metadata mode.
   std::vector<ScenarioSource> point_sources;
   std::optional<scenario::Coordination> coordination;
   bool shuffle_ties = false;
@@ -46,6 +47,9 @@ void expect_none_replaced(const std::vector<std::string>& settings, const std::v
 
 /// The source of each point's scenario.
 [[nodiscard]] std::vector<ScenarioSource> sources_of(const Plan& plan);
+
+/// The values of the grid at each point.
+[[nodiscard]] std::vector<std::vector<PointValue>> point_values(const Plan& plan);
 
 /// One choice of values, and what came of its runs.
 struct Point {

@@ -1,5 +1,5 @@
 // Makes the runs of a sweep or a comparison on this machine's threads.
-// The command and Python differ only in what they keep of each batch of runs.
+// Variants of a scenario share their warm-up.
 #pragma once
 
 #include <cstddef>

@@ -14,7 +14,6 @@
 #include "sim/explore/search.hpp"
 #include "sim/measure/catalogue/queries.hpp"
 #include "sim/run/sweep_expect.hpp"
-#include "sim/scenario/fault_aliases.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/mode_document.hpp"
 
@@ -177,7 +176,6 @@ Exploration::Exploration(std::string_view text, std::string path, const scenario
       only_(options.only),
       settings_(std::move(settings)),
       scenario_(scenario::read_text(text, path_, options)) {
-  for (std::string& type : settings_.types) type = scenario::resolve_fault_alias(type, fault_types());
   check_settings(settings_, scenario_.duration);
   for (const cluster::Coordination mode : scenario_.coordination) {
     variants_.push_back(

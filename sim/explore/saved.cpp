@@ -41,14 +41,13 @@ KRAFTSIM_SAVED_MEMBERS(Result, baselines, first_placements, second_placements, r
                        by_type, failures, inconclusive, known_bugs, passed_with, not_modelled, decided, worst)
 KRAFTSIM_SAVED_MEMBERS(PlannedRun, seed, mode, placements, equivalent, ended_early, settles)
 KRAFTSIM_SAVED_MEMBERS(Plan, name, identity, seeds, modes, types, metrics, from_ns, to_ns, depth, allow_known_bugs,
-                       stop_at_first, engine_release, notes, runs)
+                       stop_at_first, engine_release, notes, runs, has_default_metrics, untested_limits,
+                       limits_left_to_sweep)
 #undef KRAFTSIM_SAVED_MEMBERS
 
 Document saved_plan(const Plan& plan) {
   Document json = plan;
-  if (plan.has_default_metrics) json["has_default_metrics"] = true;
-  if (!plan.untested_limits.empty()) json["untested_limits"] = plan.untested_limits;
-  if (!plan.limits_left_to_sweep.empty()) json["limits_left_to_sweep"] = plan.limits_left_to_sweep;
+  json["engine_builds"] = Document::array();
   for (const external::EngineBuild& build : plan.engine_builds) {
     json["engine_builds"].push_back(
         {{"release", build.release}, {"local", build.is_local}, {"program", build.program}});
@@ -58,41 +57,17 @@ Document saved_plan(const Plan& plan) {
 
 Plan parse_plan(const Document& json) {
   Plan plan = json.get<Plan>();
-  plan.has_default_metrics = json.value("has_default_metrics", false);
-  plan.untested_limits = json.value("untested_limits", std::vector<std::string>());
-  plan.limits_left_to_sweep = json.value("limits_left_to_sweep", std::vector<std::string>());
-  for (const Document& build : json.value("engine_builds", Document::array())) {
+  for (const Document& build : json.at("engine_builds")) {
     plan.engine_builds.push_back(
         {.release = build.at("release"), .program = build.at("program"), .is_local = build.at("local")});
   }
   return plan;
 }
 
-std::string part_text(const Part& part) {
-  const Document json{{"first", part.positions.first}, {"end", part.positions.end}, {"result", part.result}};
-  return json.dump(-1, ' ', false, Document::error_handler_t::replace);
+Document saved_part(const Part& part) {
+  return {{"first", part.positions.first}, {"end", part.positions.end}, {"result", part.result}};
 }
 
-/// Adds the members that release 0.5.0 did not save.
-static void add_newer_members(Document& result) {
-  for (const char* const name : {"inconclusive", "known_bugs", "passed_with", "not_modelled"}) {
-    for (const auto& [key, these] : result.at(name).items()) these.emplace("reason", Document::array({"", key}));
-  }
-  for (Document& metrics : result.at("worst")) {
-    for (Document& worst : metrics) {
-      if (worst.contains("lasting")) continue;
-      worst.update({{"example_lasts", false}, {"lasting", 0}, {"first_lasting", Document::array()}});
-      for (Document& points : worst.at("series")) {
-        for (Document& entry : points) entry.at(1)["lasts"] = false;
-      }
-    }
-  }
-}
-
-Part parse_part(std::string_view text) {
-  Document json = scenario::parse_document(text);
-  add_newer_members(json.at("result"));
-  return {{json.at("first"), json.at("end")}, json.at("result").get<Result>()};
-}
+Part parse_part(const Document& json) { return {{json.at("first"), json.at("end")}, json.at("result").get<Result>()}; }
 
 }  // namespace kraftsim::explore

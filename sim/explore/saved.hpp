@@ -11,11 +11,10 @@
 namespace kraftsim::explore {
 
 [[nodiscard]] scenario::Document saved_plan(const Plan& plan);
-/// One line, without a line break.
-[[nodiscard]] std::string part_text(const Part& part);
+[[nodiscard]] scenario::Document saved_part(const Part& part);
 
 /// These throw std::exception for anything else.
 [[nodiscard]] Plan parse_plan(const scenario::Document& json);
-[[nodiscard]] Part parse_part(std::string_view text);
+[[nodiscard]] Part parse_part(const scenario::Document& json);
 
 }  // namespace kraftsim::explore

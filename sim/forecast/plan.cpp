@@ -1,4 +1,4 @@
-// Each type lists its saved members once, for both directions. The names must not change.
+// Each type lists its saved members once, for both directions. A change needs a row in sim/search/upgrade.cpp.
 #include "sim/forecast/plan.hpp"
 
 #include <algorithm>
@@ -7,8 +7,6 @@
 namespace kraftsim::forecast {
 namespace saved_form {
 namespace {
-
-constexpr bool kOptional = true;  // release 0.6.0 did not save the member
 
 template <class Object, class Type>
 concept Is = std::same_as<std::remove_const_t<Object>, Type>;
@@ -32,7 +30,7 @@ void members(Is<Stratum> auto& stratum, auto each) {
   each("per_year", stratum.per_year);
   each("size_variance", stratum.size_variance);
   each("hazards", stratum.hazards);
-  each("part", stratum.part, kOptional);
+  each("part", stratum.part);
 }
 
 void members(Is<SourceSummary> auto& source, auto each) {
@@ -47,10 +45,10 @@ void members(Is<ConfigurationSummary> auto& configuration, auto each) {
   each("scenario", configuration.scenario);
   each("late_share", configuration.late_share);
   each("defects", configuration.doubts);
-  each("pauses", configuration.pauses, kOptional);
-  each("alternative", configuration.alternative, kOptional);
-  each("clients", configuration.clients, kOptional);
-  each("unseen_background", configuration.unseen_background, kOptional);
+  each("pauses", configuration.pauses);
+  each("alternative", configuration.alternative);
+  each("clients", configuration.clients);
+  each("unseen_background", configuration.unseen_background);
 }
 
 void members(Is<Plan> auto& plan, auto each) {
@@ -75,7 +73,7 @@ void members(Is<Harm> auto& harm, auto each) {
 void members(Is<Outcome> auto& outcome, auto each) {
   each("values", outcome.values);
   each("growth", outcome.growth);
-  each("clients", outcome.clients, kOptional);
+  each("clients", outcome.clients);
   each("unrecovered", outcome.unrecovered);
   each("gaps", outcome.gaps);
   each("settled_after", outcome.settled_after);
@@ -92,8 +90,7 @@ concept IsList = std::same_as<T, std::vector<typename T::value_type>>;
 template <class T> Document write(const T& value) {
   Document json;
   if constexpr (HasMembers<T>) {
-    members(value,
-            [&](const char* name, const auto& member, bool /*is_optional*/ = false) { json[name] = write(member); });
+    members(value, [&](const char* name, const auto& member) { json[name] = write(member); });
   } else if constexpr (IsList<T>) {
     json = Document::array();
     for (const auto& item : value) json.push_back(write(item));
@@ -109,9 +106,7 @@ template <class T> Document write(const T& value) {
 
 template <class T> void read(const Document& json, T& value) {
   if constexpr (HasMembers<T>) {
-    members(value, [&](const char* name, auto& member, bool is_optional = false) {
-      if (!is_optional || json.contains(name)) read(json.at(name), member);
-    });
+    members(value, [&](const char* name, auto& member) { read(json.at(name), member); });
   } else if constexpr (IsList<T>) {
     for (const Document& item : json) read(item, value.emplace_back());
   } else if constexpr (Is<T, Duration> || Is<T, std::optional<Duration>>) {

@@ -52,10 +52,10 @@ struct SourceSummary {
 /// The scenario or a variant of it, in one metadata mode. Its alternatives follow it in a list.
 struct ConfigurationSummary {
   std::string coordination{};
-  std::string variant{};   // empty for the scenario itself
-  std::string scenario{};  // its text, without faults and pauses
-  std::string pauses{};    // the value of "pauses" in the episodes without a failure; may be empty
-  double late_share = 0;   // of the writes without any failure; only release 0.6.0 saved it in place of such episodes
+  std::string variant{};               // empty for the scenario itself
+  std::string scenario{};              // its text, without faults and pauses
+  std::string pauses{};                // the value of "pauses" in the episodes without a failure; may be empty
+  double late_share = 0;               // of the writes without any failure, in a saved plan that has no such episodes
   std::vector<std::string> doubts{};   // that no run shows, and that prevent a pass
   std::string alternative{};           // what the input leaves open, if this is another cluster that it may describe
   std::vector<std::string> clients{};  // the entries that are evaluated separately; empty with only one

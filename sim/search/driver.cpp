@@ -3,11 +3,13 @@
 #include "sim/search/driver.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <atomic>
 
 #include "core/base/check.hpp"
+#include "sim/search/packing.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::search {
@@ -21,7 +23,7 @@ constexpr const char* kMaxInconclusiveKey = "max_inconclusive";
 
 /// New runs are never mixed with those of another simulator, whose file remains of use.
 void expect_resumable(const Header& ours, const Header& saved) {
-  if (saved.kind == ours.kind && (saved.simulator != ours.simulator || saved.format != ours.format)) {
+  if (saved.kind == ours.kind && saved.simulator != ours.simulator) {
     throw ResultsError(fmt::format(
         "'{}' holds results of a different simulator (kraftsim {}; this is {}), which cannot be mixed with new ones. "
         "The file is unchanged.\nto report on it: kraftsim merge {}\nto run the {} again: name a new file with --save",
@@ -49,8 +51,7 @@ void Driver::save_to(const scenario::OutputFile& file) {
   if (file.has_content()) {
     const Header saved = Header::read(file.path().string());
     expect_resumable(header(), saved);
-    LastLine last = LastLine::kComplete;
-    search_->restore(saved, [&](const ResultReader& add) { last = read_results(saved.source, add); });
+    const LastLine last = restore(saved);
     if (last == LastLine::kLacksLineBreak) file.write("\n");
     if (last == LastLine::kTruncated) file.drop_incomplete_line();
   } else {
@@ -59,36 +60,57 @@ void Driver::save_to(const scenario::OutputFile& file) {
   file_ = &file;
 }
 
-bool Driver::restore(const Header& header, const SavedLines& lines) {
-  search_->header().expect_same_search(header);
+LastLine Driver::restore(const Header& saved) {
+  Damage damage;
+  search_->restore([&](const ResultReader& add) { damage = read_results(saved, add); });
+  if (!damage.lines.empty()) {
+    constexpr std::size_t kMostNamed = 5;
+    const auto named = std::span(damage.lines).first(std::min(damage.lines.size(), kMostNamed));
+    warnings_.push_back(fmt::format("{}: damaged, so its runs are missing: line {}{}", saved.source,
+                                    fmt::join(named, ", "), named.size() < damage.lines.size() ? " and others" : ""));
+  }
+  return damage.last;
+}
+
+bool Driver::gains_from(const std::function<void()>& restore_results) const {
   const auto count_missing = [&] {
     return file_ == nullptr ? 0 : search_->count(search_->missing(search_->planned()));
   };
   const std::uint64_t before = count_missing();
-  search_->restore(header, lines);
+  restore_results();
   return count_missing() < before;
 }
 
 void Driver::add_files(const std::vector<std::string>& paths) {
   for (const std::string& path : paths) {
-    if (!restore(Header::read(path), [&](const ResultReader& add) { read_results(path, add); })) continue;
-    read_results(path, [&](std::string_view text) { append({std::string(text)}); });
+    const Header saved = Header::read(path);
+    search_->header().expect_same_search(saved);
+    if (!gains_from([&] { restore(saved); })) continue;
+    read_results(saved, [&](Document result) { append(packed(std::move(result))); });
   }
   while (extend()) {  // repeats the interim analyses that the results suffice for
   }
 }
 
-void Driver::add_lines(const Header& header, const std::vector<std::string>& lines) {
-  if (restore(header, [&](const ResultReader& add) { std::ranges::for_each(lines, add); })) append(lines);
+void Driver::add_lines(const std::vector<std::string>& lines) {
+  const auto read = [&](const ResultReader& add) {
+    for (const std::string& text : lines) add(unpacked(text).value());
+  };
+  if (!gains_from([&] { search_->restore(read); })) return;
+  for (const std::string& text : lines) append(text);
 }
 
-void Driver::append(const std::vector<std::string>& lines) {
+void Driver::append(const std::string& line) {
   if (file_ == nullptr || !write_error_.empty()) return;
   try {
-    for (const std::string& text : lines) file_->write(text + '\n');
+    file_->write(line + '\n');
   } catch (const OutputError& error) {
     write_error_ = error.what();
   }
+}
+
+void Driver::append_unsaved() {
+  for (Document& result : search_->take_unsaved()) append(packed(std::move(result)));
 }
 
 std::optional<kraft::Duration> Driver::time_left() const {
@@ -101,7 +123,7 @@ void Driver::run(const Pieces& pieces, const Execution& execution) {
   std::atomic<bool> is_interrupted = false;
   Clock::time_point saved_at = Clock::now();
   Execution own = execution;
-  own.keeps_unsaved = execution.keeps_unsaved || file_ != nullptr;
+  own.keeps_unsaved = file_ != nullptr;
   own.keep_going = [&] {
     if (!execution.keep_going()) is_interrupted = true;
     return !is_interrupted && time_left() != kraft::Duration{};
@@ -109,11 +131,11 @@ void Driver::run(const Pieces& pieces, const Execution& execution) {
   own.on_step = [&](const Step& step) {
     execution.on_step(step);
     if (file_ == nullptr || (!step.is_saved_at_once && Clock::now() < saved_at + kSavePeriod)) return;
-    append(search_->take_unsaved());
+    append_unsaved();
     saved_at = Clock::now();
   };
   engine_error_ = search_->run(pieces, own);
-  if (file_ != nullptr) append(search_->take_unsaved());
+  if (file_ != nullptr) append_unsaved();
   // A signal that is sent to all processes of a job also ends the engine.
   if (is_interrupted || !execution.keep_going()) engine_error_.reset();
   if (engine_error_ && engine_error_->kind() == external::EngineError::Kind::kInterrupted) engine_error_.reset();

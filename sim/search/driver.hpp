@@ -33,10 +33,10 @@ class Driver {
   void save_to(const scenario::OutputFile& file);
   /// Restores the results of these files.
   void add_files(const std::vector<std::string>& paths);
-  /// Restores results that another process or an earlier call has made.
-  void add_lines(const Header& header, const std::vector<std::string>& lines);
-  /// Appends to the results file, if there is one. A failure is reported by `close`.
-  void append(const std::vector<std::string>& lines);
+  /// Restores packed results of this search that another process or an earlier call has made.
+  void add_lines(const std::vector<std::string>& lines);
+  /// About damaged lines in the files that were read.
+  [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
   /// The pieces of the shard, and those of them that have no result.
   [[nodiscard]] Pieces planned() const { return search_->planned(settings_.shard); }
@@ -59,14 +59,19 @@ class Driver {
  private:
   using Clock = std::chrono::steady_clock;  // tidy: allow(wall-clock) because it only decides when to save and stop
 
-  /// Returns whether there is a results file that lacks some of them.
-  bool restore(const Header& header, const SavedLines& lines);
+  LastLine restore(const Header& saved);
+  /// Calls the function, and returns whether there is a results file that lacks some of what it has restored.
+  bool gains_from(const std::function<void()>& restore_results) const;
+  /// These append to the results file, if there is one. A failure is reported by `close`.
+  void append(const std::string& line);
+  void append_unsaved();
 
   Search* search_;
   DriverSettings settings_;
   Clock::time_point began_ = Clock::now();
   const scenario::OutputFile* file_ = nullptr;
   std::string write_error_;
+  std::vector<std::string> warnings_;
   std::optional<external::EngineError> engine_error_;
   scenario::Ending cause_ = scenario::Ending::kPartsMissing;  // of missing runs
 };

@@ -1,5 +1,4 @@
 // Headers are of the same exploration if their plans are equal, including the number of placements of each run.
-// Releases up to 0.5.0 stored neither the path of the scenario nor the options that a saved scenario needs.
 #include "sim/search/exploration_search.hpp"
 
 #include <fmt/format.h>
@@ -20,22 +19,16 @@ explore::Plan saved_exploration_plan(const Header& header) {
 
 }  // namespace
 
-std::string exploration_command(const explore::Exploration& exploration, const scenario::SeedList& seeds,
-                                const Invocation& invocation) {
-  return fmt::format("kraftsim explore{}{} --seeds {}", invocation.scenario_arguments, exploration.options_text(),
-                     explore::seeds_text(seeds));
-}
-
 std::optional<Header> plan_exploration(const explore::Exploration& exploration, const scenario::SeedList& seeds,
                                        const Invocation& invocation, const Execution& execution) {
   std::optional<explore::Plan> plan = exploration.plan(
       seeds, {.jobs = execution.jobs, .keep_going = execution.keep_going, .property = execution.property});
   if (!plan) return std::nullopt;
   plan->identity += invocation.build_changes;
-  return Header::of_this_build(Kind::kExploration, {{"plan", saved_plan(*plan)},
-                                                    {"command", exploration_command(exploration, seeds, invocation)},
-                                                    {"path", exploration.path()},
-                                                    {"kafka_home_argument", invocation.kafka_home_argument}});
+  return Header::of_this_build(Kind::kExploration, invocation.command,
+                               {{"plan", saved_plan(*plan)},
+                                {"path", exploration.path()},
+                                {"kafka_home_argument", invocation.kafka_home_argument}});
 }
 
 ExplorationSearch::ExplorationSearch(const Header& header, const explore::Exploration* exploration)
@@ -48,10 +41,8 @@ report::exploration::Report ExplorationSearch::report(const scenario::PassRule& 
   explore::Result result = parts().sum();
   result.append(unfinished_);
   report::exploration::Report summed = report::exploration::report_of(plan_, std::move(result), rule);
-  header_.with_json([&](const Document& json) {
-    json.at("command").get_to(summed.command);
-    summed.kafka_home_argument = json.value("kafka_home_argument", "");
-  });
+  summed.command = header_.command;
+  header_.with_json([&](const Document& json) { json.at("kafka_home_argument").get_to(summed.kafka_home_argument); });
   return summed;
 }
 

@@ -12,9 +12,6 @@
 
 namespace kraftsim::search {
 
-/// The command that repeats an exploration.
-[[nodiscard]] std::string exploration_command(const explore::Exploration& exploration, const scenario::SeedList& seeds,
-                                              const Invocation& invocation);
 /// Runs each seed without a placed fault to find the placements. None if it was stopped. Throws EngineError or
 /// OptionError.
 [[nodiscard]] std::optional<Header> plan_exploration(const explore::Exploration& exploration,

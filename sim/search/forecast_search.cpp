@@ -4,19 +4,17 @@
 #include <mutex>
 
 #include "core/base/check.hpp"
-#include "sim/experiment/kept_runs.hpp"
 #include "sim/forecast/sampling.hpp"
 #include "sim/support/workers.hpp"
 
 namespace kraftsim::search {
 
-std::optional<Header> plan_forecast(const forecast::Model& model, const std::string& arguments,
+std::optional<Header> plan_forecast(const forecast::Model& model, const std::string& command,
                                     const Execution& execution) {
   const std::optional<forecast::Plan> plan = make_plan(model, execution.jobs, execution.keep_going);
   if (!plan) return std::nullopt;
-  return Header::of_this_build(Kind::kForecast,
+  return Header::of_this_build(Kind::kForecast, command,
                                {{"plan", saved_plan(*plan)},
-                                {"command", "kraftsim forecast" + arguments + scenario::options_text(model.settings)},
                                 {"path", model.configurations.front().scenario.path},
                                 {"limits", model.settings.limits}});
 }
@@ -31,20 +29,18 @@ report::year::Report ForecastSearch::report(const scenario::PassRule& rule) cons
   header_.with_json([&](const Document& json) {
     const auto limits = json.at("limits").get<std::vector<std::string>>();
     summed = report::year::report_of(plan_, outcomes_, forecast::estimate(plan_, outcomes_, limits, rule));
-    json.at("command").get_to(summed.command);
   });
+  summed.command = header_.command;
+  summed.rule = rule;
   return summed;
 }
 
-std::string ForecastSearch::line_of(std::uint64_t episode) const {
-  return report::with_checksum(one_line({{"episode", episode}, {"outcomes", saved_outcomes(outcomes_.at(episode))}}));
+Document ForecastSearch::saved_episode(std::uint64_t episode) const {
+  return {{"episode", episode}, {"outcomes", saved_outcomes(outcomes_.at(episode))}};
 }
 
-std::vector<std::string> ForecastSearch::lines() const {
-  std::vector<std::string> all;
-  all.reserve(outcomes_.size());
-  for (const auto& [episode, outcomes] : outcomes_) all.push_back(line_of(episode));
-  return all;
+void ForecastSearch::save(const ResultReader& add) const {
+  for (const auto& [episode, outcomes] : outcomes_) add(saved_episode(episode));
 }
 
 std::uint64_t ForecastSearch::count(const Pieces& pieces) const {
@@ -85,15 +81,14 @@ std::optional<external::EngineError> ForecastSearch::run(const Pieces& pieces, c
     }
     const std::lock_guard lock(mutex);
     outcomes_.emplace(episode, std::move(outcomes));
-    if (execution.keeps_unsaved) unsaved_.push_back(line_of(episode));
+    if (execution.keeps_unsaved) unsaved_.push_back(saved_episode(episode));
     execution.on_step({.count = 1});
   });
   return std::nullopt;
 }
 
-void ForecastSearch::restore(const Header&, const SavedLines& saved) {
-  saved([this](std::string_view text) {
-    const Document json = scenario::parse_document(report::without_checksum(text));
+void ForecastSearch::restore(const SavedResults& results) {
+  results([this](const Document& json) {
     const auto episode = json.at("episode").get<std::uint64_t>();
     std::vector<forecast::Outcome> outcomes = forecast::parse_outcomes(json.at("outcomes"));
     if (episode >= plan_.episodes.size() || outcomes.size() != plan_.configurations.size()) {

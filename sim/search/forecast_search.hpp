@@ -8,9 +8,9 @@
 
 namespace kraftsim::search {
 
-/// Makes the pilot runs and chooses the episodes. `arguments` name the input in the command that repeats the forecast.
+/// Makes the pilot runs and chooses the episodes. `command` repeats the forecast.
 /// None if it was stopped. Throws NoForecast.
-[[nodiscard]] std::optional<Header> plan_forecast(const forecast::Model& model, const std::string& arguments,
+[[nodiscard]] std::optional<Header> plan_forecast(const forecast::Model& model, const std::string& command,
                                                   const Execution& execution);
 
 /// Each line of its results file has one episode.
@@ -21,8 +21,6 @@ class ForecastSearch final : public Search {
 
   /// It refers to this object.
   [[nodiscard]] report::year::Report report(const scenario::PassRule& rule) const;
-  /// All results so far, as `restore` takes them.
-  [[nodiscard]] std::vector<std::string> lines() const;
 
   [[nodiscard]] Header header() const override { return header_; }
   [[nodiscard]] std::string unit() const override { return "episodes"; }
@@ -33,17 +31,18 @@ class ForecastSearch final : public Search {
   [[nodiscard]] Pieces missing(const Pieces& wanted) const override;
   [[nodiscard]] bool has_stopped_at_failure() const override { return false; }
   std::optional<external::EngineError> run(const Pieces& pieces, const Execution& execution) override;
-  [[nodiscard]] std::vector<std::string> take_unsaved() override { return std::exchange(unsaved_, {}); }
-  void restore(const Header& header, const SavedLines& saved) override;
+  [[nodiscard]] std::vector<Document> take_unsaved() override { return std::exchange(unsaved_, {}); }
+  void save(const ResultReader& add) const override;
+  void restore(const SavedResults& results) override;
 
  private:
-  [[nodiscard]] std::string line_of(std::uint64_t episode) const;
+  [[nodiscard]] Document saved_episode(std::uint64_t episode) const;
 
   Header header_;
   const forecast::Model* model_;
   forecast::Plan plan_;
   forecast::Outcomes outcomes_;
-  std::vector<std::string> unsaved_;
+  std::vector<Document> unsaved_;
 };
 
 }  // namespace kraftsim::search

@@ -6,19 +6,15 @@
 #include <utility>
 #include <vector>
 
-#include "sim/experiment/kept_runs.hpp"
 #include "sim/search/search.hpp"
 #include "sim/swarm/parts.hpp"
 
 namespace kraftsim::search {
 
-/// `Parts` is a PartList with `add`, and `kParsePart` is the inverse of its `part_text`.
+/// `Parts` is a PartList with `add`, and `kParsePart` is the inverse of its `saved_part`.
 template <class Parts, auto kParsePart> class PartSearch : public Search {
  public:
   [[nodiscard]] const Parts& parts() const { return parts_; }
-  /// All results so far, as `restore` takes them.
-  [[nodiscard]] std::vector<std::string> lines() const { return lines_of(parts_); }
-
   [[nodiscard]] std::uint64_t count(const Pieces& pieces) const final {
     std::uint64_t total = 0;
     for (const Piece& piece : pieces) total += piece.count();
@@ -34,9 +30,17 @@ template <class Parts, auto kParsePart> class PartSearch : public Search {
   }
   [[nodiscard]] bool has_stopped_at_failure() const final { return parts_.has_ended(); }
 
-  [[nodiscard]] std::vector<std::string> take_unsaved() final { return lines_of(std::exchange(unsaved_, empty_)); }
-  void restore(const Header&, const SavedLines& saved) final {
-    saved([this](std::string_view text) { parts_.add(kParsePart(report::without_checksum(text))); });
+  [[nodiscard]] std::vector<Document> take_unsaved() final {
+    std::vector<Document> all;
+    for (const auto& [first, part] : unsaved_.by_position()) all.push_back(saved_part(part));
+    unsaved_ = empty_;
+    return all;
+  }
+  void save(const ResultReader& add) const final {
+    for (const auto& [first, part] : parts_.by_position()) add(saved_part(part));
+  }
+  void restore(const SavedResults& results) final {
+    results([this](const Document& part) { parts_.add(kParsePart(part)); });
   }
 
  protected:
@@ -54,12 +58,6 @@ template <class Parts, auto kParsePart> class PartSearch : public Search {
   }
 
  private:
-  [[nodiscard]] static std::vector<std::string> lines_of(const Parts& parts) {
-    std::vector<std::string> all;
-    for (const auto& [first, part] : parts.by_position()) all.push_back(report::with_checksum(part_text(part)));
-    return all;
-  }
-
   Parts empty_;
   Parts parts_;
   Parts unsaved_;

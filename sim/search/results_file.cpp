@@ -1,4 +1,4 @@
-// A line that a killed writer left incomplete is ignored; any other line that cannot be read is an error.
+// A damaged line costs only its own results. One that is intact, but not a result of the search, is an error.
 #include "sim/search/results_file.hpp"
 
 #include <fmt/format.h>
@@ -10,8 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "sim/experiment/kept_runs.hpp"
 #include "sim/report/build.hpp"
+#include "sim/search/packing.hpp"
+#include "sim/search/upgrade.hpp"
 #include "sim/support/text_file.hpp"
 
 namespace kraftsim::search {
@@ -19,38 +20,36 @@ namespace {
 
 using scenario::OutputError;
 
-constexpr std::array<std::string_view, 4> kKindNames{"sweep", "swarm", "exploration", "forecast"};  // by Kind
+constexpr std::array<std::string_view, 5> kKindNames{"sweep", "swarm", "exploration", "forecast", "comparison"};
 
 std::string with_article(Kind kind) { return (kind == Kind::kExploration ? "an " : "a ") + line(kind); }
 
-Header header_of(const std::string& source, const Document& json) {
-  const std::string kind = json.value("kind", "sweep");
+Header header_of(const std::string& source, Document json) {
+  const int format = upgrade_header(json);
+  const std::string kind = json.at("kind");
   const auto known = std::ranges::find(kKindNames, kind) - kKindNames.begin();
   if (known == std::ssize(kKindNames))
     throw std::runtime_error(fmt::format("found results of the unknown kind '{}'", kind));
-  Header header{.source = source,
-                .json = json,
-                .kind = static_cast<Kind>(known),
-                .format = json.value("format", 1),
-                .build = json.at("kraftsim"),
-                .simulator = {}};
-  if (header.format < 1 || header.format > report::kKeptFormat) {
-    throw std::runtime_error(fmt::format("kraftsim {} wrote format {}, and this kraftsim reads formats 1 to {}",
-                                         header.build, header.format, report::kKeptFormat));
-  }
-  header.simulator = header.format == 1 ? header.build : json.at("simulator").get<std::string>();
-  return header;
+  return {.source = source,
+          .json = json,
+          .kind = static_cast<Kind>(known),
+          .format = format,
+          .build = json.at("kraftsim"),
+          .simulator = json.at("simulator"),
+          .command = json.at("command")};
 }
 
 /// Calls `parse` and turns what it throws into an error with file and line.
 void at_line(const std::string& path, std::size_t number, const std::function<void()>& parse) {
   const auto error = [&](std::string_view reason) {
-    return ResultsError(
-        fmt::format("{}:{}: expected {} written by 'kraftsim sweep --save', 'swarm --save' or 'explore --save': {}",
-                    path, number, number == 1 ? "a header" : "a run", reason));
+    return ResultsError(fmt::format("{}:{}: expected {} written by kraftsim's --save: {}", path, number,
+                                    number == 1 ? "a header" : "a run", reason));
   };
   try {
     parse();
+  } catch (const Document::out_of_range& missing) {
+    const std::string_view text = missing.what();  // "[json.exception.out_of_range.403] key 'seed' not found"
+    throw error(text.substr(text.find("] ") + 2));
   } catch (const Document::exception&) {
     throw error("found other content");
   } catch (const std::exception& failure) {
@@ -62,7 +61,7 @@ void expect_read(const std::string& path, const std::string& error) {
   if (!error.empty()) throw OutputError(fmt::format("'{}' cannot be read: {}", path, error));
 }
 
-/// How the user described a sweep. Up to release 0.5.0, its header had no "plan", and this identified it.
+/// How the user described a sweep.
 std::string sweep_description(const Document& json) {
   std::string text;
   for (const char* key : {"text", "set", "grid", "coordination", "shuffle_ties", "seeds", "points"}) {
@@ -71,21 +70,17 @@ std::string sweep_description(const Document& json) {
   return text;
 }
 
-std::string plan_text(const Document& json) {
-  if (json.contains("plan")) return one_line(json.at("plan"));
-  return sweep_description(json) + one_line(json.value("scenario_hashes", Document()));
-}
-
 }  // namespace
 
 std::string line(Kind kind) { return std::string(kKindNames.at(static_cast<std::size_t>(kind))); }
 
-Header Header::of_this_build(Kind kind, const Document& keys) {
+Header Header::of_this_build(Kind kind, const std::string& command, const Document& keys) {
   const report::Build build = report::this_build();
-  Document json{{"format", report::kKeptFormat},
+  Document json{{"format", kFormat},
                 {"kraftsim", fmt::format("{} {}", build.version, build.commit)},
                 {"simulator", report::simulator_id()},
-                {"kind", line(kind)}};
+                {"kind", line(kind)},
+                {"command", command}};
   json.update(keys);
   return header_of("this " + line(kind), json);
 }
@@ -122,12 +117,12 @@ void Header::expect_same_search(const Header& other) const {
     throw ResultsError(fmt::format("'{}' holds results of {}, but those of {} were expected", other.source,
                                    with_article(other.kind), with_article(kind)));
   }
-  if (other.simulator != simulator || other.format != format) {
+  if (other.simulator != simulator) {
     throw ResultsError(fmt::format(
         "'{}' (kraftsim {}) and '{}' (kraftsim {}) hold results of different simulators, which cannot be mixed", source,
         build, other.source, other.build));
   }
-  if (plan_text(other.json) == plan_text(json)) return;
+  if (other.json.value("plan", Document()) == json.value("plan", Document())) return;
   const bool only_side_files_differ =
       kind == Kind::kSweep && sweep_description(other.json) == sweep_description(json) &&
       other.json.value("scenario_hashes", Document()) != json.value("scenario_hashes", Document());
@@ -136,22 +131,23 @@ void Header::expect_same_search(const Header& other) const {
       only_side_files_differ ? "the scenario's profile or checkpoint" : "the scenario, --seeds or another option"));
 }
 
-LastLine read_results(const std::string& path, const ResultReader& add) {
-  LastLine last = LastLine::kComplete;
+Damage read_results(const Header& header, const ResultReader& add) {
+  Damage damage;
   std::size_t number = 0;
-  expect_read(path, scenario::read_lines(path, [&](std::string_view text, bool complete) {
-                if (!complete) last = LastLine::kLacksLineBreak;
+  expect_read(header.source, scenario::read_lines(header.source, [&](std::string_view text, bool complete) {
+                if (!complete) damage.last = LastLine::kLacksLineBreak;
                 text = text.substr(0, text.find_last_not_of(" \t\r") + 1);
                 if (++number == 1 || text.empty()) return true;
-                try {
-                  at_line(path, number, [&] { add(text); });
-                } catch (const ResultsError&) {
-                  if (complete) throw;
-                  last = LastLine::kTruncated;
-                }
+                at_line(header.source, number, [&] {
+                  auto result =
+                      header.format == kFormat ? unpacked(text) : upgraded_result(text, header.format, header.json);
+                  if (result) return add(*std::move(result));
+                  if (complete) return damage.lines.push_back(number);
+                  damage.last = LastLine::kTruncated;
+                });
                 return true;
               }));
-  return last;
+  return damage;
 }
 
 std::string one_line(const Document& json) { return json.dump(-1, ' ', false, Document::error_handler_t::replace); }

@@ -1,4 +1,4 @@
-// The file of --save, for a sweep, a swarm or an exploration: a header line of JSON, then appended lines of results.
+// The file of --save, for any search: a header line of JSON, then appended lines of results (packing.hpp).
 // Results of different simulators are never mixed, but any later build can report on a file. A file that cannot be
 // read at all is an OutputError.
 #pragma once
@@ -23,21 +23,22 @@ class ResultsError : public scenario::OutputError {
   using OutputError::OutputError;
 };
 
-enum class Kind : std::uint8_t { kSweep, kSwarm, kExploration, kForecast };
+enum class Kind : std::uint8_t { kSweep, kSwarm, kExploration, kForecast, kComparison };
 /// "sweep".
 [[nodiscard]] std::string line(Kind kind);
 
 /// The first line of a results file. Under the key "plan", it has what determines the runs, and no paths.
 struct Header {
   std::string source;  // the file, or how errors refer to results that are in none
-  Document json;
+  Document json;       // in today's format
   Kind kind = Kind::kSweep;
-  int format = 0;
+  int format = 0;         // of the file
   std::string build;      // "0.1.0 b66ebc8e770b"
-  std::string simulator;  // report::simulator_id(); in format 1, the build
+  std::string simulator;  // report::simulator_id()
+  std::string command;    // that repeats the search
 
   /// With the keys that every header has, followed by `keys`.
-  [[nodiscard]] static Header of_this_build(Kind kind, const Document& keys);
+  [[nodiscard]] static Header of_this_build(Kind kind, const std::string& command, const Document& keys);
   /// These throw ResultsError with the source and the line, also for what `use` throws.
   [[nodiscard]] static Header parse(const std::string& source, std::string_view text);
   [[nodiscard]] static Header read(const std::string& path);
@@ -51,11 +52,17 @@ struct Header {
   void expect_same_search(const Header& other) const;
 };
 
-using ResultReader = std::function<void(std::string_view line)>;
+using ResultReader = std::function<void(Document result)>;
 enum class LastLine : std::uint8_t { kComplete, kLacksLineBreak, kTruncated };
-/// Passes each line after the header to `add`. Throws ResultsError with the file and the line, also for what `add`
-/// throws, unless that line is the last and was truncated.
-LastLine read_results(const std::string& path, const ResultReader& add);
+/// What a file has lost.
+struct Damage {
+  std::vector<std::size_t> lines;  // their numbers, without that of a truncated last line
+  LastLine last = LastLine::kComplete;
+};
+
+/// Passes each intact result in the header's file to `add`. Throws ResultsError with the file and the line, also for
+/// what `add` throws.
+Damage read_results(const Header& header, const ResultReader& add);
 
 /// JSON on one line, without a line break.
 [[nodiscard]] std::string one_line(const Document& json);

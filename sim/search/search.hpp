@@ -1,4 +1,4 @@
-// What the driver (driver.hpp) needs of a sweep, a swarm or an exploration.
+// What the driver (driver.hpp) needs of a sweep, a comparison, a swarm, an exploration or a forecast.
 // The runs of a search have fixed positions, so its result does not depend on who runs which of them, or in what order.
 #pragma once
 
@@ -37,13 +37,14 @@ struct Execution {
 
 /// How the user named the scenario and the engine. Reports repeat this in their commands.
 struct Invocation {
+  std::string command{};              // that repeats the search
   std::string scenario_arguments{};   // " cluster.json --set /duration=20s"; empty without a scenario
   std::string kafka_home_argument{};  // " --kafka-home DIR", which a saved scenario cannot carry
   std::string build_changes{};        // " --fixed-bug NAME", which changes the results
 };
 
-/// Calls a reader with each of some saved lines.
-using SavedLines = std::function<void(const ResultReader&)>;
+/// Calls a reader with each of some saved results.
+using SavedResults = std::function<void(const ResultReader&)>;
 
 /// A plan, and the results that it has so far. One that was made from a header can only restore and report.
 class Search {
@@ -73,10 +74,12 @@ class Search {
 
   /// `pieces` are missing. Returns the failure of the engine that stopped the runs, if there was one.
   virtual std::optional<external::EngineError> run(const Pieces& pieces, const Execution& execution) = 0;
-  /// The lines of the results that `run` has made since the last call.
-  [[nodiscard]] virtual std::vector<std::string> take_unsaved() = 0;
-  /// Adds results that were saved under a header of the same search. Those that it has already are ignored.
-  virtual void restore(const Header& header, const SavedLines& lines) = 0;
+  /// The results that `run` has made since the last call.
+  [[nodiscard]] virtual std::vector<Document> take_unsaved() = 0;
+  /// Passes all results so far, as `restore` takes them.
+  virtual void save(const ResultReader& add) const = 0;
+  /// Adds results that were saved by the same search. Those that it has already are ignored.
+  virtual void restore(const SavedResults& results) = 0;
 };
 
 }  // namespace kraftsim::search

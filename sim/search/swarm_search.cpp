@@ -36,19 +36,20 @@ Header swarm_header(const scenario::SeedList& seeds, const scenario::SwarmOption
                 {"allow_known_bugs", empty.allow_known_bugs},
                 {"of_file", empty.of_file},
                 {"generator", (faults == nullptr ? "" : generator_of(*faults)) + invocation.build_changes}};
-  if (const auto program = external::custom_program(); program && !release.empty()) plan["engine_program"] = *program;
-  if (!options.upgrade_from.empty()) plan["upgrade_from"] = options.upgrade_from;
-  if (!property.empty()) plan["property"] = property;
-  Document json{{"plan", plan},
-                {"kafka_home_argument", invocation.kafka_home_argument},
-                {"file_arguments", faults == nullptr ? "" : invocation.scenario_arguments + faults->options_text()},
-                {"notes", faults == nullptr ? std::vector<std::string>() : faults->notes()}};
-  if (faults != nullptr) {
-    json["path"] = faults->path();
-    json["untested_limits"] = faults->untested_limits();
-    if (property.empty()) json["limits_left_to_sweep"] = scenario::limits_left_to_sweep(faults->scenario());
-  }
-  return Header::of_this_build(Kind::kSwarm, json);
+  plan["engine_program"] = release.empty() ? "" : external::custom_program().value_or("");
+  plan["upgrade_from"] = options.upgrade_from;
+  plan["property"] = property;
+  using Texts = std::vector<std::string>;
+  const bool has_file = faults != nullptr;
+  return Header::of_this_build(
+      Kind::kSwarm, invocation.command,
+      {{"plan", plan},
+       {"kafka_home_argument", invocation.kafka_home_argument},
+       {"file_arguments", has_file ? invocation.scenario_arguments + faults->options_text() : ""},
+       {"notes", has_file ? faults->notes() : Texts()},
+       {"path", has_file ? Document(faults->path()) : Document()},
+       {"untested_limits", has_file ? faults->untested_limits() : Texts()},
+       {"limits_left_to_sweep", has_file && property.empty() ? limits_left_to_sweep(faults->scenario()) : Texts()}});
 }
 
 scenario::SwarmParts empty_parts(const Header& header) {
@@ -61,8 +62,8 @@ scenario::SwarmParts empty_parts(const Header& header) {
     plan.at("release").get_to(empty.release);
     plan.at("allow_known_bugs").get_to(empty.allow_known_bugs);
     plan.at("of_file").get_to(empty.of_file);
-    empty.untested_limits = json.value("untested_limits", std::vector<std::string>());
-    empty.limits_left_to_sweep = json.value("limits_left_to_sweep", std::vector<std::string>());
+    json.at("untested_limits").get_to(empty.untested_limits);
+    json.at("limits_left_to_sweep").get_to(empty.limits_left_to_sweep);
     parts.emplace(parse_saved_seeds(plan.at("seeds")), empty, plan.at("stop_at_first").get<bool>());
   });
   return parts.value();
@@ -93,11 +94,13 @@ SwarmSearch::SwarmSearch(const SwarmSeeds& seeds, const scenario::SwarmOptions& 
 
 SwarmSearch::SwarmSearch(const Header& saved) : PartSearch(empty_parts(saved)), header_(saved) {
   facts_.seeds = parts().seeds();
+  facts_.command = saved.command;
+  facts_.path = saved.scenario_path().value_or("");
   saved.with_json([&](const Document& json) {
     const Document& plan = json.at("plan");
     plan.at("engine_release").get_to(facts_.engine_release);
-    facts_.engine_program = plan.value("engine_program", "");
-    facts_.upgrade_from = plan.value("upgrade_from", std::vector<std::string>());
+    plan.at("engine_program").get_to(facts_.engine_program);
+    plan.at("upgrade_from").get_to(facts_.upgrade_from);
     json.at("kafka_home_argument").get_to(facts_.kafka_home_argument);
     json.at("file_arguments").get_to(facts_.file_arguments);
     json.at("notes").get_to(facts_.notes);

@@ -1,5 +1,4 @@
-// Format 1 has neither "scenario_hashes" nor "recorded", and releases up to 0.5.0 wrote no "plan".
-// "points" is present if the scenarios do not follow from "text", "set" and "grid".
+// "points" is empty if the scenarios follow from "text", "set" and "grid".
 #include "sim/search/sweep_header.hpp"
 
 #include <fmt/format.h>
@@ -9,8 +8,8 @@
 #include <stdexcept>
 
 #include "core/base/digest.hpp"
-#include "sim/experiment/kept_format1.hpp"
 #include "sim/experiment/kept_runs.hpp"
+#include "sim/swarm/saved_part.hpp"
 
 namespace kraftsim::search {
 namespace {
@@ -41,24 +40,15 @@ report::ScenarioSource parse_source(const Document& json) {
   return source;
 }
 
-/// Format 1 stores the position in this list.
-scenario::Coordination saved_coordination(const Document& saved) {
-  using enum scenario::Coordination;
-  int position = 0;
-  for (const scenario::Coordination mode : {kKraft, kZookeeper, kMigration}) {
-    if (saved == position++ || saved == line(mode)) return mode;
-  }
-  throw std::runtime_error(fmt::format("expected kraft, zookeeper or migration, found {}", saved.dump()));
-}
-
 }  // namespace
 
-Header sweep_header(const report::Plan& plan, const std::vector<report::Point>& points,
+Document sweep_keys(const report::Plan& plan, const std::vector<report::Point>& points,
                     const std::vector<std::string>& until) {
   Document json;
   save_source(plan.source, json);
   json["grid"] = Document::array();
   for (const report::Axis& axis : plan.grid) json["grid"].push_back(Document::array({axis.pointer, axis.values}));
+  json["points"] = Document::array();
   for (const report::ScenarioSource& source : plan.point_sources) {
     Document& saved = json["points"].emplace_back();
     save_source(source, saved);
@@ -81,7 +71,7 @@ Header sweep_header(const report::Plan& plan, const std::vector<report::Point>& 
                   {"seeds", saved_seeds(plan.seeds)},
                   {"shuffle_ties", plan.shuffle_ties},
                   {"until", until}};
-  return Header::of_this_build(Kind::kSweep, json);
+  return json;
 }
 
 report::Plan saved_sweep_plan(const Header& header) {
@@ -93,15 +83,16 @@ report::Plan saved_sweep_plan(const Header& header) {
       plan.grid.push_back({axis.at(0), axis.at(1)});
       points *= plan.grid.back().values.size();
     }
-    for (const Document& point : json.value("points", Document::array())) {
+    for (const Document& point : json.at("points")) {
       Document whole{{"path", plan.source.path}, {"text", plan.source.text}};
       whole.update(point);
       plan.point_sources.push_back(parse_source(whole));
     }
-    if (points == 0 || (!plan.point_sources.empty() && plan.point_sources.size() != points)) {
+    if (points == 0 || (!plan.point_sources.empty() && !plan.grid.empty() && plan.point_sources.size() != points)) {
       throw std::runtime_error("its scenarios do not match its grid");
     }
-    if (!json.at("coordination").is_null()) plan.coordination = saved_coordination(json.at("coordination"));
+    if (!json.at("coordination").is_null())
+      plan.coordination = scenario::mode_named(json.at("coordination").get<std::string>());
     plan.shuffle_ties = json.at("shuffle_ties");
     plan.seeds = parse_saved_seeds(json.at("seeds"));
   });
@@ -110,15 +101,13 @@ report::Plan saved_sweep_plan(const Header& header) {
 
 std::vector<std::string> saved_goals(const Header& header) {
   std::vector<std::string> until;
-  header.with_json([&](const Document& json) {
-    if (json.contains("plan")) json.at("plan").at("until").get_to(until);
-  });
+  header.with_json([&](const Document& json) { json.at("plan").at("until").get_to(until); });
   return until;
 }
 
 std::vector<std::string> not_recorded(const Header& header) {
-  std::vector<std::string> recorded = report::recorded_in_format1();
-  if (header.format > 1) header.with_json([&](const Document& json) { json.at("recorded").get_to(recorded); });
+  std::vector<std::string> recorded;
+  header.with_json([&](const Document& json) { json.at("recorded").get_to(recorded); });
   std::vector<std::string> names = report::recorded_names();
   std::erase_if(names, [&](const std::string& name) { return std::ranges::count(recorded, name) > 0; });
   return names;
@@ -126,9 +115,9 @@ std::vector<std::string> not_recorded(const Header& header) {
 
 std::vector<report::Point> saved_points(const Header& header, const report::Plan& plan) {
   std::vector<std::string> hashes;
-  if (header.format > 1) header.with_json([&](const Document& json) { json.at("scenario_hashes").get_to(hashes); });
+  header.with_json([&](const Document& json) { json.at("scenario_hashes").get_to(hashes); });
   std::vector<report::Point> points;
-  try {  // The hash covers the profile and the checkpoint, so format 1 reads them if they are there.
+  try {  // The hash covers the profile and the checkpoint, so without it they are read if they are there.
     points = points_of(plan, /*side_files=*/hashes.empty());
   } catch (const scenario::ScenarioError&) {  // an error that is not about a side file is thrown again
     points = points_of(plan, /*side_files=*/false);

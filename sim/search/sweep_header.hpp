@@ -11,7 +11,7 @@
 namespace kraftsim::search {
 
 /// `until`: the goals of a target precision, as Goal::text writes them.
-[[nodiscard]] Header sweep_header(const report::Plan& plan, const std::vector<report::Point>& points,
+[[nodiscard]] Document sweep_keys(const report::Plan& plan, const std::vector<report::Point>& points,
                                   const std::vector<std::string>& until);
 
 /// These throw ResultsError.

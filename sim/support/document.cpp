@@ -47,6 +47,11 @@ Document try_parse_document(std::string_view text) {
   return Document::parse(text, nullptr, /*allow_exceptions=*/false, /*ignore_comments=*/true);
 }
 
+Document setting_value(const std::string& text) {
+  Document parsed = try_parse_document(text);
+  return parsed.is_discarded() ? Document(text) : parsed;
+}
+
 std::string text_of(const Document& document) { return laid_out(document, 0, 0) + "\n"; }
 
 Value tree_of(const Document& document) {

@@ -24,6 +24,9 @@ using Document = nlohmann::ordered_json;
 /// The result `is_discarded` if the text is not JSON.
 [[nodiscard]] Document try_parse_document(std::string_view text);
 
+/// A value of --set: JSON, or else a string without its quotes.
+[[nodiscard]] Document setting_value(const std::string& text);
+
 /// As people lay scenario files out: what fits on a line stands on one. Ends in a newline.
 [[nodiscard]] std::string text_of(const Document& document);
 /// The tree that `parse_json` builds from the document's text, but without positions.

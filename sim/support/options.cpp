@@ -77,28 +77,29 @@ void Option::set(std::string_view value) const {
         target);
 }
 
-std::string options_text(const OptionTable& given, const OptionTable& defaults) {
+std::vector<std::pair<std::string, std::optional<std::string>>> changed_options(const OptionTable& given,
+                                                                                const OptionTable& defaults) {
   ENSURE_EQ(given.size(), defaults.size());
-  std::string text;
+  std::vector<std::pair<std::string, std::optional<std::string>>> changed;
   for (std::size_t i = 0; i < given.size(); ++i) {
     const Option& option = given[i];
     if (option.text() == defaults[i].text()) continue;
     const std::vector<std::string> values =
         option.is_repeated ? *get<std::vector<std::string>*>(option.target) : std::vector{option.text()};
-    for (const std::string& value : values) {
-      text += fmt::format(" --{}{}", option.flag, option.value_name.empty() ? "" : " " + shell_word(value));
-    }
+    for (const std::string& value : values)
+      changed.emplace_back(option.flag, option.value_name.empty() ? std::nullopt : std::optional(value));
   }
+  return changed;
+}
+
+std::string options_text(const OptionTable& given, const OptionTable& defaults) {
+  std::string text;
+  for (const auto& [flag, value] : changed_options(given, defaults))
+    text += " --" + flag + (value ? " " + shell_word(*value) : "");
   return text;
 }
 
-Option stop_at_first_option(bool& value) {
-  return {.flag = "stop-at-first",
-          .target = &value,
-          .value_name = "",
-          .help = "stop at the first run that fails",
-          .alias = "fail-fast"};
-}
+Option stop_at_first_option(bool& value) { return {"fail-fast", &value, "", "stop at the first run that fails"}; }
 
 Option allow_known_bugs_option(bool& value) {
   return {"allow-known-bugs", &value, "", "fail and stop only on violations that no known Kafka bug explains"};

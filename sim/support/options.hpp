@@ -25,7 +25,6 @@ struct Option {
   std::string_view value_name;  // in the help; empty for a switch
   std::string help;
   std::string_view keyword{};  // Python's, if it is not the flag with underscores
-  std::string_view alias{};    // another flag
   bool is_repeated = false;    // the command takes it once for each element of its list
   bool splits = true;          // a value at its commas
 
@@ -50,7 +49,10 @@ class OptionError : public std::invalid_argument {
   std::size_t flag_size_;
 };
 
-/// " --depth 2 --stop-at-first": the options of `given` whose values are not those of the same rows of `defaults`.
+/// The flags and values of the options of `given` that differ from the same rows of `defaults`. A switch has no value.
+[[nodiscard]] std::vector<std::pair<std::string, std::optional<std::string>>> changed_options(
+    const OptionTable& given, const OptionTable& defaults);
+/// The same for a shell: " --depth 2 --fail-fast".
 [[nodiscard]] std::string options_text(const OptionTable& given, const OptionTable& defaults);
 
 /// The same for settings whose table is `options_of(settings)`.

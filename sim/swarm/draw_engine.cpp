@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/scenario/engine_support.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/swarm/dice.hpp"
 #include "sim/swarm/draw_controller_load.hpp"
 #include "sim/swarm/draw_engine_upgrade.hpp"
@@ -102,7 +102,7 @@ class Generator {
     controllers[keys::kMetadataMaxIdleInterval.name] = dice_.weighted<std::int64_t>({{80, 2}, {200, 2}, {500, 1}});
     if (dice_.chance(1, 2)) controllers[keys::kMetadataLogSegmentTime.name] = fetch * dice_.one_to(3);
     controllers[keys::kBrokerHeartbeatInterval.name] = fetch;
-    if (version_number(release_) >= version_number("4.3") && dice_.chance(1, 4)) {
+    if (cluster::version_number(release_) >= cluster::version_number("4.3") && dice_.chance(1, 4)) {
       controllers[keys::kQuorumFetchMaxBytes.name] = 2'000;
     }
     Document brokers = quorum;
@@ -167,12 +167,12 @@ class Generator {
   }
 
   [[nodiscard]] QuorumOptions quorum_options() const {
-    const std::int32_t version = version_number(release_);
+    const std::int32_t version = cluster::version_number(release_);
     return {.dynamic_in_five = for_controller_ ? 1U : 4U,
             .snapshots_in_five = for_controller_ ? 4U : 3U,
             .version_upgrade = engine_can_finalize(target_),
-            .auto_join = version >= version_number("4.2"),
-            .snapshot_chunk_size = version >= version_number("4.3"),
+            .auto_join = version >= cluster::version_number("4.2"),
+            .snapshot_chunk_size = version >= cluster::version_number("4.3"),
             .disk_damage = false};
   }
 
@@ -202,7 +202,7 @@ void mix_engines(std::uint64_t seed, std::string_view release, Document& documen
   const auto observers = controllers.value("observers", std::size_t{0});
   if (controllers["count"] == 1 && observers == 0) controllers["count"] = 2;
   // An older QuorumController cannot replay the metadata version that the native controller writes.
-  const bool can_mix_controllers = version_number(release) >= version_number("4.1");
+  const bool can_mix_controllers = cluster::version_number(release) >= cluster::version_number("4.1");
   const auto kafka_engine = [&] {
     return dice.chance(1, 2) && can_mix_controllers ? Engine::kKafka : Engine::kKafkaRaft;
   };

@@ -12,7 +12,6 @@
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/sweep_expect.hpp"
-#include "sim/scenario/fault_aliases.hpp"
 #include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/mode_document.hpp"
@@ -36,8 +35,7 @@ FaultSearchSettings checked(FaultSearchSettings settings) {
     throw OptionError("settle", "expected a duration from 1s to 6h, got " + duration_value(settings.settle));
   }
   const std::vector<std::string_view> known = searched_fault_types();
-  for (std::string& type : settings.types) {
-    type = resolve_fault_alias(type, known);
+  for (const std::string& type : settings.types) {
     if (std::ranges::count(known, type) > 0) continue;
     throw OptionError("faults", fmt::format("expected some of {}, got '{}'", fmt::join(known, ", "), type));
   }

@@ -33,13 +33,13 @@ SwarmFailure parse_failure(const Document& json) {
           .scenario = json.at("scenario")};
 }
 
-std::string part_text(const SwarmPart& part) {
+Document saved_part(const SwarmPart& part) {
   const SwarmResult& result = part.result;
   Document json{
       {"first", part.positions.first}, {"end", part.positions.end}, {"last_seed", result.last},
       {"held", result.held},           {"events", result.events},   {"simulated_ns", result.simulated.count()},
       {"digest", result.digest},       {"faults", result.faults},   {"failures", Document::array()}};
-  if (!result.inputs.empty()) json["inputs"] = result.inputs;
+  json["inputs"] = result.inputs;
   for (const char* name : {"markers", "passed_with_loss", "inconclusive", "not_modelled", "known_bugs"}) {
     json[name] = Document::object();
   }
@@ -59,11 +59,10 @@ std::string part_text(const SwarmPart& part) {
     json["known_bugs"][name] = {
         {"summary", bug.summary}, {"affects_safety", bug.affects_safety}, {"runs", bug.runs}, {"seed", bug.seed}};
   }
-  return json.dump(-1, ' ', false, Document::error_handler_t::replace);
+  return json;
 }
 
-SwarmPart parse_part(std::string_view text) {
-  const Document json = parse_document(text);
+SwarmPart parse_part(const Document& json) {
   SwarmPart part{.positions = {json.at("first"), json.at("end")}, .result = {}};
   SwarmResult& result = part.result;
   json.at("last_seed").get_to(result.last);
@@ -72,7 +71,7 @@ SwarmPart parse_part(std::string_view text) {
   result.simulated = Duration(json.at("simulated_ns").get<std::int64_t>());
   json.at("digest").get_to(result.digest);
   json.at("faults").get_to(result.faults);
-  if (json.contains("inputs")) json.at("inputs").get_to(result.inputs);
+  json.at("inputs").get_to(result.inputs);
   for (const Document& failure : json.at("failures")) result.failures.push_back(parse_failure(failure));
   result.violated = result.failures.size();
   for (std::size_t i = 0; i < check::kMarkers; ++i) {
@@ -82,8 +81,8 @@ SwarmPart parse_part(std::string_view text) {
     const std::uint64_t runs = json.at("passed_with_loss").value(line(loss), std::uint64_t{0});
     if (runs > 0) result.passed_with_loss[loss] = runs;
   }
-  for (const auto& [saved, alike] : json.at("inconclusive").items()) {  // release 0.5.0 saved only the text
-    const InconclusiveReason reason{reason_code_named(alike.value("code", "")), alike.value("subject", saved)};
+  for (const Document& alike : json.at("inconclusive")) {
+    const InconclusiveReason reason{reason_code_named(alike.at("code").get<std::string>()), alike.at("subject")};
     result.inconclusive[reason] = {.runs = alike.at("runs"), .seed = alike.at("seed")};
   }
   for (const auto& [mechanism, gap] : json.at("not_modelled").items()) {

@@ -1,4 +1,4 @@
-// A part of a swarm as one line of JSON, for the file of `swarm --save`, an executor's result and a pickle.
+// A part of a swarm as a document, for the file of `swarm --save`, an executor's result and a pickle.
 // Members and enumerators are stored by name. What all parts of a swarm have in common is not stored.
 #pragma once
 
@@ -9,10 +9,9 @@
 
 namespace kraftsim::scenario {
 
-/// One line, without a line break.
-[[nodiscard]] std::string part_text(const SwarmPart& part);
-/// Throws std::exception for any other text.
-[[nodiscard]] SwarmPart parse_part(std::string_view text);
+[[nodiscard]] Document saved_part(const SwarmPart& part);
+/// Throws std::exception for any other document.
+[[nodiscard]] SwarmPart parse_part(const Document& json);
 
 [[nodiscard]] Document saved_failure(const SwarmFailure& failure);
 [[nodiscard]] SwarmFailure parse_failure(const Document& json);
