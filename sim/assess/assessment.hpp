@@ -14,6 +14,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/catalogue/metrics.hpp"
 #include "sim/scenario/diagnostic.hpp"
 #include "sim/scenario/reader.hpp"
 
@@ -41,14 +42,24 @@ enum class FailureKind : std::uint8_t {
 /// The node keeps working, but badly.
 [[nodiscard]] bool is_gray(FailureKind kind);
 
-/// Limits that tighten the verdict. They apply to the worst seed of every row with `Row::gates`. An outage that lasts
+/// The worst value that a metric may have in a run.
+struct Limit {
+  const measure::Metric* metric = nullptr;
+  std::int64_t value = 0;
+
+  /// "METRIC=VALUE". Throws std::invalid_argument.
+  [[nodiscard]] static Limit parse(const std::string& text);
+  [[nodiscard]] bool is_exceeded_by(std::int64_t found) const {
+    return metric->more_is_better ? found < value : found > value;
+  }
+};
+
+/// What tightens the verdict. The limits apply to the worst seed of every row with `Row::gates`. An outage that lasts
 /// until the failure ends meets none of them (sim/run/failure_end.hpp).
 struct Thresholds {
-  std::optional<Duration> partition_outage{};   // longest time that one partition is unavailable
-  std::optional<Duration> controller_outage{};  // longest time without an active controller
-  std::optional<Duration> client_outage{};      // longest time that a client cannot write or read
-  bool pairs = false;                           // pairs of failures count towards the verdict
-  bool stalls = false;                          // GC pauses and disk stalls count towards the verdict
+  std::vector<Limit> limits{};
+  bool pairs = false;   // pairs of failures count towards the verdict
+  bool stalls = false;  // GC pauses and disk stalls count towards the verdict
 };
 
 struct Progress {
@@ -118,6 +129,8 @@ struct Figures {
   std::int64_t lost_acks_1_records = 0;   // of the scenario's own producers
   Duration java_outage{};                 // the part of client_outage for each library
   Duration librdkafka_outage{};
+  Duration writing_outage{};  // likewise for producers and for consumers
+  Duration reading_outage{};
   std::int64_t failed_records = 0;  // that producers gave up on (delivery.timeout.ms)
   bool java_lasting = false;        // a client of that library stalled until the fault ended
   bool librdkafka_lasting = false;
@@ -221,6 +234,7 @@ struct Row {
   // ---- verdict ----
   bool gates = false;                   // the row counts towards the verdict
   std::vector<std::string> breaches{};  // why it fails the verdict; empty if it does not
+  std::vector<bool> has_values{};       // for each limit, whether some trial has a value of its metric
   std::string doubt{};                  // why it cannot pass, if it has no breach
 
   [[nodiscard]] bool has(CauseKind kind) const { return std::ranges::count(causes, kind, &Cause::kind) > 0; }
@@ -243,7 +257,7 @@ enum class Verdict : std::uint8_t {
   kFail,
   kUnhealthy,  // the cluster is unavailable, or never starts, without any failure; there are no rows
 };
-[[nodiscard]] std::string line(Verdict verdict);  // "pass", "inconclusive", "fail", "unhealthy"
+[[nodiscard]] std::string line(Verdict verdict);  // "passed", "inconclusive" or "failed"
 
 enum class ChangeKind : std::uint8_t {
   kSetting,  // of brokers and controllers

@@ -29,7 +29,7 @@ std::vector<FailureKind> failure_kinds() {
 }
 
 std::string line(FailureKind kind) {
-  return enum_entry(kind, name_table("crash", "power_loss", "pause", "isolation", "disk_stall", "disk_loss",
+  return enum_entry(kind, name_table("crash", "power_loss", "pause", "partition", "stall_disk", "disk_loss",
                                      "rack_loss", "rolling_restart", "slow_broker", "lossy_link"));
 }
 
@@ -81,7 +81,7 @@ std::string line(ChangeKind kind) {
 }
 
 std::string line(Verdict verdict) {
-  return enum_entry(verdict, name_table("pass", "inconclusive", "fail", "unhealthy"));
+  return enum_entry(verdict, name_table("passed", "inconclusive", "failed", "failed"));
 }
 
 }  // namespace kraftsim::assess

@@ -132,8 +132,10 @@ void measure_partitions(const Evidence& evidence, const std::vector<Window>& win
   outcome.has_more_topics = true;
 }
 
-/// Clients that fail with their rack are not stalled by the cluster.
-void measure_clients(const Evidence& evidence, Outcome& outcome) {
+/// Clients that fail with their rack are not stalled by the cluster. Returns whether a producer, and whether a
+/// consumer, was stalled when the failure or the run ended.
+std::pair<bool, bool> measure_clients(const Evidence& evidence, Outcome& outcome) {
+  std::pair<bool, bool> open_clients;
   const measure::Measures& measures = evidence.run.result.measures;
   Figures& figures = outcome.trial.figures;
   for (std::size_t i = 0; i < measures.data.impacts.size(); ++i) {
@@ -147,15 +149,19 @@ void measure_clients(const Evidence& evidence, Outcome& outcome) {
     const bool is_java = clients.library == cluster::ClientLibrary::kJava;
     Duration& longest = is_java ? figures.java_outage : figures.librdkafka_outage;
     longest = std::max(longest, measures.data.impacts[i].longest);
-    outcome.open.client = outcome.open.client || measures.data.impacts[i].open;
+    Duration& of_role = clients.reads ? figures.reading_outage : figures.writing_outage;
+    of_role = std::max(of_role, measures.data.impacts[i].longest);
+    bool& is_open = clients.reads ? open_clients.second : open_clients.first;
+    is_open = is_open || measures.data.impacts[i].open;
     if (!evidence.run.failure_end) continue;
     for (const measure::ClientStall& stall : evidence.run.failure_end->measures().data.stalls) {
       if (!stall.open || std::cmp_not_equal(stall.client, i)) continue;
-      outcome.open.client = true;
+      is_open = true;
       if (stall.length >= evidence.timing.noise) (is_java ? figures.java_lasting : figures.librdkafka_lasting) = true;
     }
   }
   figures.client_outage = std::max(figures.java_outage, figures.librdkafka_outage);
+  return open_clients;
 }
 
 /// The cluster has recovered when its replicas have, and the controller is back.
@@ -301,11 +307,7 @@ Outcome evaluate(const Evidence& evidence) {
   figures.lost_acks_1_records = evidence.run.witnessed.lost_acks_1_records;
   figures.failed_records = evidence.run.witnessed.failed_records;
   figures.metadata_lost = measures.metadata_lost;
-  measure_clients(evidence, outcome);
-  if (const std::optional<scenario::FailureEnd>& end = evidence.run.failure_end) {
-    outcome.open.partition = end->is_open(*measure::metric_of(measure::Kind::kAcksAllUnavailable));
-    outcome.open.controller = end->is_open(*measure::metric_of(measure::Kind::kControllerLost));
-  }
+  const auto open_clients = measure_clients(evidence, outcome);
   if (result.began) {
     const std::vector<Window> windows = absence_windows(evidence);
     measure_controller(evidence, windows, outcome);
@@ -313,6 +315,8 @@ Outcome evaluate(const Evidence& evidence) {
     if (is_roll) outcome.under_min_isr = under_min_isr_in_roll(evidence);
     if (is_roll && !lacks_spare_replica(evidence)) measure_roll_margin(evidence, outcome);
   }
+  for (const Limit& limit : evidence.limits)
+    outcome.readings.push_back(reading_of(limit, evidence.run, figures, open_clients));
   figures.recovery = recovery_time(evidence, outcome);
   if (!figures.recovery) outcome.lost_voters = cluster::names(evidence.run.lost_voters(), naming);
   outcome.pending = scenario::describe(evidence.run.pending, naming);
@@ -327,13 +331,11 @@ Outcome evaluate(const Evidence& evidence) {
   return outcome;
 }
 
-std::optional<Duration> Outcome::undecided(const Thresholds& thresholds) const {
+std::optional<Duration> Outcome::undecided() const {
   std::optional<Duration> largest;
-  for (const auto& [is_open, found, limit] :
-       {std::tuple(open.partition, trial.figures.partition_outage, thresholds.partition_outage),
-        std::tuple(open.controller, trial.figures.controller_outage, thresholds.controller_outage),
-        std::tuple(open.client, trial.figures.client_outage, thresholds.client_outage)}) {
-    if (is_open && limit >= found) largest = std::max(largest, limit);
+  for (const Reading& reading : readings) {
+    if (reading.is_undecided() && reading.limit.metric->unit == measure::Unit::kNanoseconds)
+      largest = std::max(largest, std::optional(Duration(reading.limit.value)));
   }
   return largest;
 }

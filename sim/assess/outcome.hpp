@@ -3,9 +3,11 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "sim/assess/limits.hpp"
 #include "sim/assess/simulate.hpp"
 #include "sim/assess/symmetry.hpp"
 
@@ -38,16 +40,11 @@ struct Outcome {
   bool has_started = false;
   bool ends_unavailable = false;    // the quorum or a partition was still unavailable when the run ended
   bool killed_during_roll = false;  // a broker's shutdown outlasted its grace period
-  /// The outages that were in progress when the failure ended, or for clients also when the run did.
-  struct {
-    bool partition = false;
-    bool controller = false;
-    bool client = false;
-  } open{};
+  std::vector<Reading> readings{};  // one for each limit
 
   [[nodiscard]] bool outruns_replicas() const { return under_min_isr > 0 || !early_stop.empty(); }
-  /// The largest threshold that such an outage has not exceeded, and therefore cannot meet.
-  [[nodiscard]] std::optional<Duration> undecided(const Thresholds& thresholds) const;
+  /// Of the limits on a duration that are undecided, the largest.
+  [[nodiscard]] std::optional<Duration> undecided() const;
 };
 
 /// Everything that is known about one run.
@@ -57,6 +54,7 @@ struct Evidence {
   const CaseClass& of;
   const Schedule& schedule;
   const Simulated& run;
+  std::span<const Limit> limits{};
 };
 
 [[nodiscard]] Outcome evaluate(const Evidence& evidence);

@@ -9,6 +9,7 @@
 #include <map>
 #include <utility>
 
+#include "sim/measure/catalogue/events.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::assess {
@@ -29,8 +30,9 @@ Figures figures_at_rank(const std::vector<Figures>& all, std::size_t rank) {
                             &Figures::partitions_affected, &Figures::failed_records}) {
     pick(member);
   }
-  for (const auto member : {&Figures::controller_outage, &Figures::partition_outage, &Figures::client_outage,
-                            &Figures::java_outage, &Figures::librdkafka_outage}) {
+  for (const auto member :
+       {&Figures::controller_outage, &Figures::partition_outage, &Figures::client_outage, &Figures::java_outage,
+        &Figures::librdkafka_outage, &Figures::writing_outage, &Figures::reading_outage}) {
     pick(member);
   }
   for (const auto member : {&Figures::quorum_lasting, &Figures::java_lasting, &Figures::librdkafka_lasting}) {
@@ -57,16 +59,19 @@ std::string doubt_of(const Row& row, const std::vector<const Outcome*>& outcomes
   const std::string pending = first_text(outcomes, &Outcome::pending);
   if (!row.worst.recovery) return "the cluster had not recovered when the run ended: " + pending;
   for (const Outcome* const outcome : outcomes) {
-    const std::optional<Duration> limit = outcome->undecided(thresholds);
-    if (!limit) continue;
-    return fmt::format("{}, so it is unknown whether it meets the limit of {}",
-                       outcome->pending.empty()
-                           ? "an outage lasts until the failure ends, after " + cluster::about(outcome->fault_duration)
-                           : "when the run ended, " + outcome->pending,
-                       cluster::about(*limit));
+    const auto open = std::ranges::find_if(outcome->readings, &Reading::is_undecided);
+    if (open == outcome->readings.end()) continue;
+    const measure::Metric& metric = *open->limit.metric;
+    std::string cause = fmt::format("{} is only a lower bound", metric.name);
+    if (metric.is_outage_duration())
+      cause = "an outage lasts until the failure ends, after " + cluster::about(outcome->fault_duration);
+    if (!outcome->pending.empty()) cause = "when the run ended, " + outcome->pending;
+    return fmt::format("{}, so it is unknown whether it meets the limit of {}", cause,
+                       amount_text(metric, open->limit.value));
   }
   std::string gap = first_text(outcomes, &Outcome::unmodelled);
-  if (gap.empty() && (thresholds.client_outage || thresholds.partition_outage))
+  const auto is_of_data = [](const Limit& limit) { return measure::depends_on_partitions(limit.metric->subject); };
+  if (gap.empty() && std::ranges::any_of(thresholds.limits, is_of_data))
     gap = first_text(outcomes, &Outcome::contention);
   return gap.empty() ? gap : "not modelled: " + gap;
 }
@@ -109,19 +114,15 @@ std::vector<std::string> breaches_of(const Row& row, const std::vector<const Out
   if (std::ranges::any_of(outcomes, &Outcome::ends_unavailable)) {
     breaches.emplace_back("the quorum or a partition is still unavailable when the run ends");
   }
-  const auto check_limit = [&](const char* outage, Duration found, bool is_lasting,
-                               const std::optional<Duration>& limit) {
-    if (!limit || found <= *limit) return;
-    const std::string length = cluster::about(found);
-    breaches.push_back(fmt::format("{} {}, which exceeds the limit of {}", outage,
-                                   is_lasting ? fmt::format("{} ({} in this run)", until, length) : "for " + length,
-                                   cluster::about(*limit)));
-  };
-  check_limit("a partition is unavailable", worst.partition_outage, worst.partitions_lasting > 0,
-              thresholds.partition_outage);
-  check_limit("there is no active controller", worst.controller_outage, worst.quorum_lasting,
-              thresholds.controller_outage);
-  check_limit("clients stall", worst.client_outage, worst.clients_lasting(), thresholds.client_outage);
+  for (std::size_t i = 0; i < thresholds.limits.size(); ++i) {
+    std::optional<Reading> worst_reading;
+    for (const Outcome* const outcome : outcomes) {
+      const Reading& its = outcome->readings[i];
+      const Limit so_far{its.limit.metric, worst_reading ? worst_reading->value.value_or(0) : its.limit.value};
+      if (its.value && so_far.is_exceeded_by(*its.value)) worst_reading = its;
+    }
+    if (worst_reading) breaches.push_back(breach_text(*worst_reading, until));
+  }
   return breaches;
 }
 
@@ -143,11 +144,17 @@ bool is_naturally_before(const std::string& a, const std::string& b) {
 }
 
 /// If only one kind of outage exceeds its threshold, its cause comes first.
-void order_causes(Row& row, const Thresholds& limits) {
-  const auto exceeds = [](Duration outage, const std::optional<Duration>& limit) { return limit && outage > *limit; };
-  if (row.severity != Severity::kTransient || exceeds(row.worst.partition_outage, limits.partition_outage)) return;
-  const bool of_controller = exceeds(row.worst.controller_outage, limits.controller_outage);
-  if (!of_controller && !exceeds(row.worst.client_outage, limits.client_outage)) return;
+void order_causes(Row& row, const std::vector<const Outcome*>& outcomes) {
+  const auto exceeds = [&](measure::Subject subject) {
+    return std::ranges::any_of(outcomes, [&](const Outcome* outcome) {
+      return std::ranges::any_of(outcome->readings, [&](const Reading& reading) {
+        return reading.limit.metric->subject == subject && reading.exceeds();
+      });
+    });
+  };
+  if (row.severity != Severity::kTransient || exceeds(measure::Subject::kPartitions)) return;
+  const bool of_controller = exceeds(measure::Subject::kController);
+  if (!of_controller && !exceeds(measure::Subject::kClients)) return;
   const bool outlasts_partitions = row.worst.client_outage > row.worst.partition_outage;
   const auto explains = [&](const Cause& cause) {
     if (of_controller) return cause.kind == CauseKind::kControllerFailover;
@@ -177,7 +184,11 @@ Row build_row(const std::vector<const Outcome*>& outcomes, const Thresholds& thr
           .notes = worst.notes,
           .overrides = worst.overrides};
   std::vector<Figures> figures;
+  row.has_values.resize(thresholds.limits.size());
   for (const Outcome* const outcome : outcomes) {
+    for (std::size_t i = 0; i < outcome->readings.size(); ++i) {
+      if (outcome->readings[i].value) row.has_values[i] = true;
+    }
     const Trial& trial = outcome->trial;
     row.trials.push_back(trial);
     figures.push_back(trial.figures);
@@ -195,7 +206,7 @@ Row build_row(const std::vector<const Outcome*>& outcomes, const Thresholds& thr
   row.median = figures_at_rank(figures, figures.size() / 2);
   row.gates = counts_towards_verdict(worst, thresholds);
   if (row.gates) row.breaches = breaches_of(row, outcomes, thresholds);
-  if (!row.breaches.empty()) order_causes(row, thresholds);
+  if (!row.breaches.empty()) order_causes(row, outcomes);
   if (row.breaches.empty()) row.doubt = doubt_of(row, outcomes, thresholds);
   return row;
 }
@@ -250,10 +261,13 @@ void decide_verdict(ModeAssessment& assessment, const Thresholds& thresholds) {
     if (!row.doubt.empty()) doubts.push_back(row.title + ": " + row.doubt);
   }
   for (const std::string& weakness : assessment.weaknesses) doubts.push_back("not simulated: " + weakness);
-  const bool has_limit = thresholds.partition_outage || thresholds.controller_outage || thresholds.client_outage;
-  if (has_limit && std::ranges::none_of(assessment.rows, &Row::gates)) {
-    doubts.emplace_back(
-        "the outage limits apply to none of the selected failures; add --fail-on-stalls or --fail-on-pairs");
+  const bool has_gate = std::ranges::any_of(assessment.rows, &Row::gates);
+  if (!thresholds.limits.empty() && !has_gate)
+    doubts.emplace_back("the limits apply to none of the selected failures; add --fail-on-stalls or --fail-on-pairs");
+  for (std::size_t i = 0; has_gate && i < thresholds.limits.size(); ++i) {
+    if (std::ranges::none_of(assessment.rows, [&](const Row& row) { return row.gates && row.has_values[i]; }))
+      doubts.push_back(
+          fmt::format("no run has a value of {}, so its limit was not tested", thresholds.limits[i].metric->name));
   }
   assessment.verdict = !breaches.empty() ? Verdict::kFail : !doubts.empty() ? Verdict::kInconclusive : Verdict::kPass;
   assessment.reasons = breaches.empty() ? std::move(doubts) : std::move(breaches);

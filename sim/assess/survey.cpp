@@ -28,10 +28,10 @@ std::optional<Outcome> run_class(const Subject& subject, const Timing& timing, c
     const Schedule schedule = schedule_case(subject, timing, layout, of.representative, length);
     const std::optional<Simulated> run = simulate(subject, timing, schedule, seed, warm_ups, hooks);
     if (!run) return std::nullopt;
-    Outcome outcome = evaluate({.subject = subject, .timing = timing, .of = of, .schedule = schedule, .run = *run});
+    Outcome outcome = evaluate({subject, timing, of, schedule, *run, thresholds.limits});
     // A lasting outage of the quorum or a partition fails without any threshold.
     const bool is_decided = outcome.trial.figures.lasts() || !counts_towards_verdict(outcome, thresholds);
-    const std::optional<Duration> limit = is_decided ? std::nullopt : outcome.undecided(thresholds);
+    const std::optional<Duration> limit = is_decided ? std::nullopt : outcome.undecided();
     const auto longer = limit ? scenario::longer_failure(timing.failure, length, *limit, subject.spec()) : std::nullopt;
     if (!longer) return outcome;
     length = *longer;
