@@ -86,6 +86,7 @@ ArrowSchema schema(const ColumnData& column) {
   ArrowSchema schema{};
   schema.format = visit(overloaded{[](const report::Column::Numbers&) { return "l"; },
                                         [](const report::Column::Seeds&) { return "L"; },
+                                        [](const report::Column::Reals&) { return "g"; },
                                         [](const report::Column::Texts&) { return "U"; }},
                              column->values);
   schema.name = parts->name.c_str();

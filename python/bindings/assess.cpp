@@ -6,6 +6,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/result.hpp"
 #include "sim/ops/import/read_input.hpp"
 #include "sim/report/assessment/request.hpp"
 #include "sim/support/machine/input_registry.hpp"
@@ -28,27 +29,28 @@ std::optional<scenario::Coordination> mode_named(const std::optional<std::string
 
 /// `keywords` are the arguments of kraftsim.assess, already converted.
 assess::Options options_from(const py::dict& keywords) {
-  const auto limit = [&](const char* name) {
-    const auto ns = keywords[name].cast<std::optional<std::int64_t>>();
-    return ns ? std::optional(kraft::Duration(*ns)) : std::nullopt;
-  };
   assess::Options options;
   options.seeds = keywords["seeds"].cast<std::vector<std::uint64_t>>();
   options.depth = keywords["depth"].cast<int>();
   options.kinds = report::failure_kinds_named(keywords["only"].cast<std::vector<std::string>>());
   options.suggest = keywords["suggestions"].cast<bool>();
-  options.thresholds = {.partition_outage = limit("max_partition_outage"),
-                        .controller_outage = limit("max_controller_outage"),
-                        .client_outage = limit("max_client_outage"),
-                        .pairs = keywords["fail_on_pairs"].cast<bool>(),
+  options.thresholds = {.pairs = keywords["fail_on_pairs"].cast<bool>(),
                         .stalls = keywords["fail_on_stalls"].cast<bool>()};
+  try {
+    for (const std::string& text : keywords["limits"].cast<std::vector<std::string>>())
+      options.thresholds.limits.push_back(assess::Limit::parse(text));
+  } catch (const std::invalid_argument& error) {
+    throw py::value_error(std::string("limits: ") + error.what());
+  }
   options.jobs = keywords["jobs"].cast<int>();
   return options;
 }
 
 /// With `text`, `paths` has one item, which names it.
 py::tuple assess_cluster(const std::vector<std::string>& paths, const std::optional<std::string>& text,
-                         const Pairs& settings, const py::dict& keywords, const py::object& on_progress) {
+                         const Pairs& settings, const py::dict& keywords, const py::object& on_progress,
+                         const GivenRequest& request) {
+  const Stopwatch watch;
   assess::Options options = options_from(keywords);
   const scenario::ReadOptions read{.overrides = overrides_of(settings),
                                    .only = mode_named(keywords["coordination"].cast<std::optional<std::string>>())};
@@ -79,13 +81,11 @@ py::tuple assess_cluster(const std::vector<std::string>& paths, const std::optio
         return report::assess_input(text
                                         ? scenario::ScenarioInput{.operands = paths, .text = *text, .path = paths.at(0)}
                                         : tools::read_scenario_input(paths, how),
-                                    read, options);
+                                    read, options, request_of(request));
       },
       report_progress, stopped);
   if (!stopped) report_progress();
-  return py::make_tuple(report::assessment_text(found, {}), report::assessment_text(found, {.all = true}),
-                        report::assessment_json(found), report::assessment_junit(found), report::assessment_page(found),
-                        exception_of(stopped));
+  return py::make_tuple(rendered(assessment_result(found), watch.ns()), exception_of(stopped));
 }
 
 }  // namespace
@@ -93,8 +93,7 @@ py::tuple assess_cluster(const std::vector<std::string>& paths, const std::optio
 
 void bind_assess(pybind11::module_& module) {
   module.attr("MOST_ASSESSMENT_SEEDS") = report::kMostAssessmentSeeds;
-  module.def("assess", &assess_binding::assess_cluster,
-             "The assessment as short text, full text, JSON, JUnit XML and HTML, and the exception that stopped it.");
+  module.def("assess", &assess_binding::assess_cluster, "The rendered assessment, and the exception that stopped it.");
 }
 
 }  // namespace kraftsim::python

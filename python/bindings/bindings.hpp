@@ -35,7 +35,7 @@ struct Column {
 
 /// For Python: a list of (name, what, columns).
 [[nodiscard]] pybind11::list shown(std::vector<report::Frame> frames);
-/// What came of a run, for Python: the text of its result object, the command that makes it again, and its tables.
+/// What came of a run, for Python: its rendered result without the page, its tables, and parts of its report.
 [[nodiscard]] pybind11::tuple shown(const scenario::Scenario& scenario, const scenario::RunResult& result);
 
 /// The scenario for one coordination alone.
@@ -44,7 +44,6 @@ struct Column {
 [[nodiscard]] const measure::Metric& metric_named(const std::string& name);
 
 void bind_assess(pybind11::module_& module);
-void bind_comparison(pybind11::module_& module);
 void bind_commands(pybind11::module_& module);
 void bind_statistics(pybind11::module_& module);
 void bind_column(pybind11::module_& module);
@@ -53,7 +52,7 @@ void bind_incident(pybind11::module_& module);
 void bind_scenario(pybind11::module_& module);
 void bind_run(pybind11::module_& module);
 void bind_sweep(pybind11::module_& module);
-void bind_table_sweep(pybind11::module_& module);
+void bind_sweep_search(pybind11::module_& module);
 void bind_shrink(pybind11::module_& module);
 void bind_explain(pybind11::module_& module);
 void bind_explore(pybind11::module_& module);

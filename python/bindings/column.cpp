@@ -21,21 +21,7 @@ using Data = report::Column;
 struct Numbers : Column {
   explicit Numbers(ColumnData column) : Column{std::move(column)} {}
   std::vector<double> with_nan{};  // made when it is first asked for
-  bool marks_missing = false;      // the buffer has integers, with kMissingMarker where a value is missing
 };
-
-constexpr std::int64_t kMissingMarker = std::numeric_limits<std::int64_t>::min();
-
-/// For the deprecated `column()`.
-Numbers with_missing_marker(const Column& column) {
-  Data data = *column.data;
-  for (std::size_t row = 0; row < data.size(); ++row) {
-    if (!data.has(row)) get<Data::Numbers>(data.values)[row] = kMissingMarker;
-  }
-  Numbers marked(std::make_shared<const Data>(std::move(data)));
-  marked.marks_missing = true;
-  return marked;
-}
 
 py::buffer_info buffer(Numbers& column) {
   const auto size = static_cast<py::ssize_t>(column.data->size());
@@ -48,7 +34,7 @@ py::buffer_info buffer(Numbers& column) {
                            /*readonly=*/true);
   };
   return visit(overloaded{[&](const Data::Numbers& numbers) {
-                                 if (column.data->valid.empty() || column.marks_missing) return describe(numbers, "q");
+                                 if (column.data->valid.empty()) return describe(numbers, "q");
                                  if (column.with_nan.empty()) {
                                    for (std::size_t row = 0; row < numbers.size(); ++row) {
                                      column.with_nan.push_back(column.data->has(row)
@@ -59,6 +45,7 @@ py::buffer_info buffer(Numbers& column) {
                                  return describe(column.with_nan, "d");
                                },
                                [&](const Data::Seeds& seeds) { return describe(seeds, "Q"); },
+                               [&](const Data::Reals& reals) { return describe(reals, "d"); },
                                [](const Data::Texts&) { return py::buffer_info(); }},  // never: see `as_python`
                     column.data->values);
 }
@@ -76,7 +63,7 @@ py::object value(const Data& column, std::size_t row) {
                                  const std::string_view text = texts.at(row);
                                  return py::str(text.data(), text.size());
                                },
-                               [&](const auto& numbers) -> py::object { return py::int_(numbers[row]); }},
+                               [&](const auto& numbers) -> py::object { return py::cast(numbers[row]); }},
                     column.values);
 }
 
@@ -150,7 +137,7 @@ py::object to_array(const py::object& self, const py::object& type, const py::ob
 const char* dtype(const Column& column) {
   return visit(
       overloaded{[](const Data::Numbers&) { return "int64"; }, [](const Data::Seeds&) { return "uint64"; },
-                 [](const Data::Texts&) { return "str"; }},
+                 [](const Data::Texts&) { return "str"; }, [](const Data::Reals&) { return "float64"; }},
       column.data->values);
 }
 
@@ -199,6 +186,7 @@ Class restored(const py::tuple& state) {
   switch (py::cast<int>(state[4])) {
     case 0: column.values = elements_of<std::int64_t>(state[5]); break;
     case 1: column.values = elements_of<std::uint64_t>(state[5]); break;
+    case 3: column.values = elements_of<double>(state[5]); break;
     case 2:
       column.values = Data::Texts{.offsets = elements_of<std::int64_t>(state[5]),
                                   .bytes = py::cast<std::string>(state[6])};
@@ -224,37 +212,6 @@ py::object made(const std::string& name, const std::string& unit, const std::str
     }
   }
   if (std::ranges::count(out.valid, 0) == 0) out.valid.clear();
-  return as_python(std::move(out));
-}
-
-/// One after the other, as columns of the same kind.
-py::object concat(const std::vector<Column>& columns) {
-  if (columns.empty()) throw py::value_error("expected at least one column to concatenate");
-  Data out = *columns.front().data;
-  for (std::size_t i = 1; i < columns.size(); ++i) {
-    const Data& next = *columns[i].data;
-    if (next.name != out.name || next.values.index() != out.values.index()) {
-      throw py::value_error(fmt::format("cannot concatenate columns '{}' and '{}'", out.name, next.name));
-    }
-    if (!out.valid.empty() || !next.valid.empty()) {
-      out.valid.resize(out.size(), 1);
-      if (next.valid.empty()) {
-        out.valid.insert(out.valid.end(), next.size(), 1);
-      } else {
-        out.valid.insert(out.valid.end(), next.valid.begin(), next.valid.end());
-      }
-    }
-    visit(
-        [&](auto& all) {
-          const auto& more = get<std::decay_t<decltype(all)>>(next.values);
-          if constexpr (std::is_same_v<std::decay_t<decltype(all)>, Data::Texts>) {
-            for (std::size_t row = 0; row < more.size(); ++row) all.push_back(more.at(row));
-          } else {
-            all.insert(all.end(), more.begin(), more.end());
-          }
-        },
-        out.values);
-  }
   return as_python(std::move(out));
 }
 
@@ -295,16 +252,12 @@ void bind_column(py::module_& module) {
           "__arrow_c_array__", [](const Column& column, const py::object&) { return arrow_array(column.data); },
           py::arg("requested_schema") = py::none())
       .def_property_readonly("name", text(&Data::name))
-      .def_property_readonly("unit", text(&Data::unit), "The unit: 'ns' (simulated), 'partition ns', 'count' or ''.")
-      .def_property_readonly("what", text(&Data::what), "A short description of the column.")
-      .def_property_readonly("dtype", &dtype, "The data type: 'int64', 'uint64' or 'str'.")
-      .def_property_readonly(
-          "valid",
-          [](const py::object& self) { return py::module_::import("kraftsim.deprecated").attr("valid")(self); },
-          "Deprecated: use `to_masked` or `drop_missing`.")
-      .def(
-          "__iter__",
-          [](const py::object& self) { return py::reinterpret_steal<py::iterator>(PySeqIter_New(self.ptr())); })
+      .def_property_readonly("unit", text(&Data::unit),
+                             "The unit: 'ns' (simulated), 'partition ns', 'count', 'bytes', 'ppm' or ''.")
+      .def_property_readonly("description", text(&Data::what), "A short description of the column.")
+      .def_property_readonly("dtype", &dtype, "The data type: 'int64', 'uint64', 'float64' or 'str'.")
+      .def("__iter__",
+           [](const py::object& self) { return py::reinterpret_steal<py::iterator>(PySeqIter_New(self.ptr())); })
       .def(
           "copy", [](const py::object& self) { return to_array(self, py::none(), py::bool_(true)); },
           "Returns a writable NumPy array with the same values.")
@@ -315,17 +268,8 @@ void bind_column(py::module_& module) {
                               "A numeric Column that NumPy reads without copying.")
       .def(py::pickle([](const Numbers& column) { return state(column); }, &restored<Numbers>))
       .def_buffer(&buffer);
-  module.attr("MISSING") = kMissingMarker;
-  module.def("with_missing_marker", &with_missing_marker, py::arg("column"));
-  module.def("concat", &concat, py::arg("columns"));
   module.def("column", &made, py::arg("name"), py::arg("unit"), py::arg("what"), py::arg("values"),
              py::arg("rows") = 1, "A column of int and None, or of str, each in so many rows.");
-  module.def(
-      "seed_column",
-      [](const std::string& name, const std::string& what, Data::Seeds seeds) {
-        return as_python(Data{.name = name, .unit = {}, .what = what, .values = std::move(seeds)});
-      },
-      "A column of unsigned integers.");
   module.def(
       "arrow_stream",
       [](const std::vector<Column>& columns) {

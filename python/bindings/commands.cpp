@@ -6,6 +6,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/result.hpp"
 #include "sim/ops/calibrate/calibrate.hpp"
 #include "sim/ops/import/diagnosis.hpp"
 #include "sim/ops/import/import_files.hpp"
@@ -13,6 +14,7 @@
 #include "sim/ops/migration/render.hpp"
 #include "sim/ops/quorum/quorum_report.hpp"
 #include "sim/output/output_file.hpp"
+#include "sim/report/data/file_results.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/report/saved_digest.hpp"
 #include "sim/report/text/run_diff.hpp"
@@ -43,7 +45,9 @@ scenario::RunResult run_released(const scenario::Scenario& subject, scenario::Co
 }
 
 py::tuple tune_timeouts(const std::string& text, const std::string& path, const OptionalText& coordination,
-                        const std::string& false_failovers, const std::string& metric, int jobs) {
+                        const std::string& false_failovers, const std::string& metric, int jobs,
+                        const GivenRequest& request) {
+  const Stopwatch watch;
   const auto rate = scenario::false_failovers_per_hour(false_failovers);
   if (!rate) {
     throw py::value_error(fmt::format(
@@ -65,12 +69,14 @@ py::tuple tune_timeouts(const std::string& text, const std::string& path, const 
         return scenario::tune(text, path, options, interruptible);
       },
       [] {}, stopped);
-  return py::make_tuple(report::tuning_text(subject, tuned, how, {}), report::tuning_json(subject, tuned, how),
+  const std::string command = request_of(request).with("coordination", line(subject.coordination.front())).text();
+  return py::make_tuple(rendered(report::tuning_result(subject, tuned, how, command), watch.ns()),
                         exception_of(stopped, tuned.engine_error));
 }
 
 py::tuple diff_scenarios(const ScenarioPtr& first, std::uint64_t first_seed, const ScenarioPtr& second,
-                         std::uint64_t second_seed, const OptionalText& coordination) {
+                         std::uint64_t second_seed, const OptionalText& coordination, const GivenRequest& request) {
+  const Stopwatch watch;
   const scenario::Scenario a = only(*first, choose(*first, coordination));
   const scenario::Scenario b = only(*second, choose(*second, coordination));
   const report::RunDiff found =
@@ -80,16 +86,23 @@ py::tuple diff_scenarios(const ScenarioPtr& first, std::uint64_t first_seed, con
           },
           [] {})
           .value_or(report::RunDiff());
-  return py::make_tuple(found.same, found.first_difference, found.text);
+  return rendered(diff_result(a, first_seed, found, request_of(request).text()), watch.ns());
 }
 
-py::tuple replay_saved(const ScenarioPtr& saved, bool trace, const OptionalText& engine_log) {
+py::tuple replay_saved(const ScenarioPtr& saved, bool trace, const OptionalText& engine_log,
+                       const GivenRequest& request) {
+  const Stopwatch watch;
   scenario::Scenario subject = *saved;
   if (subject.replay.shuffle_ties) subject.arguments += " --shuffle-ties";
   const scenario::RunResult result = run_released(subject, subject.coordination.front(), subject.replay.seed,
                                                   subject.replay.shuffle_ties, trace, log_level_named(engine_log));
-  return py::make_tuple(shown(subject, result), report::replay_outcome_text(subject, result),
-                        report::digest_change_text(subject, result));
+  std::vector<report::Replayed> files{{.path = subject.path, .scenario = subject, .run = result}};
+  if (!subject.replay.property.empty() && result.verdict == scenario::Verdict::kHeld)
+    files.front().untested = "its property is defined in Python";
+  const std::string change = report::digest_change_text(subject, result);
+  const std::string text = report::replay_outcome_text(subject, result) + (change.empty() ? "" : "\n" + change);
+  return py::make_tuple(rendered(replay_result(files, request_of(request).text(), text), watch.ns()),
+                        shown(subject, result));
 }
 
 std::string export_trace(const ScenarioPtr& source, const std::string& coordination, std::uint64_t seed,
@@ -101,7 +114,8 @@ std::string export_trace(const ScenarioPtr& source, const std::string& coordinat
 }
 
 py::tuple explain_seeds(const ScenarioPtr& source, const SeedRanges& seeds, const OptionalText& coordination,
-                        const OptionalText& metric_name, int jobs) {
+                        const OptionalText& metric_name, int jobs, const GivenRequest& request) {
+  const Stopwatch watch;
   const scenario::Scenario subject = only(*source, choose(*source, coordination));
   const measure::Metric* metric = metric_name ? &metric_named(*metric_name) : nullptr;
   const std::vector<scenario::SeedRange> ranges = ranges_of(seeds);
@@ -113,10 +127,10 @@ py::tuple explain_seeds(const ScenarioPtr& source, const SeedRanges& seeds, cons
   runs.reserve(result.runs.size());
   for (const scenario::RunResult& one : result.runs) runs.push_back(&one);
   const scenario::InCommon found = report::explain_sweep(runs, metric);
-  const std::string command = fmt::format("kraftsim explain {} --coordination {}{}", scenario::shell_word(subject.path),
-                                          line(subject.coordination.front()), subject.arguments);
-  return py::make_tuple(report::in_common_text(found, command, {}),
-                        report::in_common_json(report::this_build(), subject, found));
+  const scenario::Request whole = request_of(request)
+                                      .with("coordination", line(subject.coordination.front()))
+                                      .with("seeds", line(scenario::SeedList::of(ranges)));
+  return rendered(report::in_common_result(subject, found, whole), watch.ns());
 }
 
 py::tuple import_files(const std::vector<std::string>& paths, bool anonymise, const OptionalText& out) {
@@ -138,13 +152,9 @@ py::tuple import_files(const std::vector<std::string>& paths, bool anonymise, co
 }
 
 py::tuple describe_quorum(const std::vector<std::string>& paths) {
-  using enum scenario::Verdict;
+  const Stopwatch watch;
   const tools::Diagnosis found = away_from_python([&](Going) { return tools::diagnose(paths); }, [] {});
-  return py::make_tuple(found.description() + found.findings(),
-                        tools::diagnosis_json(found.quorum, found.problems, found.coverage),
-                        line(found.has_problem()      ? kViolated
-                             : found.has_newer_format ? kInconclusive
-                                                      : kHeld));
+  return rendered(found.result(scenario::Request{"quorum describe", paths}.text()), watch.ns());
 }
 
 py::tuple calibrate_profile(const OptionalText& rtt, const OptionalText& fsync, const std::vector<std::string>& gc_logs,
@@ -166,7 +176,9 @@ py::tuple calibrate_profile(const OptionalText& rtt, const OptionalText& fsync, 
 }
 
 py::tuple plan_cluster(const std::vector<std::string>& paths, std::int32_t controllers, bool static_quorum,
-                       const std::string& restart_text, const std::optional<SeedRanges>& seeds, int jobs) {
+                       const std::string& restart_text, const std::optional<SeedRanges>& seeds, int jobs,
+                       const GivenRequest& request) {
+  const Stopwatch watch;
   if (controllers < 1 || controllers > tools::kMostPlannedControllers) {
     throw py::value_error(
         fmt::format("controllers: expected 1 to {}, got {}", tools::kMostPlannedControllers, controllers));
@@ -192,22 +204,22 @@ py::tuple plan_cluster(const std::vector<std::string>& paths, std::int32_t contr
         return planned;
       },
       [] {});
-  return py::make_tuple(report::migration_text(plan), report::migration_json(report::this_build(), plan),
+  return py::make_tuple(rendered(report::migration_result(plan, request_of(request)), watch.ns()),
                         report::migration_markdown(plan), failed);
 }
 
 }  // namespace
 
 void bind_commands(py::module_& module) {
-  module.def("tune", &tune_timeouts, "The report as text and as JSON, and the exception that stopped it early.");
-  module.def("diff", &diff_scenarios, "Whether two runs are the same, the first entry that differs, and the report.");
-  module.def("replay", &replay_saved, "The run, its outcome, and a note if its digest has changed.");
+  module.def("tune", &tune_timeouts, "The rendered result, and the exception that stopped it early.");
+  module.def("diff", &diff_scenarios, "The rendered result.");
+  module.def("replay", &replay_saved, "The rendered result, and the run.");
   module.def("export_trace", &export_trace, "Repeats a run with JMX samples, for Perfetto or as OpenMetrics.");
-  module.def("explain_sweep", &explain_seeds, "The report as text and as JSON. There must be at least one seed.");
+  module.def("explain_sweep", &explain_seeds, "The rendered result. There must be at least one seed.");
   module.def("import_cluster", &import_files, "The text of the scenario, notes, and the problems of the cluster.");
-  module.def("describe_quorum", &describe_quorum, "The report as text and as JSON, and the verdict.");
+  module.def("describe_quorum", &describe_quorum, "The rendered result.");
   module.def("calibrate", &calibrate_profile, "The text of the profile, findings and warnings.");
-  module.def("plan_migration", &plan_cluster, "The plan as text, JSON and Markdown, and the number of failed runs.");
+  module.def("plan_migration", &plan_cluster, "The rendered plan, its Markdown, and the number of failed runs.");
 }
 
 }  // namespace kraftsim::python

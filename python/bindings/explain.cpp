@@ -10,6 +10,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/result.hpp"
 #include "sim/external/machine/environment.hpp"
 #include "sim/measure/catalogue/events.hpp"
 #include "sim/report/explanation.hpp"
@@ -25,7 +26,8 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
                   const std::optional<std::string>& coordination, const std::optional<std::string>& what,
                   const std::optional<std::int64_t>& at_ns, const std::optional<std::string>& metric,
                   std::optional<std::uint64_t> lucks, std::optional<std::uint64_t> forks, int jobs,
-                  const std::string& arguments, const py::object& told) {
+                  const GivenRequest& given, const py::object& told) {
+  const Stopwatch watch;
   if (std::max(lucks, forks) > scenario::kMostReruns) {
     throw py::value_error(fmt::format("expected at most {} reruns and forks", scenario::kMostReruns));
   }
@@ -67,21 +69,16 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
       },
       tell, stopped);
   if (!stopped) tell();
-  const std::string run = fmt::format("{} --seed {} --coordination {}{}{}", scenario::shell_word(path), seed, chosen,
-                                      arguments, shuffle_ties ? " --shuffle-ties" : "");
-  const report::Build build = report::this_build();
-  return py::make_tuple(report::explanation_text(scenario, found, "kraftsim run " + run, {}),
-                        report::explanation_json(build, scenario, found),
-                        report::explanation_page(build, scenario, found, "kraftsim run " + run), exception_of(stopped));
+  scenario::Request request = request_of(given).with("seed", std::to_string(seed)).with("coordination", chosen);
+  if (shuffle_ties) request.options.emplace("shuffle-ties", std::nullopt);
+  return py::make_tuple(rendered(report::explanation_result(scenario, found, request), watch.ns()),
+                        exception_of(stopped));
 }
 
 }  // namespace
 
 void bind_explain(py::module_& module) {
-  module.def("explain", &explain, py::arg("text"), py::arg("path"), py::arg("seed"), py::arg("coordination"),
-             py::arg("what"), py::arg("at_ns"), py::arg("metric"), py::arg("lucks"), py::arg("forks"),
-             py::arg("jobs"), py::arg("arguments"), py::arg("progress"),
-             "The explanation as text, JSON and HTML, and what stopped it early.");
+  module.def("explain", &explain, "The rendered explanation, and what stopped it early.");
 }
 
 }  // namespace kraftsim::python

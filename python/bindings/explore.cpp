@@ -2,6 +2,7 @@
 #include <pybind11/stl.h>
 
 #include "python/bindings/away.hpp"
+#include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
 #include "sim/search/exploration_search.hpp"
 
@@ -19,14 +20,13 @@ std::unique_ptr<const explore::Exploration> exploration_of(const GivenScenario& 
 
 /// `arguments` are those of search::Invocation.
 std::string plan_placements(const GivenScenario& given, const OptionTexts& texts, const SeedRanges& seeds,
-                            const std::pair<std::string, std::string>& arguments, int jobs,
-                            const PropertyArguments& predicate) {
+                            const GivenInvocation& arguments, int jobs, const PropertyArguments& predicate) {
   const auto exploration = exploration_of(given, texts);
   const PythonProperty property(predicate, exploration->path());
   const std::optional<search::Header> header = away_from_python(
       [&](const std::atomic<bool>& going) {
         return search::plan_exploration(
-            *exploration, scenario::SeedList::of(ranges_of(seeds)), {arguments.first, arguments.second},
+            *exploration, scenario::SeedList::of(ranges_of(seeds)), invocation_of(arguments),
             {.jobs = jobs, .keep_going = [&] { return going.load(); }, .property = property.get()});
       },
       [] {});
@@ -57,8 +57,7 @@ class DrivenExploration final : public DrivenSearch {
   py::tuple report(std::int64_t wall_ns) {
     report::exploration::Report summed = placements_.report(rule());
     summed.wall_ns = wall_ns;
-    const report::Build build = report::this_build();
-    return py::make_tuple(json(build, summed), text(build, summed, report::Paint(false)), page(build, summed));
+    return rendered(result_of(summed), wall_ns);
   }
 
  private:
@@ -72,8 +71,7 @@ void bind_explore(py::module_& module) {
   module.def("plan_exploration", &plan_placements, "Finds the placements, and returns the header of the exploration.");
   py::class_<DrivenExploration, DrivenSearch>(module, "ExplorationSearch", "An exploration that has been planned.")
       .def(py::init<const std::string&, const std::optional<GivenScenario>&, const OptionTexts&>())
-      .def_property_readonly("lines", [](DrivenExploration& self) { return self.search().lines(); })
-      .def("report", &DrivenExploration::report, "The report as JSON, text and HTML.");
+      .def("report", &DrivenExploration::report, "The rendered result.");
 }
 
 }  // namespace kraftsim::python

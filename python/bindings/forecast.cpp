@@ -4,6 +4,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
 #include "sim/ops/import/read_input.hpp"
 #include "sim/search/forecast_search.hpp"
@@ -28,15 +29,12 @@ forecast::Model model_of(const Cluster& cluster, const OptionTexts& texts) {
                               {.overrides = overrides_of(changes), .only = std::nullopt}, settings);
 }
 
-std::string plan_episodes(const Cluster& cluster, const OptionTexts& texts, int jobs) {
+std::string plan_episodes(const Cluster& cluster, const OptionTexts& texts, int jobs, const GivenRequest& request) {
   const forecast::Model model = model_of(cluster, texts);
-  std::string arguments;
-  for (const std::string& path : std::get<0>(cluster)) arguments += " " + scenario::shell_word(path);
-  for (const auto& [pointer, value] : std::get<2>(cluster))
-    arguments += " --set " + scenario::shell_word(std::string(pointer).append("=").append(value));
   const std::optional<search::Header> header = away_from_python(
       [&](const std::atomic<bool>& going) {
-        return search::plan_forecast(model, arguments, {.jobs = jobs, .keep_going = [&] { return going.load(); }});
+        return search::plan_forecast(model, request_of(request).text(),
+                                     {.jobs = jobs, .keep_going = [&] { return going.load(); }});
       },
       [] {});
   if (!header) throw std::logic_error("only a signal stops the planning, and that raises an exception");
@@ -53,10 +51,8 @@ class DrivenForecast final : public DrivenSearch {
   search::ForecastSearch& search() override { return episodes_; }
 
   py::tuple report(std::int64_t wall_ns) {
-    report::year::Report summed = episodes_.report(rule());
-    summed.wall_ns = wall_ns;
-    const report::Build build = report::this_build();
-    return py::make_tuple(json(build, summed), text(summed, report::Paint(false)), page(build, summed));
+    const report::year::Report summed = episodes_.report(rule());
+    return rendered(result_of(summed), wall_ns);
   }
 
  private:
@@ -72,8 +68,7 @@ void bind_forecast(pybind11::module_& module) {
   module.def("plan_forecast", &forecast_binding::plan_episodes, "Chooses the episodes, and returns the header.");
   pybind11::class_<DrivenForecast, DrivenSearch>(module, "ForecastSearch", "A forecast that has been planned.")
       .def(pybind11::init<const std::string&, const std::optional<forecast_binding::Cluster>&, const OptionTexts&>())
-      .def_property_readonly("lines", [](DrivenForecast& self) { return self.search().lines(); })
-      .def("report", &DrivenForecast::report, "The report as JSON, text and HTML.");
+      .def("report", &DrivenForecast::report, "The rendered result.");
 }
 
 }  // namespace kraftsim::python

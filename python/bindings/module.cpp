@@ -5,8 +5,8 @@
 #include "core/base/check.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
-#include "python/bindings/sides.hpp"
 #include "sim/report/build.hpp"
 
 namespace {
@@ -25,18 +25,17 @@ PYBIND11_MODULE(_core, module) {
   module.attr("VERSION") = kraftsim::report::this_build().version;
   module.attr("SIMULATOR") = kraftsim::report::simulator_id();
   kraftsim::python::bind_column(module);
-  kraftsim::python::bind_sides(module);
+  kraftsim::python::bind_result(module);
   kraftsim::python::bind_engine(module);
   kraftsim::python::bind_files(module);
   kraftsim::python::bind_scenario(module);
   kraftsim::python::bind_run(module);
   kraftsim::python::bind_search(module);
   kraftsim::python::bind_sweep(module);
-  kraftsim::python::bind_table_sweep(module);
+  kraftsim::python::bind_sweep_search(module);
   kraftsim::python::bind_commands(module);
   kraftsim::python::bind_assess(module);
   kraftsim::python::bind_incident(module);
-  kraftsim::python::bind_comparison(module);
   kraftsim::python::bind_statistics(module);
   kraftsim::python::bind_shrink(module);
   kraftsim::python::bind_explain(module);

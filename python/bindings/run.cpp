@@ -4,10 +4,11 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/result.hpp"
 #include "sim/experiment/summary.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_result.hpp"
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/report/text/elections_text.hpp"
@@ -49,25 +50,25 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
       report::paragraph(report::assumptions_text(scenario)) + report::not_modelled_text(result.measures.not_modelled),
       report::story_text(result.measures.story), report::elections_text(result.measures, {}),
       report::expectations_text(result, report::Paint(false)));
-  return py::make_tuple(report::run_json(report::this_build(), scenario, {result}),
-                        report::reproduce_line(scenario, result), shown(std::move(frames)), sections,
-                        result.trace.enabled() ? report::packed_events(result) : "", engine_facts(result));
+  const std::vector runs{result};
+  return py::make_tuple(rendered(report::run_result(scenario, runs), result.wall.count(), false),
+                        shown(std::move(frames)), sections, result.trace.enabled() ? report::packed_events(result) : "",
+                        engine_facts(result));
 }
 
 void bind_run(py::module_& module) {
   module.def("run", &run, py::arg("scenario"), py::arg("seed"), py::arg("coordination"), py::arg("trace"),
              py::arg("engine_log"), py::arg("shuffle_ties"),
-             "Returns the result as JSON, the command that reproduces the run, its tables, its timeline as text, "
+             "Returns the rendered result, its tables, its timeline as text, "
              "its events for the HTML report if it was traced, and what the engine reported.");
   module.def(
       "page",
-      [](const ScenarioPtr& scenario, const std::string& result, const std::string& command,
-         const std::string& events) {
+      [](const ScenarioPtr& scenario, const std::string& result, const std::string& events) {
         std::vector<std::string> traced;
         if (!events.empty()) traced.push_back(events);
-        return report::page(*scenario, result, command, traced);
+        return report::page(*scenario, scenario::parse_document(result), traced);
       },
-      py::arg("scenario"), py::arg("result"), py::arg("command"), py::arg("events"), "The HTML report of a run.");
+      py::arg("scenario"), py::arg("result"), py::arg("events"), "The HTML report of a run.");
 }
 
 }  // namespace kraftsim::python

@@ -10,6 +10,8 @@
 #include "python/bindings/engine.hpp"
 #include "sim/explore/settings.hpp"
 #include "sim/forecast/settings.hpp"
+#include "sim/search/comparison_search.hpp"
+#include "sim/search/packing.hpp"
 #include "sim/search/swarm_search.hpp"
 #include "sim/search/sweep_search.hpp"
 #include "sim/support/machine/input_registry.hpp"
@@ -22,15 +24,14 @@ namespace py = pybind11;
 /// The tables of options, with the settings that they refer to.
 struct AllOptions {
   search::SweepSettings sweep;
+  search::ComparisonSettings comparison;
   scenario::SwarmOptions swarm;
   scenario::FaultSearchSettings faults;
   explore::Settings exploration;
   forecast::Settings year;
-  std::map<std::string, scenario::OptionTable> tables{{"sweep", options_of(sweep)},
-                                                      {"swarm", search::options_of(swarm)},
-                                                      {"faults", options_of(faults)},
-                                                      {"forecast", options_of(year)},
-                                                      {"explore", options_of(exploration)}};
+  std::map<std::string, scenario::OptionTable> tables{
+      {"sweep", options_of(sweep)},   {"compare", options_of(comparison)}, {"swarm", search::options_of(swarm)},
+      {"faults", options_of(faults)}, {"forecast", options_of(year)},      {"explore", options_of(exploration)}};
 };
 
 /// By keyword: how Python converts its argument.
@@ -46,6 +47,32 @@ std::map<std::string, std::string> option_types(const std::string& table) {
     types[option.python_keyword()] = type;
   }
   return types;
+}
+
+/// The flags and values of those options that differ from their defaults.
+std::vector<std::pair<std::string, std::optional<std::string>>> option_flags(const std::string& table,
+                                                                             const OptionTexts& texts) {
+  const AllOptions given;
+  set_options(given.tables.at(table), texts);
+  return scenario::changed_options(given.tables.at(table), AllOptions().tables.at(table));
+}
+
+/// The results so far, as a results file has them. Those of a sweep with one point become those of `point`.
+std::vector<std::string> packed_lines(DrivenSearch& self, std::optional<std::size_t> point) {
+  std::vector<std::string> lines;
+  self.search().save([&](scenario::Document result) {
+    if (point) result.at("point") = *point;
+    lines.push_back(search::packed(std::move(result)));
+  });
+  return lines;
+}
+
+/// A method that changes the results or the rule.
+template <class Result, class... Argument> auto changing(Result (search::Driver::*change)(Argument...)) {
+  return [change](DrivenSearch& self, Argument... arguments) {
+    self.forget_report();
+    return (self.driver().*change)(arguments...);
+  };
 }
 
 std::string python_message(const scenario::OptionError& error) {
@@ -112,16 +139,19 @@ void DrivenSearch::start(report::Shard shard, std::optional<double> seconds, std
     const std::chrono::duration<double> budget(std::clamp(*seconds, 0.0, kTenYears));
     settings.budget = std::chrono::duration_cast<kraft::Duration>(budget);
   }
+  forget_report();
   driver_.emplace(search(), settings);
 }
 
 void DrivenSearch::save_to(const std::string& path) {
+  forget_report();
   scenario::forget_input(path);  // an earlier call may have read it; the driver refuses anything but its own results
   driver().save_to(file_.emplace(path, "", scenario::OutputFile::Mode::kAppend));
 }
 
 py::object DrivenSearch::run(const std::vector<Gap>& gaps, int jobs, const py::object& told,
-                             const PropertyArguments& predicate, bool keeps_unsaved) {
+                             const PropertyArguments& predicate) {
+  forget_report();
   const search::Pieces pieces = pieces_of(gaps);
   Progress progress(told, search().count(pieces));
   PythonProperty property(predicate, search().header().scenario_path().value_or("<swarm>"));
@@ -131,8 +161,7 @@ py::object DrivenSearch::run(const std::vector<Gap>& gaps, int jobs, const py::o
         driver().run(pieces, {.jobs = jobs,
                               .keep_going = [&] { return going && !property.raised(); },
                               .on_step = [&](const search::Step& step) { progress.done += step.count; },
-                              .property = property.get(),
-                              .keeps_unsaved = keeps_unsaved});
+                              .property = property.get()});
         return driver().engine_error();
       },
       [&] { progress.tell(); }, stopped);
@@ -159,9 +188,9 @@ scenario::PassRule DrivenSearch::rule() {
 
 void bind_search(py::module_& module) {
   using Self = DrivenSearch;
-  using Lines = std::vector<std::string>;
   py::register_exception_translator(&translate_search_errors);
   module.def("option_types", &option_types, "By keyword, the type of each option in a table.");
+  module.def("option_flags", &option_flags, "The options of a table as a request has them.");
   module.def(
       "read_header", [](const std::string& path) { return search::one_line(search::Header::read(path).json); },
       "The header of a results file.");
@@ -170,22 +199,23 @@ void bind_search(py::module_& module) {
            [](Self& self, std::uint64_t shard, std::uint64_t shards, std::optional<double> seconds,
               std::optional<double> max_inconclusive) { self.start({shard, shards}, seconds, max_inconclusive); })
       .def("save_to", &Self::save_to, "Restores the results in a file, and appends new ones to it.")
-      .def("add_files", [](Self& self, const Lines& paths) { self.driver().add_files(paths); })
-      .def("add_lines", [](Self& self, const Lines& lines) { self.driver().add_lines(self.search().header(), lines); })
-      .def("append", [](Self& self, const Lines& lines) { self.driver().append(lines); })
-      .def("take_unsaved", [](Self& self) { return self.search().take_unsaved(); })
+      .def("add_files", changing(&search::Driver::add_files))
+      .def("add_lines", changing(&search::Driver::add_lines))
+      .def("lines", &packed_lines, py::arg("point") = py::none())
       .def("planned", [](Self& self) { return gaps_of(self.driver().planned()); })
       .def("missing", [](Self& self) { return gaps_of(self.driver().missing()); })
       .def("by_pace", [](Self& self, const std::vector<Gap>& gaps) { return gaps_of(self.by_pace(pieces_of(gaps))); })
       .def("count", [](Self& self, const std::vector<Gap>& gaps) { return self.search().count(pieces_of(gaps)); })
       .def("run", &Self::run, "Runs missing gaps in this process. Returns what stopped it early.")
-      .def("extend", [](Self& self) { return self.driver().extend(); })
+      .def("extend", changing(&search::Driver::extend))
       .def("stop",
            [](Self& self, bool by_budget) {
+             self.forget_report();
              self.driver().stop(by_budget ? scenario::Ending::kBudget : scenario::Ending::kInterrupted);
            })
       .def("close", &Self::close)
       .def_property_readonly("header", [](Self& self) { return search::one_line(self.driver().header().json); })
+      .def_property_readonly("warnings", [](Self& self) { return self.driver().warnings(); })
       .def_property_readonly("unit", [](Self& self) { return self.search().unit(); })
       .def_property_readonly("end", &Self::end)
       .def_property_readonly("is_open_ended", [](Self& self) { return self.search().is_open_ended(); })

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "python/bindings/property.hpp"
+#include "python/bindings/result.hpp"
 #include "sim/search/driver.hpp"
 #include "sim/support/options.hpp"
 
@@ -30,6 +31,12 @@ void set_options(const scenario::OptionTable& table, const OptionTexts& texts);
 using GivenScenario = std::tuple<std::string, std::string, std::optional<std::string>>;
 [[nodiscard]] scenario::ReadOptions read_options_of(const GivenScenario& given);
 
+/// The request, and the other two arguments of search::Invocation that Python has.
+using GivenInvocation = std::tuple<GivenRequest, std::string, std::string>;
+[[nodiscard]] inline search::Invocation invocation_of(const GivenInvocation& given) {
+  return {request_of(std::get<0>(given)).text(), std::get<1>(given), std::get<2>(given)};
+}
+
 /// A search, its driver and its results file. `start` comes before all that needs the driver.
 class DrivenSearch {
  public:
@@ -44,12 +51,15 @@ class DrivenSearch {
   /// The same positions, with different points for those whose runs take very different times.
   [[nodiscard]] virtual search::Pieces by_pace(const search::Pieces& pieces) const { return pieces; }
 
+  /// Is called before the results or the rule change.
+  virtual void forget_report() {}
+
   /// Without `max_inconclusive`, that of the search's header applies.
   void start(report::Shard shard, std::optional<double> seconds, std::optional<double> max_inconclusive);
   void save_to(const std::string& path);
   /// Returns what stopped it early, or None.
   pybind11::object run(const std::vector<Gap>& gaps, int jobs, const pybind11::object& told,
-                       const PropertyArguments& predicate, bool keeps_unsaved);
+                       const PropertyArguments& predicate);
   /// Releases the results file. Throws OutputError if it is incomplete.
   void close();
 

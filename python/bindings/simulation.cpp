@@ -11,7 +11,7 @@
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_result.hpp"
 #include "sim/support/duration_text.hpp"
 
 namespace kraftsim::python {
@@ -151,7 +151,7 @@ void bind_simulation(py::module_& module) {
            py::arg("seed"))
       .def("so_far",
            [](const Live& live, const ScenarioPtr& scenario) {
-             return report::run_json(report::this_build(), *scenario, {live.see().so_far()});
+             return report::run_result(*scenario, {live.see().so_far()}).json_text();
            },
            py::arg("scenario"), "What came of it until now: the result object as JSON.")
       .def("finish",

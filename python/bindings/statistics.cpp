@@ -1,17 +1,58 @@
 // The functions of sim/stats, on plain numbers.
-// Comparisons of sweeps are in comparison.cpp.
+// Comparisons of sweeps are in sweep_search.cpp.
 #include "sim/stats/statistics.hpp"
 
 #include <fmt/format.h>
 #include <pybind11/stl.h>
 
 #include "python/bindings/bindings.hpp"
+#include "sim/stats/looks.hpp"
+#include "sim/stats/paired.hpp"
 #include "sim/stats/quantile_interval.hpp"
 
 namespace kraftsim::python {
 namespace {
 
 namespace py = pybind11;
+
+using Looks = std::vector<std::pair<std::uint64_t, double>>;
+/// A metric, the baseline's values, the design's for the same seeds, and how many of each are lower bounds.
+using Pairs = std::tuple<std::string, std::vector<double>, std::vector<double>, std::uint64_t, std::uint64_t>;
+
+std::vector<measure::Look> looks_of(const Looks& looks) {
+  std::vector<measure::Look> all;
+  all.reserve(looks.size());
+  for (const auto& [seeds, known] : looks) all.push_back({seeds, known});
+  return all;
+}
+
+Looks looks_for_python(const std::vector<measure::Look>& looks) {
+  Looks all;
+  for (const measure::Look& look : looks) all.emplace_back(look.seeds, look.known);
+  return all;
+}
+
+std::optional<double> part_of(const std::optional<measure::Estimate>& estimate, double measure::Estimate::* part) {
+  return estimate ? std::optional(*estimate.*part) : std::nullopt;
+}
+
+py::tuple judged_for_python(const measure::Judged& judged) {
+  return py::make_tuple(line(judged.finding), judged.pairs, part_of(judged.difference, &measure::Estimate::mean),
+                        part_of(judged.difference, &measure::Estimate::low),
+                        part_of(judged.difference, &measure::Estimate::high), judged.better, judged.wanted);
+}
+
+py::tuple judge(const std::vector<Pairs>& family, const Looks& before, std::uint64_t seeds, double matters, bool last) {
+  std::vector<measure::Pairs> pairs;
+  pairs.reserve(family.size());
+  for (const auto& [name, baseline, design, baseline_open, design_open] : family) {
+    pairs.push_back({baseline, design, metric_named(name).more_is_better, baseline_open, design_open});
+  }
+  const measure::Judgement judgement = measure::judge(pairs, looks_of(before), seeds, matters, last);
+  py::list each;
+  for (const measure::Judged& judged : judgement.each) each.append(judged_for_python(judged));
+  return py::make_tuple(each, looks_for_python(judgement.looks), judgement.enough);
+}
 
 double checked_quantile(double quantile) {
   if (quantile > 0 && quantile < 1) return quantile;
@@ -30,12 +71,11 @@ measure::SamplesByRun samples_by_run(const ObservedByRun& runs) {
 }
 
 void bind_statistics(py::module_& module) {
+  module.def("judge", &judge, py::arg("family"), py::arg("looks"), py::arg("seeds"), py::arg("matters"),
+             py::arg("last"), "Evaluates paired numbers: findings, the interim analyses, and whether to stop.");
   module.def(
-      "ks_distance",
-      [](std::vector<std::int64_t> a, std::vector<std::int64_t> b) {
-        return measure::ks_distance(measure::Sorted(std::move(a)), measure::Sorted(std::move(b)));
-      },
-      py::arg("a"), py::arg("b"), "The Kolmogorov-Smirnov distance; None if a list is empty.");
+      "error_of_last", [](const Looks& looks, double error) { return measure::error_of_last(looks_of(looks), error); },
+      py::arg("looks"), py::arg("error"), "The error rate of the last of these interim analyses.");
   module.def(
       "quantile_interval",
       [](const ObservedByRun& runs, double quantile, double error) {

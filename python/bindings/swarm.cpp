@@ -4,6 +4,7 @@
 #include <map>
 #include <tuple>
 
+#include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/report/build.hpp"
@@ -35,7 +36,7 @@ class DrivenSwarm final : public DrivenSearch {
   /// `arguments` are those of search::Invocation. The Kafka home directory must be selected.
   DrivenSwarm(const std::optional<SeedRanges>& seeds, bool is_open_ended, const Generator& generator,
               const std::optional<GivenScenario>& given, const OptionTexts& texts,
-              const std::pair<std::string, std::string>& arguments, const std::string& property) {
+              const GivenInvocation& arguments, const std::string& property) {
     scenario::SwarmOptions options;
     set_options(search::options_of(options), texts);
     if (given) {
@@ -51,7 +52,7 @@ class DrivenSwarm final : public DrivenSearch {
     }
     search::SwarmSeeds chosen{.is_open_ended = is_open_ended};
     if (seeds) chosen.given = scenario::SeedList::of(ranges_of(*seeds));
-    swarm_.emplace(chosen, options, search::Invocation{arguments.first, arguments.second}, property);
+    swarm_.emplace(chosen, options, invocation_of(arguments), property);
   }
   explicit DrivenSwarm(const std::string& header)
       : swarm_(std::in_place, search::Header::parse("this swarm", header)) {}
@@ -63,8 +64,8 @@ class DrivenSwarm final : public DrivenSearch {
     const scenario::SwarmResult result = search().parts().sum();
     report::SwarmFacts facts = search().facts(rule());
     facts.wall_ns = wall_ns;
-    std::map<std::string, std::uint64_t> runs_by_bug;
-    for (const auto& [name, bug] : result.known_bugs) runs_by_bug[name] = bug.runs;
+    std::map<std::uint64_t, std::string> scenarios;
+    for (const scenario::SwarmFailure& failure : result.failures) scenarios[failure.seed] = failure.scenario;
     std::vector<std::uint64_t> fatal_seeds;
     for (const auto* failure : report::unexplained_first(result)) fatal_seeds.push_back(failure->seed);
     SeedRanges missing;
@@ -73,9 +74,7 @@ class DrivenSwarm final : public DrivenSearch {
       for (const auto& [first, last] : seeds_of(gap, search().parts().seeds().ranges()))
         missing.emplace_back(first, last);
     }
-    return py::make_tuple(report::swarm_json(report::this_build(), facts, result),
-                          report::swarm_text(report::this_build(), facts, result, {}), runs_by_bug, fatal_seeds,
-                          missing);
+    return py::make_tuple(rendered(swarm_result(facts, result), wall_ns), scenarios, fatal_seeds, missing);
   }
 
  private:
@@ -89,12 +88,10 @@ void bind_swarm(py::module_& module) {
   module.attr("PROPERTY_FAILURE") = std::string(scenario::kPropertyFailure);
   py::class_<DrivenSwarm, DrivenSearch>(module, "SwarmSearch", "A swarm, from its arguments or from a header.")
       .def(py::init<const std::optional<SeedRanges>&, bool, const Generator&, const std::optional<GivenScenario>&,
-                    const OptionTexts&, const std::pair<std::string, std::string>&, const std::string&>())
+                    const OptionTexts&, const GivenInvocation&, const std::string&>())
       .def(py::init<const std::string&>())
-      .def_property_readonly("lines", [](DrivenSwarm& self) { return self.search().lines(); })
       .def("report", &DrivenSwarm::report,
-           "The result as JSON and as text, the runs by known bug, the seeds that fail the swarm, and the missing "
-           "seeds.");
+           "The rendered result, the scenarios of its failures, the seeds that fail it, and the missing seeds.");
   module.def(
       "swarm_release",
       [](const std::string& coordination, const std::string& engine, const std::string& release,

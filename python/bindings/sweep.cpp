@@ -1,5 +1,5 @@
 // The grids, seeds and metrics of sweeps in Python.
-// table_sweep.cpp makes the runs.
+// sweep_search.cpp makes the runs.
 #include <pybind11/stl.h>
 
 #include "python/bindings/bindings.hpp"
@@ -55,14 +55,11 @@ void bind_sweep(py::module_& module) {
   module.def("expect_none_replaced", &report::expect_none_replaced, py::arg("settings"), py::arg("axes"),
              "Raises ValueError if an axis of a grid would replace a setting or an earlier axis.");
   module.def("grid_indices", &report::grid_indices, py::arg("sizes"), "For each grid point, an index for each axis.");
-  module.def(
-      "missing",
-      [](const std::vector<Gap>& wanted, const std::vector<Gap>& completed) {
-        return gaps_of(missing_of(pieces_of(wanted), pieces_of(completed)));
-      },
-      "The parts of the wanted gaps that are not among the completed ones, which are sorted.");
   module.def("seeds_of", &seeds_of_gap, py::arg("gap"), py::arg("seeds"), "The ranges of seeds in a gap.");
-  module.def("column_names", &report::names_of, py::arg("pointers"), "What the columns of a grid's values are called.");
+  module.def(
+      "seed_list", [](const SeedRanges& seeds) { return line(scenario::SeedList::of(ranges_of(seeds))); },
+      "As --seeds takes them.");
+  module.def("parameter_column", &report::parameter_column, "The column of a parameter of a grid.");
   module.def("metrics", &metrics, "Name, unit, per, what, kafka: of each metric.");
   module.def("metric_meaning", &metric_meaning, py::arg("name"), "The title, role, subject and event of a metric.");
 }

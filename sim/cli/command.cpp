@@ -24,6 +24,24 @@ namespace {
 namespace po = boost::program_options;
 
 constexpr const char* kOperands = "operands";
+constexpr const char* kRequest = "request";
+
+scenario::Request request_from(const Command& command, const po::parsed_options& parsed) {
+  constexpr auto kPresentation = std::to_array<std::string_view>(
+      {"anonymise", "check-determinism", "color", "coverage", "events", "format", "html", "jobs", "junit",
+       "kafka-debugger", "kafka-log", "kafka-log-level", "log-dirs", "out", "quiet", "samples", "save", "save-scenario",
+       "shard", "table", "trace", "verbose"});
+  scenario::Request request{.command = std::string(command.name)};
+  for (const po::option& option : parsed.options) {
+    if (option.string_key == kOperands) {
+      request.operands.push_back(option.value.front());
+    } else if (std::ranges::count(kPresentation, option.string_key) == 0) {
+      request.options.emplace(option.string_key,
+                              option.value.empty() ? std::nullopt : std::optional(option.value.front()));
+    }
+  }
+  return request;
+}
 
 const Command& find_command(const std::string& name) {
   if (const Command* command = command_named(name)) return *command;
@@ -37,10 +55,7 @@ const Command& find_command(const std::string& name) {
 /// The library's complaint in our words.
 std::string explain(const po::unknown_option& error, const Options& options) {
   std::vector<std::string> names;
-  for (const auto& option : options.options()) {
-    const auto [first, count] = option->long_names();
-    for (const std::string& name : std::span(first, count)) names.push_back("--" + name);
-  }
+  for (const auto& option : options.options()) names.push_back("--" + option->long_name());
   const std::string option = error.get_option_name();
   const std::string name = option.substr(0, option.find('='));
   return fmt::format("unknown option '{}'{}", name, did_you_mean(scenario::nearest(name, names)));
@@ -56,8 +71,10 @@ Arguments parse(const Command& command, const std::vector<std::string>& argument
   try {
     using namespace po::command_line_style;
     const int style = default_style & ~allow_guessing;
-    po::store(po::command_line_parser(arguments).options(all).positional(positional).style(style).run(), parsed);
+    const auto given = po::command_line_parser(arguments).options(all).positional(positional).style(style).run();
+    po::store(given, parsed);
     po::notify(parsed);
+    parsed.emplace(kRequest, po::variable_value(request_from(command, given), false));
   } catch (const po::unknown_option& error) {
     throw UsageError(explain(error, options));
   } catch (const po::error& error) {
@@ -74,8 +91,9 @@ Arguments parse(const Command& command, const std::vector<std::string>& argument
 
 int help_main(const Arguments& arguments) {
   const std::vector<std::string> given = operands(arguments);
-  if (flag(arguments, "json")) {
-    if (!given.empty()) throw UsageError(fmt::format("--json: expected no command name, got '{}'", given.front()));
+  if (format(arguments) == Format::kJson) {
+    if (!given.empty())
+      throw UsageError(fmt::format("--format json: expected no command name, got '{}'", given.front()));
     print(help_json());
   } else {
     print(given.empty() ? overview_help() : command_help(find_command(given.front())));
@@ -92,10 +110,8 @@ Command help_command() {
       .most = 1,
       .help = "Shows the help of one command. Without a command, lists all commands and the exit codes.\n\n"
               "  kraftsim help run\n"
-              "  kraftsim help --json",
-      .options = [](Options& options) {
-        options.add_options()("json", po::bool_switch(), "print all commands, options and exit codes as JSON");
-      },
+              "  kraftsim help --format json",
+      .options = [](Options& options) { add_format_option(options); },
       .run = help_main,
       .first_operands = command_names,
   };
@@ -174,6 +190,8 @@ std::string did_you_mean(const std::string& meant) {
 std::vector<std::string> operands(const Arguments& arguments) {
   return arguments[kOperands].as<std::vector<std::string>>();
 }
+
+const scenario::Request& request_of(const Arguments& arguments) { return arguments[kRequest].as<scenario::Request>(); }
 
 int dispatch(const std::vector<std::string>& arguments) {
   try {

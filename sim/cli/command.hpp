@@ -13,6 +13,7 @@
 #include <boost/program_options.hpp>
 
 #include "sim/output/output_file.hpp"
+#include "sim/support/request.hpp"
 
 namespace kraftsim::cli {
 
@@ -63,6 +64,9 @@ struct CommandGroup {
 [[nodiscard]] const Command* command_named(std::string_view name);
 /// The operands that were given; the name under which the parser keeps them.
 [[nodiscard]] std::vector<std::string> operands(const Arguments& arguments);
+
+/// The command line without the options that only select where and how the result is shown.
+[[nodiscard]] const scenario::Request& request_of(const Arguments& arguments);
 
 /// "; did you mean run?", or nothing when nothing is meant.
 [[nodiscard]] std::string did_you_mean(const std::string& meant);

@@ -16,11 +16,12 @@
 #include "sim/cli/diagnostics.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/ops/config/detect_format.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/report/data/csv.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_result.hpp"
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/scenario/built_in.hpp"
@@ -66,16 +67,6 @@ Duration checked_duration(const char* option, const std::string& text) {
   return std::min(*parsed.value, kLongest);
 }
 
-const measure::TableCard& table_named(const std::string& name) {
-  std::vector<std::string> names;
-  for (const measure::TableCard& table : measure::tables()) {
-    if (table.name == name) return table;
-    names.emplace_back(table.name);
-  }
-  throw UsageError(fmt::format("--table: unknown table '{}'{}\navailable tables: {}", name,
-                               did_you_mean(scenario::nearest(name, names)), fmt::join(names, ", ")));
-}
-
 }  // namespace
 
 std::vector<scenario::Override> overrides(const Arguments& arguments) {
@@ -113,7 +104,7 @@ void add_run_options(Options& options, std::size_t formats) {
   options.add_options()
       ("shuffle-ties", po::bool_switch(), "randomise the order of simultaneous events, based on the seed");
   add_engine_options(options);
-  add_result_options(options, formats);
+  add_output_options(options, formats);
 }
 
 void add_result_options(Options& options, std::size_t formats) {
@@ -142,10 +133,6 @@ void add_set_option(Options& options, const std::string& prefix) {
                         help.c_str());
 }
 
-void add_junit_option(Options& options) {
-  options.add_options()("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
-}
-
 std::string repeated_text(const Arguments& arguments, const char* option) {
   std::string text;
   if (!arguments.contains(option)) return text;
@@ -171,33 +158,10 @@ std::string replay_page(const scenario::Scenario& scenario, const std::string& o
   scenario::RunOptions options;
   options.shuffle_ties = scenario.replay.shuffle_ties;
   options.trace = true;
-  const scenario::RunResult run = scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, options);
-  return report::page(scenario, report::run_json(report::this_build(), scenario, {run}),
-                      "kraftsim replay " + scenario::shell_word(scenario.path) + options_text,
-                      {report::packed_events(run)});
-}
-
-void add_table_option(Options& options) {
-  options.add_options()(
-      "table",
-      po::value<std::string>()->value_name("NAME")->notifier([](const std::string& name) {
-        static_cast<void>(table_named(name));
-      }),
-      "print this table as CSV instead of the report (see 'kraftsim list tables')");
-}
-
-std::optional<std::string> table_text(const Arguments& arguments, const std::vector<scenario::RunResult>& runs,
-                                      const std::vector<report::PointValue>& values) {
-  if (arguments.count("table") == 0) return std::nullopt;
-  report::Frame frame = report::frame(table_named(arguments["table"].as<std::string>()), runs);
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    report::Column column{.name = values[i].name, .unit = {}, .what = {}, .values = report::Column::Texts{}};
-    for (std::size_t row = 0; row < frame.columns.back().size(); ++row) {
-      get<report::Column::Texts>(column.values).push_back(values[i].value);
-    }
-    frame.columns.insert(frame.columns.begin() + static_cast<std::ptrdiff_t>(i), std::move(column));
-  }
-  return report::csv(frame);
+  const std::vector runs{scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, options)};
+  const std::string command = "kraftsim replay " + scenario::shell_word(scenario.path) + options_text;
+  return report::page(scenario, report::run_result(scenario, runs, command).json(),
+                      {report::packed_events(runs.front())});
 }
 
 bool wants_jmx_table(const Arguments& arguments) {
@@ -300,12 +264,6 @@ void warn(const Arguments& arguments, const std::vector<const scenario::Scenario
   }
 }
 
-void announce_caveats(const Arguments& arguments, const std::vector<std::string>& caveats) {
-  const bool is_report = format(arguments) == Format::kText || format(arguments) == Format::kJson;
-  if (is_report && !arguments.contains("table")) return;
-  for (const std::string& caveat : caveats) announce(arguments, "note: " + caveat);
-}
-
 int exit_code(scenario::Verdict verdict) {
   switch (verdict) {
     case scenario::Verdict::kHeld: break;
@@ -313,12 +271,6 @@ int exit_code(scenario::Verdict verdict) {
     case scenario::Verdict::kInconclusive: return kInconclusive;
   }
   return kHeld;
-}
-
-int exit_code(const std::vector<scenario::RunResult>& runs) {
-  scenario::Verdict verdict = scenario::Verdict::kHeld;
-  for (const scenario::RunResult& run : runs) verdict = worse_of(verdict, run.verdict);
-  return exit_code(verdict);
 }
 
 }  // namespace kraftsim::cli

@@ -20,7 +20,7 @@ enum class Format { kText, kJson, kCsv, kOpenMetrics, kPerfetto, kMermaid };
 
 // What an option may be is checked before a command begins. `formats`: how many of Format it knows.
 
-/// --coordination, --set, --shuffle-ties, the engine options and those of a result.
+/// --coordination, --set, --shuffle-ties, the engine options and those of outputs.hpp.
 void add_run_options(Options& options, std::size_t formats = 3);
 /// --format, --quiet, --color.
 void add_result_options(Options& options, std::size_t formats = 2);
@@ -32,7 +32,6 @@ void add_verbose_option(Options& options);
 void add_jobs_option(Options& options);
 /// --set. `prefix` begins its help.
 void add_set_option(Options& options, const std::string& prefix = {});
-void add_junit_option(Options& options);
 /// " --set A --set B", as it was given.
 [[nodiscard]] std::string repeated_text(const Arguments& arguments, const char* option);
 /// --html.
@@ -41,13 +40,7 @@ void add_html_option(Options& options);
 [[nodiscard]] std::optional<OutputFile> html(const Arguments& arguments);
 /// The run that a file was saved for, with every event, as a page. `options_text` ends its replay command.
 [[nodiscard]] std::string replay_page(const scenario::Scenario& scenario, const std::string& options_text);
-/// --table.
-void add_table_option(Options& options);
 [[nodiscard]] bool wants_jmx_table(const Arguments& arguments);
-/// The table that is wanted in place of the result, if one is; as CSV, behind columns that hold `values`.
-[[nodiscard]] std::optional<std::string> table_text(const Arguments& arguments,
-                                                    const std::vector<scenario::RunResult>& runs,
-                                                    const std::vector<report::PointValue>& values = {});
 /// The overrides of the engine options and of --set.
 [[nodiscard]] std::vector<scenario::Override> overrides(const Arguments& arguments);
 /// What --coordination says.
@@ -82,11 +75,7 @@ void warn(const Arguments& arguments, const scenario::Scenario& scenario);
 /// Prints a warning that several of the scenarios have once.
 void warn(const Arguments& arguments, const std::vector<const scenario::Scenario*>& scenarios);
 
-/// Prints the caveats on stderr if the result is a table or a trace, which has no place for them.
-void announce_caveats(const Arguments& arguments, const std::vector<std::string>& caveats);
 
 [[nodiscard]] int exit_code(scenario::Verdict verdict);
-/// The exit code of some runs: violated before inconclusive before held.
-[[nodiscard]] int exit_code(const std::vector<scenario::RunResult>& runs);
 
 }  // namespace kraftsim::cli

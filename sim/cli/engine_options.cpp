@@ -13,11 +13,11 @@
 #include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/external/machine/installation.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_support.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
@@ -35,9 +35,9 @@ std::string argument_text(const Arguments& arguments, const char* option) {
 }
 
 void check_release(const std::string& release) {
-  if (scenario::is_release(release)) return;
+  if (cluster::is_release(release)) return;
   throw UsageError(fmt::format("--kafka: expected a release from {} to {}, such as 3.9 or 4.1.1, got '{}'",
-                               scenario::kafka_versions().front(), scenario::kafka_versions().back(), release));
+                               cluster::kafka_versions().front(), cluster::kafka_versions().back(), release));
 }
 
 /// One of two values for the same key would be ignored.

@@ -35,9 +35,9 @@ constexpr ExitCodeHelp kExitCodeHelp[] = {
 };
 
 struct OptionHelp {
-  std::vector<std::string> names;  // long names with dashes; all but the first are aliases
-  std::string short_name;          // "-q", or empty
-  std::string value;               // "FILE"; empty for a switch
+  std::string name;        // "--quiet"
+  std::string short_name;  // "-q", or empty
+  std::string value;       // "FILE"; empty for a switch
   std::string default_value;
   std::string description;
 };
@@ -47,8 +47,7 @@ std::vector<OptionHelp> option_help(const Command& command) {
   std::vector<OptionHelp> all;
   for (const auto& option : options.options()) {
     OptionHelp& help = all.emplace_back();
-    const auto [first, count] = option->long_names();
-    for (const std::string& name : std::span(first, count)) help.names.push_back("--" + name);
+    help.name = "--" + option->long_name();
     const std::string name = option->format_name();  // "-q [ --quiet ]" or "--seed"
     if (!name.starts_with("--")) help.short_name = name.substr(0, 2);
     const std::string parameter = option->format_parameter();  // "N (=1)", "FILE" or ""
@@ -95,7 +94,7 @@ HelpParts help_parts(const Command& command) {
 nlohmann::ordered_json command_json(const Command& command) {
   nlohmann::ordered_json options = nlohmann::ordered_json::array();
   for (const OptionHelp& option : option_help(command)) {
-    options.push_back({{"names", option.names},
+    options.push_back({{"name", option.name},
                        {"short", option.short_name},
                        {"value", option.value},
                        {"default", option.default_value},
@@ -144,14 +143,11 @@ std::string command_help(const Command& command) {
   std::string text = fmt::format("usage: {}\n\n{}\n\nExamples:\n{}\n\nOptions:\n", usage_of(command), parts.description,
                                  parts.examples);
   for (const OptionHelp& option : option_help(command)) {
-    const std::string& name = option.names.front();
+    const std::string& name = option.name;
     const std::string value = option.value.empty() ? "" : " " + option.value;
     const std::string term = option.short_name.empty() ? name : fmt::format("{} [ {} ]", option.short_name, name);
     const std::string fallback = option.default_value.empty() ? "" : " (default: " + option.default_value + ")";
     text += option_entry(term + value, option.description + fallback);
-    for (const std::string& alias : std::span(option.names).subspan(1)) {
-      text += option_entry(alias + value, "same as " + name);
-    }
   }
   return text;
 }

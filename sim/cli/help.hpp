@@ -15,7 +15,7 @@ namespace kraftsim::cli {
 [[nodiscard]] std::string overview_help();
 /// `kraftsim help COMMAND`.
 [[nodiscard]] std::string command_help(const Command& command);
-/// `kraftsim help --json`: all groups, commands, options and exit codes.
+/// `kraftsim help --format json`: all groups, commands, options and exit codes.
 [[nodiscard]] std::string help_json();
 
 }  // namespace kraftsim::cli

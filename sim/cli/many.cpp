@@ -30,7 +30,6 @@ void add_sweep_options(Options& options, const Seeds& seeds, const char* said) {
   add_jobs_option(options);
   options.add_options()
       ("samples", po::bool_switch(), "include individual samples in JSON and CSV output");
-  add_html_option(options);
   add_run_options(options);
 }
 
@@ -57,14 +56,6 @@ std::vector<const measure::Metric*> chosen_metrics(const Arguments& arguments) {
   return metrics;
 }
 
-void announce_missing_samples(const std::vector<report::Summary>& sides,
-                              const std::vector<const measure::Metric*>& metrics, const Arguments& arguments) {
-  if (format(arguments) != Format::kCsv || !flag(arguments, "samples")) return;
-  for (const std::string& sentence : report::missing_metric_sentences(sides, metrics)) {
-    announce(arguments, "note: " + sentence);
-  }
-}
-
 int jobs(const Arguments& arguments) {
   const int given = arguments["jobs"].as<int>();
   if (given < 0 || given > kMostJobs) {
@@ -88,30 +79,18 @@ void Tally::add(const scenario::RunResult& run) {
   if (run.verdict == scenario::Verdict::kViolated) ++violated_;
 }
 
-void Tally::show() { progress_.update(done_, violated_ > 0 ? fmt::format("{} violated", violated_.load()) : ""); }
+void Tally::show() { progress_.update(done_, violated_ > 0 ? fmt::format("{} failed", violated_.load()) : ""); }
 
-report::SweepRunner sweep_runner(const Arguments& arguments, Tally& tally) {
+scenario::SweepResult sweep_all(const scenario::Scenario& scenario, const scenario::SeedList& seeds,
+                                const Arguments& arguments, Tally& tally) {
   watch_for_interrupt();
   const auto keep_going = [&tally] {
     tally.show();
     return !interrupted();
   };
-  return {.jobs = jobs(arguments),
-          .options = {.shuffle_ties = flag(arguments, "shuffle-ties"), .keep_going = keep_going},
-          .on_run = [&tally](std::size_t, const scenario::RunResult& run) { tally.add(run); }};
-}
-
-scenario::SweepResult sweep_all(const scenario::Scenario& scenario, const scenario::SeedList& seeds,
-                                const Arguments& arguments, Tally& tally) {
-  const report::SweepRunner runner = sweep_runner(arguments, tally);
-  return scenario::sweep(scenario, seeds.ranges(), runner.jobs, runner.options,
+  return scenario::sweep(scenario, seeds.ranges(), jobs(arguments),
+                         {.shuffle_ties = flag(arguments, "shuffle-ties"), .keep_going = keep_going},
                          [&](const scenario::RunResult& run) { tally.add(run); });
-}
-
-std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides) {
-  std::vector<report::Summary> summaries;
-  for (const report::Side& side : sides) summaries.push_back(report::summarise(side));
-  return summaries;
 }
 
 }  // namespace kraftsim::cli

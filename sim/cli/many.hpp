@@ -9,8 +9,8 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/experiment/sweep_runner.hpp"
-#include "sim/report/data/json.hpp"
 
 namespace kraftsim::cli {
 
@@ -24,9 +24,6 @@ void add_metric_option(Options& options, const char* what);
 [[nodiscard]] const measure::Metric& metric_named(const char* option, const std::string& name);
 /// What --metric says.
 [[nodiscard]] std::vector<const measure::Metric*> chosen_metrics(const Arguments& arguments);
-/// A CSV of samples has no row that could say why one of these metrics is missing, so this goes to stderr.
-void announce_missing_samples(const std::vector<report::Summary>& sides,
-                              const std::vector<const measure::Metric*>& metrics, const Arguments& arguments);
 [[nodiscard]] scenario::SeedList seed_list(const Arguments& arguments);
 /// Throws UsageError if there are more than `most`.
 [[nodiscard]] scenario::SeedList seed_list(const Arguments& arguments, std::uint64_t most);
@@ -46,12 +43,7 @@ class Tally {
   std::atomic<std::uint64_t> violated_ = 0;
 };
 
-/// Applies --jobs and --shuffle-ties, counts the runs in `tally`, and stops at Ctrl-C. The caller sets `on_batch`.
-[[nodiscard]] report::SweepRunner sweep_runner(const Arguments& arguments, Tally& tally);
-/// Sweeps one scenario in that way.
+/// Applies --jobs and --shuffle-ties, counts the runs in `tally`, and stops at Ctrl-C.
 [[nodiscard]] scenario::SweepResult sweep_all(const scenario::Scenario& scenario, const scenario::SeedList& seeds,
                                               const Arguments& arguments, Tally& tally);
-/// `sides` must outlive what is returned.
-[[nodiscard]] std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides);
-
 }  // namespace kraftsim::cli

@@ -10,7 +10,7 @@ namespace kraftsim::cli {
 void add_options(Options& options, const scenario::OptionTable& table) {
   namespace po = boost::program_options;
   for (const scenario::Option& option : table) {
-    const std::string names = std::string(option.flag) + (option.alias.empty() ? "" : ",") + std::string(option.alias);
+    const std::string names(option.flag);
     const std::string value_name(option.value_name);
     const po::value_semantic* value = nullptr;
     if (value_name.empty()) {

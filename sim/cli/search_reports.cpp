@@ -43,22 +43,9 @@ std::optional<OutputError> try_saving(const std::function<void()>& save) {
   return std::nullopt;
 }
 
-void print_swarm(const report::SwarmFacts& facts, const scenario::SwarmResult& result, const Arguments& arguments,
-                 const std::optional<OutputFile>& junit) {
-  print(format(arguments) == Format::kJson
-            ? report::swarm_json(report::this_build(), facts, result)
-            : report::swarm_text(report::this_build(), facts, result, text_options(arguments)));
-  if (junit) junit->write(report::swarm_junit(facts, result));
+void write_swarm(const report::SwarmFacts& facts, const scenario::SwarmResult& result, const Outputs& outputs) {
+  outputs.write(swarm_result(facts, result));
   if (is_under_github_actions()) std::fputs(report::swarm_annotations(facts, result).c_str(), stderr);
-}
-
-void print_exploration(const report::exploration::Report& report, const Arguments& arguments,
-                       const std::optional<OutputFile>& junit, const std::optional<OutputFile>& page) {
-  const report::Build build = report::this_build();
-  print(format(arguments) == Format::kJson ? json(build, report)
-                                           : text(build, report, report::Paint(text_options(arguments).colour)));
-  if (junit) junit->write(junit_xml(report));
-  if (page) page->write(report::exploration::page(build, report));
 }
 
 void save_scenarios(report::year::Report& report, const ScenarioFolder& folder) {
@@ -66,15 +53,6 @@ void save_scenarios(report::year::Report& report, const ScenarioFolder& folder) 
     example.file = write_found_scenario(example.scenario, folder.source, folder.path / example.file);
     report.folder = folder.path.string();
   }
-}
-
-void print_forecast(const report::year::Report& report, const Arguments& arguments,
-                    const std::optional<OutputFile>& junit, const std::optional<OutputFile>& page) {
-  const report::Build build = report::this_build();
-  print(format(arguments) == Format::kJson ? report::year::json(build, report)
-                                           : report::year::text(report, report::Paint(text_options(arguments).colour)));
-  if (junit) junit->write(junit_xml(report));
-  if (page) page->write(report::year::page(build, report));
 }
 
 }  // namespace kraftsim::cli

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "sim/cli/command.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/report/exploration/report.hpp"
 #include "sim/report/forecast/report.hpp"
 #include "sim/report/swarm.hpp"
@@ -33,13 +34,7 @@ void save_scenarios(report::year::Report& report, const ScenarioFolder& folder);
 /// Returns what `save` throws, because the result is printed first.
 [[nodiscard]] std::optional<OutputError> try_saving(const std::function<void()>& save);
 
-/// Prints the result as --format asks, and writes it to `junit` and as annotations for GitHub Actions.
-void print_swarm(const report::SwarmFacts& facts, const scenario::SwarmResult& result, const Arguments& arguments,
-                 const std::optional<OutputFile>& junit);
-/// Prints the report as --format asks, and writes the given files.
-void print_exploration(const report::exploration::Report& report, const Arguments& arguments,
-                       const std::optional<OutputFile>& junit, const std::optional<OutputFile>& page);
-void print_forecast(const report::year::Report& report, const Arguments& arguments,
-                    const std::optional<OutputFile>& junit, const std::optional<OutputFile>& page);
+/// Also writes annotations for GitHub Actions.
+void write_swarm(const report::SwarmFacts& facts, const scenario::SwarmResult& result, const Outputs& outputs);
 
 }  // namespace kraftsim::cli

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstdio>
 
+#include "sim/cli/diagnostics.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
@@ -32,14 +33,13 @@ report::Shard parse_shard(const std::string& text) {
 void add_conclusion_options(Options& options) {
   double none = 0;
   add_options(options, {scenario::max_inconclusive_option(none)});
-  add_junit_option(options);
 }
 
 void add_search_options(Options& options) {
   namespace po = boost::program_options;
   const auto check_shard = [](const std::string& text) { static_cast<void>(parse_shard(text)); };
   auto add = options.add_options();
-  add("save,keep", po::value<std::string>()->value_name("FILE"),
+  add("save", po::value<std::string>()->value_name("FILE"),
       "save each result to this file, and skip the runs that it already contains");
   add("shard", po::value<std::string>()->value_name("I/N")->notifier(check_shard),
       "run only shard I of N; save it with --save and combine the shards with 'kraftsim merge'");
@@ -53,10 +53,15 @@ double max_inconclusive(const Arguments& arguments, double fallback) {
 
 search::Invocation invocation_of(const Arguments& arguments, const std::optional<std::string>& path) {
   return {
+      .command = request_of(arguments).text(),
       .scenario_arguments =
           path ? " " + scenario::shell_word(*path) + engine_arguments(arguments) + repeated_text(arguments, "set") : "",
       .kafka_home_argument = kafka_home_argument(arguments),
       .build_changes = build_change_arguments(arguments)};
+}
+
+void warn_of_damage(const search::Driver& driver) {
+  for (const std::string& warning : driver.warnings()) print_diagnostic("kraftsim: warning: {}\n", warning);
 }
 
 SearchCommand::SearchCommand(const Arguments& arguments)
@@ -73,6 +78,7 @@ void SearchCommand::start(search::Search& search) {
   search_ = &search;
   search::Driver& driver = driver_.emplace(search, settings);
   if (file_) driver.save_to(*file_);
+  warn_of_damage(driver);
 }
 
 void SearchCommand::run() {
@@ -81,7 +87,7 @@ void SearchCommand::run() {
   std::atomic<std::uint64_t> done = 0;
   std::atomic<std::uint64_t> failed = 0;
   const auto keep_going = [&] {
-    progress.update(done, failed > 0 ? fmt::format("{} violated", failed.load()) : "");
+    progress.update(done, failed > 0 ? fmt::format("{} failed", failed.load()) : "");
     return !interrupted();
   };
   const auto on_step = [&](const search::Step& step) {

@@ -11,14 +11,17 @@
 
 namespace kraftsim::cli {
 
-/// --max-inconclusive and --junit.
+/// --max-inconclusive.
 void add_conclusion_options(Options& options);
-/// Those, --save and --shard.
+/// That, --save and --shard.
 void add_search_options(Options& options);
 /// The value of --max-inconclusive, or else `fallback`.
 [[nodiscard]] double max_inconclusive(const Arguments& arguments, double fallback = 0);
 /// `path` is that of the given scenario, if there is one.
 [[nodiscard]] search::Invocation invocation_of(const Arguments& arguments, const std::optional<std::string>& path);
+
+/// Names the damaged lines of results files on stderr.
+void warn_of_damage(const search::Driver& driver);
 
 /// Drives a search as the options ask. The arguments must outlive it.
 class SearchCommand {

@@ -6,15 +6,20 @@
 
 #include <fmt/format.h>
 
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/cli/searching.hpp"
 #include "sim/experiment/frame.hpp"
+#include "sim/experiment/missing_metrics.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/data/csv.hpp"
+#include "sim/report/data/sweep_result.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/report/sweep_junit.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/search/sweep_report.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -96,66 +101,57 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
 }
 
 void add_report_options(Options& options) {
-  add_table_option(options);
   add_metric_option(options, "show this metric instead of the default ones; may be repeated");
   add_verbose_option(options);
 }
 
-SweepReport::SweepReport(const search::SweepSearch& sweep, const scenario::PassRule& rule, const Arguments& arguments)
-    : sweep_(sweep),
-      arguments_(arguments),
-      facts_{.seeds = sweep.plan().seeds.slice({0, sweep.seed_count() - 1}),
-             .rule = rule,
-             .samples = flag(arguments, "samples"),
-             .recorded_by = sweep.header().other_build(),
-             .metrics = chosen_metrics(arguments)} {
-  if (sweep.precision()) facts_.is_precise = sweep.precision()->is_reached();
-  for (const Point& point : sweep.points()) {
-    for (report::Side& side : report::sides_of(point.scenario, point.result)) {
-      side.point = point.values;
-      side.complete = side.runs.size() == sweep.seed_count();
-      sides_.push_back(std::move(side));
-    }
+scenario::Verdict write_sweep(const search::SweepSearch& sweep, const scenario::PassRule& rule,
+                              const Arguments& arguments, const Outputs& outputs) {
+  const std::vector<const measure::Metric*> metrics = chosen_metrics(arguments);
+  const search::SweepReport report(
+      sweep, {.seeds = {}, .rule = rule, .samples = flag(arguments, "samples"), .metrics = metrics});
+  const auto& precision = sweep.precision();
+  if (precision && precision->has_ended() && !outputs.prints_text())
+    announce(arguments, "note: " + precision->outcome());
+  std::optional<std::string> table;
+  if (const measure::TableCard* const card = run_table(arguments)) {
+    if (!metrics.empty()) announce(arguments, "note: --table prints the whole table and ignores --metric");
+    table = report::csv(report.table(*card));
+  } else if (format(arguments) == Format::kCsv && !arguments.contains("table")) {
+    for (const std::string& sentence : report::missing_metric_sentences(report.summaries(), metrics))
+      announce(arguments, "note: " + sentence);
+    if (report.facts().samples) table = report::samples_csv(report.sides(), report.facts());
   }
-  summaries_ = summaries_of(sides_);
+  const report::Result result = report.result();
+  outputs.write(result, table);
+  return result.heading.verdict;
 }
 
-std::string SweepReport::page(const std::string& command) const {
-  return report::page(summaries_, command, nullptr, lacks_runs(facts_.rule.ending), facts_.metrics);
-}
-
-std::string SweepReport::text() const {
-  const auto& precision = sweep_.precision();
-  const std::string outcome = precision && precision->has_ended() ? precision->outcome() : "";
-  const bool is_prose = format(arguments_) == Format::kText && !arguments_.contains("table");
-  if (!outcome.empty() && !is_prose) announce(arguments_, "note: " + outcome);
-  announce_caveats(arguments_, report::caveat_sentences(summaries_));
-  if (arguments_.contains("table")) {
-    if (!facts_.metrics.empty()) announce(arguments_, "note: --table prints the whole table and ignores --metric");
-    std::string all;
-    for (const Point& point : sweep_.points()) {
-      const std::string text = *table_text(arguments_, point.result.runs, point.values);
-      all += all.empty() ? text : text.substr(text.find('\n') + 1);
-    }
-    return all;
+int run_sweep(search::SweepSearch& sweep, const report::Layout& layout, const Arguments& arguments) {
+  std::vector<Point>& points = sweep.points();
+  SearchCommand search(arguments);
+  const Outputs outputs(arguments, layout, /*has_run_tables=*/true);
+  announce(arguments, sweep.header().command);
+  std::vector<const scenario::Scenario*> scenarios;
+  scenarios.reserve(points.size());
+  for (const Point& point : points) scenarios.push_back(&point.scenario);
+  const auto has_warnings = [](const scenario::Scenario* each) { return !each->warnings.empty(); };
+  if (sweep.plan().grid.empty()) {
+    warn(arguments, scenarios);
+  } else if (const auto first = std::ranges::find_if(scenarios, has_warnings); first != scenarios.end()) {
+    warn(arguments, **first);  // most are the same at every point
   }
-  announce_missing_samples(summaries_, facts_.metrics, arguments_);
-  switch (format(arguments_)) {
-    case Format::kText:
-      return report::sweep_text(report::this_build(), facts_, summaries_, text_options(arguments_)) +
-             report::paragraph(outcome);
-    case Format::kJson: return report::sweep_json(report::this_build(), facts_, summaries_);
-    case Format::kCsv:
-      return facts_.samples ? report::samples_csv(sides_, facts_) : report::sweep_csv(summaries_, facts_);
-    case Format::kOpenMetrics:
-    case Format::kPerfetto:
-    case Format::kMermaid: break;
-  }
-  return {};
+  prepare_engines(arguments, scenarios);
+  prepare_jmx_table(arguments, points, /*runs_are_saved=*/arguments.contains("save"));
+
+  search.start(sweep);
+  search.run();
+  const auto has_runs = [](const Point& point) { return !point.result.runs.empty(); };
+  if (search.engine_error() && std::ranges::none_of(points, has_runs))
+    return report_engine_error(*search.engine_error());
+  const scenario::Verdict verdict = write_sweep(sweep, search.rule(), arguments, outputs);
+  // An interrupted sweep exits with 130 even if a run failed.
+  return search.finish(lacks_runs(search.rule().ending) ? scenario::Verdict::kInconclusive : verdict);
 }
-
-std::string SweepReport::junit() const { return report::sweep_junit(summaries_, facts_.rule); }
-
-scenario::Verdict SweepReport::verdict() const { return report::sweep_conclusion(summaries_, facts_.rule).verdict; }
 
 }  // namespace kraftsim::cli

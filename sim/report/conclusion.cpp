@@ -9,16 +9,6 @@
 
 namespace kraftsim::report {
 
-void add_conclusion_keys(const scenario::Conclusion& conclusion, scenario::Document& json) {
-  json["verdict"] = line(conclusion.verdict);
-  scenario::Document& reasons = json["reasons"] = scenario::Document::array();
-  for (const auto& [reason, runs] : conclusion.reasons) {
-    reasons.push_back(
-        {{"code", line(reason.code)}, {"subject", reason.subject}, {"runs", runs}, {"text", reason.text()}});
-  }
-  json["tolerated_runs"] = conclusion.tolerated;
-}
-
 std::string conclusion_text(const scenario::Conclusion& conclusion) {
   if (conclusion.verdict == scenario::Verdict::kViolated) return {};
   scenario::Conclusion of_search = conclusion;

@@ -25,7 +25,7 @@ std::string side_engine_text(const Summary& summary) {
   const Side& side = *summary.side;
   const std::vector<external::EngineBuild> planned{{.release = engine_release(side)}};
   return engine_text(side.scenario->spec(side.coordination),
-                     side.runs.empty() ? planned : builds_of(*side.runs.front()));
+                     side.runs.empty() ? planned : side.runs.front()->engine_builds);
 }
 
 std::string known_bug_text(const check::KnownBugHit& hit) {
@@ -49,7 +49,7 @@ std::string bug_sentence(const KnownBugRuns& bug, const Side& side, bool with_la
 }  // namespace engine_notes
 
 std::string engine_name(const cluster::ClusterSpec& spec) {
-  if (!uses_external_engine(spec)) return {};
+  if (!uses_external_engine(spec)) return line(cluster::Engine::kNative);
   if (spec.kafka_replication) return line(cluster::Engine::kKafkaFull);
   return engine_notes::is_mixed(spec) ? "mixed" : line(spec.coordinators.front().engine);
 }
@@ -62,11 +62,6 @@ std::string builds_text(std::span<const external::EngineBuild> builds) {
   }
   if (builds.empty() || builds.front().program.empty()) return "Apache Kafka " + releases;
   return fmt::format("the program {}, which reports Kafka {}", builds.front().program, releases);
-}
-
-std::vector<external::EngineBuild> builds_of(const scenario::RunResult& run) {
-  if (!run.engine_builds.empty() || run.engine_release.empty()) return run.engine_builds;
-  return {{.release = run.engine_release}};
 }
 
 std::string engine_text(const cluster::ClusterSpec& spec, std::span<const external::EngineBuild> builds) {
@@ -102,7 +97,7 @@ std::string invariant_text(const scenario::RunResult& run) {
 }
 
 std::string engine_lines(const scenario::Scenario& scenario, const scenario::RunResult& run) {
-  const std::string engine = engine_text(scenario.spec(run.coordination), builds_of(run));
+  const std::string engine = engine_text(scenario.spec(run.coordination), run.engine_builds);
   if (engine.empty()) return {};
   std::string text = paragraph("engine: " + engine, 2);
   for (const check::KnownBugHit& hit : run.known_bugs) {

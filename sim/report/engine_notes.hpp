@@ -17,8 +17,6 @@ namespace kraftsim::report {
 [[nodiscard]] std::string builds_text(std::span<const external::EngineBuild> builds);
 /// "kafka (Apache Kafka 4.4.0)". A mixed quorum also lists its controllers.
 [[nodiscard]] std::string engine_text(const cluster::ClusterSpec& spec, std::span<const external::EngineBuild> builds);
-/// Those of the run. A result of kraftsim 0.4.0 or earlier has only the release.
-[[nodiscard]] std::vector<external::EngineBuild> builds_of(const scenario::RunResult& run);
 /// The release that the side's runs report, or the scenario's if no run has finished.
 [[nodiscard]] std::string engine_release(const Side& side);
 

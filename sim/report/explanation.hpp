@@ -7,7 +7,9 @@
 #include "sim/explain/explain.hpp"
 #include "sim/explain/in_common.hpp"
 #include "sim/report/build.hpp"
+#include "sim/report/data/result.hpp"
 #include "sim/report/text/text.hpp"
+#include "sim/support/request.hpp"
 
 namespace kraftsim::report {
 
@@ -15,9 +17,10 @@ namespace kraftsim::report {
 [[nodiscard]] std::string explanation_text(const scenario::Scenario& scenario,
                                            const scenario::Explanation& explanation, const std::string& command,
                                            const TextOptions& options);
-/// One object: "effect", "answer", "steps", "tried", "luck". Durations are nanoseconds of simulated time.
-[[nodiscard]] std::string explanation_json(const Build& build, const scenario::Scenario& scenario,
-                                           const scenario::Explanation& explanation);
+[[nodiscard]] Layout explanation_layout();
+/// `request` has the seed and the metadata mode of the run.
+[[nodiscard]] Result explanation_result(const scenario::Scenario& scenario, const scenario::Explanation& explanation,
+                                        const scenario::Request& request);
 /// A self-contained HTML page with a plot of the probability over time. `command` gives this explanation.
 [[nodiscard]] std::string explanation_page(const Build& build, const scenario::Scenario& scenario,
                                            const scenario::Explanation& explanation, const std::string& command);
@@ -28,7 +31,9 @@ namespace kraftsim::report {
 /// What the worst runs of a sweep have in common. `command`: explains the seed that follows it.
 [[nodiscard]] std::string in_common_text(const scenario::InCommon& found, const std::string& command,
                                          const TextOptions& options);
-[[nodiscard]] std::string in_common_json(const Build& build, const scenario::Scenario& scenario,
-                                         const scenario::InCommon& found);
+[[nodiscard]] Layout in_common_layout();
+/// `request` has the seeds and the metadata mode.
+[[nodiscard]] Result in_common_result(const scenario::Scenario& scenario, const scenario::InCommon& found,
+                                      const scenario::Request& request);
 
 }  // namespace kraftsim::report

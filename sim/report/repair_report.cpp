@@ -10,6 +10,7 @@
 #include "sim/explain/repair_commands.hpp"
 #include "sim/narrative/final_state_text.hpp"
 #include "sim/narrative/timeline.hpp"
+#include "sim/report/data/run_fields.hpp"
 #include "sim/report/explanation_words.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
@@ -18,7 +19,6 @@ namespace kraftsim::report {
 namespace repair_report {
 namespace {
 
-using scenario::Document;
 using scenario::Repair;
 using scenario::RepairStep;
 
@@ -65,33 +65,6 @@ std::string step_text(const RepairStep& step) {
   return text;
 }
 
-Document repair_json(const Repair& repair) {
-  Document steps = Document::array();
-  for (const RepairStep& step : repair.steps) {
-    steps.push_back({{"remedy", step.advice.name()},
-                     {"text", step.text},
-                     {"at_ns", kraft::nanos(step.at)},
-                     {"precondition", step.advice.precondition()},
-                     {"commands", step.commands},
-                     {"reassignment", step.reassignment}});
-  }
-  Document gaps = Document::array();
-  for (const measure::NotModelled& gap : repair.gaps)
-    gaps.push_back({{"mechanism", line(gap.mechanism)}, {"text", gap.text}});
-  return {{"text", title(repair)},
-          {"outcome", repair.is_complete() ? "healthy" : "available"},
-          {"recovery_ns", repair.recovery.count()},
-          {"remaining", repair.remaining},
-          {"records_lost", repair.loss.records ? Document(*repair.loss.records) : Document()},
-          {"partitions_with_loss", repair.loss.partitions},
-          {"metadata_lost", repair.loss.metadata},
-          {"loss_is_lower_bound", repair.loss.is_lower_bound},
-          {"risk", cluster::risk_warning(repair.risks())},
-          {"not_modelled", std::move(gaps)},
-          {"steps", std::move(steps)},
-          {"set", explaining::set_values(repair.changes)}};
-}
-
 }  // namespace
 }  // namespace repair_report
 
@@ -131,17 +104,40 @@ std::string repairs_text(const scenario::Explanation& explanation, const std::st
   return repairs.limitation.empty() ? text : text + paragraph("Note: " + repairs.limitation + ".");
 }
 
-scenario::Document repairs_json(const scenario::Explanation& explanation) {
-  using namespace repair_report;
-  if (!explanation.repairs) return {};
-  Document json{{"final_state", measure::final_state_summary(explanation.run.measures)},
-                {"found", Document::array()},
-                {"failed", Document::array()},
-                {"limitation", explanation.repairs->limitation}};
-  for (const Repair& repair : explanation.repairs->found) json["found"].push_back(repair_json(repair));
-  for (const auto& [text, result] : explanation.repairs->failed)
-    json["failed"].push_back({{"text", text}, {"result", result}});
-  return json;
+Field repairs_field() {
+  using scenario::FailedRepair;
+  using scenario::Repair;
+  using scenario::RepairLoss;
+  using scenario::Repairs;
+  using scenario::RepairStep;
+  const Fields loss{field("records_lost", "acknowledged records that it loses", &RepairLoss::records),
+                    field("partitions_with_loss", "partitions that lose records", &RepairLoss::partitions),
+                    field("metadata_lost", "metadata records that it loses", &RepairLoss::metadata),
+                    field("lower_bound", "whether the loss can be larger", &RepairLoss::is_lower_bound)};
+  const Fields repair{
+      field("text", "its steps as a phrase", [](const Repair& its) { return repair_report::title(its); }).key("repair"),
+      field("outcome", "healthy, or available if something remains degraded",
+            [](const Repair& its) { return its.is_complete() ? "healthy" : "available"; }),
+      field("recovery_ns", "time from its first step to that outcome", &Repair::recovery),
+      field("remaining", "what remains degraded", &Repair::remaining),
+      field("risk", "its risk", [](const Repair& its) { return cluster::risk_warning(its.risks()); }),
+      rows("not_modelled", "behaviour that it depends on and the run lacks", &Repair::gaps, not_modelled_fields()),
+      rows("steps", "its steps, in order", &Repair::steps,
+           {field("remedy", "a stable name", [](const RepairStep& step) { return step.advice.name(); }),
+            field("text", "the step", &RepairStep::text), field("at_ns", "its time in the run", &RepairStep::at),
+            field("precondition", "when it is safe", [](const RepairStep& step) { return step.advice.precondition(); }),
+            field("commands", "the commands of Kafka and ZooKeeper", &RepairStep::commands),
+            field("reassignment", "the file that they read", &RepairStep::reassignment)}),
+      field("settings", "the values of --set that add it to the scenario",
+            [](const Repair& its) { return explaining::set_values(its.changes); })};
+  return record(
+      "repairs", "how to repair a cluster that ends degraded", &scenario::Explanation::repairs,
+      {field("final_state", "what is degraded",
+             [](const measure::Measures& measures) { return measure::final_state_summary(measures); }),
+       rows("found", "the repairs that work, the safest first", &Repairs::found, repair + with(&Repair::loss, loss)),
+       rows("failed", "those that do not", &Repairs::failed,
+            {field("text", "its steps", &FailedRepair::text), field("result", "what happens", &FailedRepair::result)}),
+       field("limitation", "why not every step was tried", &Repairs::limitation)});
 }
 
 }  // namespace kraftsim::report

@@ -5,12 +5,13 @@
 #include <string>
 
 #include "sim/explain/explain.hpp"
+#include "sim/report/data/fields.hpp"
 
 namespace kraftsim::report {
 
 /// Empty unless the run ends degraded. `command` runs the scenario.
 [[nodiscard]] std::string repairs_text(const scenario::Explanation& explanation, const std::string& command);
-/// Null unless the run ends degraded.
-[[nodiscard]] scenario::Document repairs_json(const scenario::Explanation& explanation);
+/// The scope needs an Explanation and its Measures.
+[[nodiscard]] Field repairs_field();
 
 }  // namespace kraftsim::report

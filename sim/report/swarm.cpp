@@ -5,14 +5,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
-#include <nlohmann/json.hpp>
 
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/experiment/summary.hpp"
 #include "sim/report/conclusion.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_fields.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/junit.hpp"
 #include "sim/report/markup.hpp"
@@ -29,7 +29,6 @@ std::string passed_text(const scenario::SwarmResult& result) {
   return result.passed_with_loss.empty() ? "passed" : "passed (" + passes_with_loss(result.passed_with_loss) + ")";
 }
 
-using Json = nlohmann::ordered_json;
 using scenario::ShrinkResult;
 using scenario::SwarmFailure;
 using scenario::SwarmResult;
@@ -91,10 +90,6 @@ std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, con
     }
   }
   return text + fmt::format("  reproduce  {}\n", reproduce_line(facts, result, failure));
-}
-
-Json size_json(const scenario::ScenarioSize& size) {
-  return {{"faults", size.faults}, {"nodes", size.nodes}, {"load", size.load}};
 }
 
 /// As the runner of a workflow wants the text of its commands.
@@ -177,16 +172,6 @@ std::string file_notes_text(const SwarmFacts& facts, const SwarmResult& result) 
   return text + "\n";
 }
 
-void add_file_keys(const SwarmFacts& facts, const SwarmResult& result, Json& json) {
-  if (!result.of_file) return;
-  json["notes"] = facts.notes;
-  json["caveats"] = swarm_caveats(result);
-  json["not_modelled"] = Json::array();
-  for (const auto& [mechanism, gap] : result.not_modelled) {
-    json["not_modelled"].push_back({{"mechanism", mechanism}, {"runs", gap.runs}, {"text", gap.text}});
-  }
-}
-
 std::string engine_summary(const SwarmFacts& facts, const SwarmResult& result) {
   if (is_native(result) && result.known_bugs.empty()) return {};
   std::string text = "engine: " + line(result.engine);
@@ -200,26 +185,6 @@ std::string engine_summary(const SwarmFacts& facts, const SwarmResult& result) {
   return text + fmt::format("; violations: {} from known Kafka bugs{}, {} unexplained\n",
                             count_text(result.violated - result.unexplained()),
                             result.allow_known_bugs ? " (allowed)" : "", count_text(result.unexplained()));
-}
-
-void add_engine_keys(const SwarmFacts& facts, const SwarmResult& result, Json& json) {
-  if (is_native(result)) return;
-  json["engine"] = line(result.engine);
-  json["engine_release"] = facts.engine_release;
-  if (!facts.engine_program.empty()) json["engine_program"] = facts.engine_program;
-  if (!facts.upgrade_from.empty()) json["upgrade_from"] = facts.upgrade_from;
-  json["engine_error"] = result.engine_error ? Json(result.engine_error->what()) : Json();
-  if (!result.inputs.empty()) json["runs_varying_input"] = result.inputs;
-  json["unexplained"] = result.unexplained();
-  json["allow_known_bugs"] = result.allow_known_bugs;
-  json["known_bugs"] = Json::array();
-  for (const auto& [name, bug] : result.known_bugs) {
-    json["known_bugs"].push_back({{"name", name},
-                                  {"summary", bug.summary},
-                                  {"runs", bug.runs},
-                                  {"violations", violations_of(result, name)},
-                                  {"first_seed", std::to_string(bug.seed)}});
-  }
 }
 
 /// The key "interrupted" is also set for a merge that lacks seeds.
@@ -294,7 +259,7 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
                                          reason.text(), alike.seed);
     text += paragraph(printable_text(runs), 4).substr(2);
   }
-  text += fmt::format("seeds {}: {}, {} {}, {} violated, {} inconclusive\n", line(facts.seeds),
+  text += fmt::format("seeds {}: {}, {} {}, {} failed, {} inconclusive\n", line(facts.seeds),
                       count_text(result.runs(), "run", "runs"), count_text(result.held), passed_text(result),
                       count_text(result.violated), count_text(result.runs() - result.held - result.violated));
   text += conclusion_text(result.conclusion(facts.rule)) + engine_summary(facts, result);
@@ -306,70 +271,6 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
   text += fmt::format("{}, {} simulated, {}digest {}\n", count_text(result.events, "event", "events"),
                       duration_text(result.simulated.count()), speed, kraft::hex(result.digest));
   return text + fmt::format("kraftsim {} ({}, {})\n", build.version, build.commit, build.compiler);
-}
-
-std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmResult& result) {
-  Json failures = Json::array();
-  for (const SwarmFailure& failure : result.failures) {
-    Json one{{"seed", std::to_string(failure.seed)},
-             {"invariant", failure.invariant},
-             {"detail", failure.detail},
-             {"violated_at_ns", kraft::nanos(failure.violated_at)},
-             {"digest", kraft::hex(failure.digest)},
-             {"reproduce", reproduce_line(facts, result, failure)},
-             {"scenario", nullptr},
-             {"shrunk", nullptr}};
-    if (const Kept* files = kept(facts, failure.seed)) {
-      one["scenario"] = files->path;
-      if (files->result) {
-        one["shrunk"] = {{"path", files->shrunk},
-                         {"before", size_json(files->result->before)},
-                         {"after", size_json(files->result->after)},
-                         {"minimal", files->result->minimal},
-                         {"runs", files->result->runs},
-                         {"replay", fmt::format("{} replay {}{}", command_name(facts.engine_program), files->shrunk,
-                                                facts.kafka_home_argument)},
-                         {"page", files->page}};
-      }
-    }
-    if (!failure.known_bug.empty()) {
-      one["known_bug"] = failure.known_bug;
-    } else if (!is_native(result)) {
-      one["known_bug"] = nullptr;
-    }
-    if (result.of_file) {
-      one["expectation"] = failure.expectation.empty() ? Json() : Json(failure.expectation);
-      one["coordination"] = line(failure.coordination);
-    }
-    failures.push_back(std::move(one));
-  }
-  Json inconclusive = Json::object();
-  for (const auto& [reason, alike] : result.inconclusive) inconclusive[reason.text()] = alike.runs;
-  Json faults = Json::object();
-  for (const auto& [kind, runs] : result.faults) faults[kind] = runs;
-  Json markers = Json::object();
-  for (std::size_t i = 0; i < check::kMarkers; ++i) markers[check::marker_names()[i].name] = result.markers[i];
-  Json unmet = Json::array();
-  for (const check::Marker marker : result.unmet()) unmet.push_back(line(marker));
-  Json json{{"kraftsim", {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}}},
-            {"seeds", seeds_json(facts.seeds)},
-            {"interrupted", is_interrupted(facts)},
-            {"runs", result.runs()},
-            {"held", result.held},
-            {"violated", result.violated},
-            {"inconclusive", std::move(inconclusive)},
-            {"events", result.events},
-            {"simulated_ns", result.simulated.count()},
-            {"wall_ns", facts.wall_ns},
-            {"digest", kraft::hex(result.digest)},
-            {"runs_with_fault", std::move(faults)},
-            {"runs_with_marker", std::move(markers)},
-            {"unmet", std::move(unmet)},
-            {"failures", std::move(failures)}};
-  add_conclusion_keys(result.conclusion(facts.rule), json);
-  add_engine_keys(facts, result, json);
-  add_file_keys(facts, result, json);
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
 }
 
 std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
@@ -401,6 +302,129 @@ std::string swarm_annotations(const SwarmFacts& facts, const SwarmResult& result
     text += fmt::format("::error title=swarm: coverage markers not hit::{}\n", one_line(never));
   }
   return text;
+}
+
+namespace swarm_declaration {
+namespace {
+
+Fields size_fields() {
+  using scenario::ScenarioSize;
+  return {field("faults", "number of faults", &ScenarioSize::faults),
+          field("nodes", "number of nodes", &ScenarioSize::nodes),
+          field("load", "size of the workload", &ScenarioSize::load)};
+}
+
+Field failures() {
+  const auto shrunk = [](const SwarmFacts& facts, const SwarmFailure& failure) {
+    const Kept* const files = kept(facts, failure.seed);
+    return files != nullptr && files->result ? files : nullptr;
+  };
+  const Fields of_shrunk =
+      Fields{field("file", "where it is saved", &Kept::shrunk), field("page", "its HTML report", &Kept::page),
+             field("command", "replays it",
+                   [](const SwarmFacts& facts, const Kept& files) {
+                     return fmt::format("{} replay {}{}", command_name(facts.engine_program),
+                                        scenario::shell_word(files.shrunk), facts.kafka_home_argument);
+                   })} +
+      with([](const Kept& files) -> const ShrinkResult& { return *files.result; },
+           {record("before", "the size of the scenario", &ShrinkResult::before, size_fields()),
+            record("after", "its size after shrinking", &ShrinkResult::after, size_fields()),
+            field("minimal", "whether nothing more can be removed", &ShrinkResult::minimal),
+            field("runs", "runs that shrinking took", &ShrinkResult::runs)});
+  return rows("failures", "the runs that failed", &SwarmResult::failures,
+              {seed_field("seed", "its seed", &SwarmFailure::seed),
+               field("coordination", "its metadata mode", &SwarmFailure::coordination),
+               field("invariant", "the violated invariant", &SwarmFailure::invariant),
+               field("expectation", "the expectation that failed", &SwarmFailure::expectation),
+               field("known_bug", "the known Kafka bug that explains it", &SwarmFailure::known_bug),
+               field("detail", "the violation", &SwarmFailure::detail),
+               field("violated_at_ns", "its time", &SwarmFailure::violated_at),
+               digest_field("hash of the run's events", &SwarmFailure::digest),
+               field("command", "repeats the run",
+                     [](const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure) {
+                       return reproduce_line(facts, result, failure);
+                     }),
+               field("file", "where its scenario is saved",
+                     [](const SwarmFacts& facts, const SwarmFailure& failure) {
+                       const Kept* const files = kept(facts, failure.seed);
+                       return files != nullptr ? files->path : "";
+                     }),
+               record("shrunk", "the smaller scenario that fails in the same way", shrunk, of_shrunk)});
+}
+
+Fields engine() {
+  using Bug = decltype(SwarmResult::known_bugs)::mapped_type;
+  return {field("engine", "the engine of the controllers", &SwarmResult::engine),
+          field("engine_release", "the release of Kafka that ran", &SwarmFacts::engine_release),
+          field("engine_program", "the program that replaced the JVM", &SwarmFacts::engine_program),
+          field("upgrade_from", "the releases on which clusters started", &SwarmFacts::upgrade_from),
+          field("engine_error", "the failure of the engine that stopped the swarm",
+                [](const SwarmResult& result) { return result.engine_error ? result.engine_error->what() : ""; }),
+          field("runs_varying_input", "runs that varied each input of Kafka's schemas", &SwarmResult::inputs),
+          field("unexplained", "failures that no known Kafka bug explains", &SwarmResult::unexplained),
+          field("allow_known_bugs", "whether known bugs are allowed", &SwarmResult::allow_known_bugs),
+          rows("known_bugs", "the known Kafka bugs that runs triggered", &SwarmResult::known_bugs,
+               {field("name", "its name", [](const std::string& name) { return name; }),
+                field("summary", "what it does", &Bug::summary), field("runs", "runs that triggered it", &Bug::runs),
+                field("violations", "runs that it ended",
+                      [](const SwarmResult& result, const std::string& name) { return violations_of(result, name); }),
+                seed_field("first_seed", "the seed of the first run", &Bug::seed)})};
+}
+
+std::uint64_t inconclusive_runs(const SwarmResult& result) { return result.runs() - result.held - result.violated; }
+
+}  // namespace
+}  // namespace swarm_declaration
+
+Layout swarm_layout() {
+  using Alike = decltype(SwarmResult::inconclusive)::mapped_type;
+  using Gap = decltype(SwarmResult::not_modelled)::mapped_type;
+  using scenario::InconclusiveReason;
+  const Fields fields{
+      field("runs", "number of runs", &SwarmResult::runs),
+      field("passed", "runs that passed", &SwarmResult::held),
+      field("failed", "runs that failed", &SwarmResult::violated),
+      field("inconclusive", "runs that are inconclusive", &swarm_declaration::inconclusive_runs),
+      tolerated_runs_field(),
+      rows("inconclusive_runs", "those runs, by reason", &SwarmResult::inconclusive,
+           {field("code", "a stable name of the reason", &InconclusiveReason::code),
+            field("text", "the reason as a phrase", &InconclusiveReason::text),
+            field("runs", "runs that have it", &Alike::runs),
+            seed_field("first_seed", "the seed of the first run", &Alike::seed)}),
+      field("events", "events simulated", &SwarmResult::events),
+      field("simulated_ns", "simulated time of all runs", &SwarmResult::simulated),
+      digest_field("hash of the digests of all runs", &SwarmResult::digest),
+      field("runs_with_fault", "runs that had each type of fault", &SwarmResult::faults),
+      field("runs_with_marker", "runs that hit each coverage marker",
+            [](const SwarmResult& result) { return marker_counts(result.markers); }),
+      field("markers_not_hit", "the coverage markers that no run hit", &SwarmResult::unmet),
+      swarm_declaration::failures(),
+      field("notes", "how the faults for a given scenario were chosen", &SwarmFacts::notes),
+      rows("not_modelled", "behaviour that runs of a given scenario depend on and lack", &SwarmResult::not_modelled,
+           {field("mechanism", "a stable name of the behaviour", [](const std::string& name) { return name; }),
+            field("text", "what is missing, as a sentence", &Gap::text),
+            field("runs", "runs that have it", &Gap::runs)})};
+  return {.name = "swarm",
+          .description = "Random scenarios, or random faults in a given one.",
+          .fields = fields + swarm_declaration::engine(),
+          .main_table = "failures"};
+}
+
+Result swarm_result(const SwarmFacts& facts, const SwarmResult& result) {
+  scenario::Conclusion conclusion = result.conclusion(facts.rule);
+  Heading heading{.command = facts.command.empty() ? "" : facts.command + " --seeds " + line(facts.seeds),
+                  .scenario = only_if(result.of_file, ScenarioIdentity{std::filesystem::path(facts.path).stem()}),
+                  .seeds = line(facts.seeds),
+                  .summary = fmt::format("Runs: {} passed, {} failed, {} inconclusive.", result.held, result.violated,
+                                         swarm_declaration::inconclusive_runs(result)),
+                  .caveats = swarm_caveats(result),
+                  .interrupted = is_interrupted(facts)};
+  heading.conclude(conclusion);
+  return {.layout = swarm_layout,
+          .heading = std::move(heading),
+          .body = body_of(facts, result, std::move(conclusion)),
+          .text = [&](const TextOptions& options) { return swarm_text(this_build(), facts, result, options); },
+          .own_junit = [&] { return swarm_junit(facts, result); }};
 }
 
 }  // namespace kraftsim::report

@@ -9,6 +9,7 @@
 
 #include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
+#include "sim/report/data/result.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/swarm/shrink.hpp"
 #include "sim/swarm/swarm.hpp"
@@ -26,6 +27,7 @@ struct Kept {
 
 struct SwarmFacts {
   scenario::SeedList seeds;
+  std::string command{};  // that repeats the swarm, without its seeds
   std::int64_t wall_ns = 0;
   std::uint64_t saved_runs = 0;  // that were read from a file, and took none of that time
   bool is_merged = false;        // all runs were
@@ -36,6 +38,7 @@ struct SwarmFacts {
   std::string engine_program{};       // that replaced the JVM
   std::vector<std::string> upgrade_from{};
   // ---- of `swarm FILE` ----
+  std::string path{};
   std::string file_arguments{};  // " cluster.json --overlap 2": all that decides a seed's scenario
   std::vector<std::string> notes{};
 };
@@ -48,8 +51,8 @@ struct SwarmFacts {
 
 [[nodiscard]] std::string swarm_text(const Build& build, const SwarmFacts& facts, const scenario::SwarmResult& result,
                                      const TextOptions& options);
-[[nodiscard]] std::string swarm_json(const Build& build, const SwarmFacts& facts,
-                                     const scenario::SwarmResult& result);
+[[nodiscard]] Layout swarm_layout();
+[[nodiscard]] Result swarm_result(const SwarmFacts& facts, const scenario::SwarmResult& result);
 /// JUnit's XML: one test case for all seeds that held, one for each that did not.
 [[nodiscard]] std::string swarm_junit(const SwarmFacts& facts, const scenario::SwarmResult& result);
 /// GitHub's workflow commands, one a failing seed.

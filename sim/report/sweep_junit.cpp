@@ -17,7 +17,7 @@ TestCase runs_case(const Summary& summary, const scenario::PassRule& rule) {
   constexpr std::size_t kMostListed = 20;
   const Verdicts& verdicts = summary.verdicts;
   TestCase test{.name = shown_label(*summary.side) + ": runs",
-                .message = fmt::format("{} passed, {} violated, {} inconclusive", verdicts.held, verdicts.violated,
+                .message = fmt::format("{} passed, {} failed, {} inconclusive", verdicts.held, verdicts.violated,
                                        verdicts.inconclusive)};
   const scenario::Evidence of_runs{.passed = verdicts.held, .failed = verdicts.violated, .doubts = verdicts.reasons};
   if (!conclude(of_runs, {.max_inconclusive = rule.max_inconclusive}).reasons.empty()) test.outcome = Outcome::kError;

@@ -26,9 +26,7 @@ bool samples_one_phase(const Summary& summary) {
 
 }  // namespace
 
-std::string shown_label(const Side& side) { return side.point.empty() ? shown_title(side) : label_of(side); }
-
-std::string shown_title(const Side& side) { return side.label == "as it is" ? "baseline" : title_of(side); }
+std::string shown_label(const Side& side) { return side.point.empty() ? title_of(side) : label_of(side); }
 
 std::string passes_with_loss(std::span<const Summary> sides) {
   std::map<measure::DataLoss, std::uint64_t> runs;
@@ -100,7 +98,7 @@ std::vector<SidesDiffer> different_roles(const std::vector<Summary>& sides) {
     }
     for (const RoleDifference& roles : role_differences(sides[baseline].roles, sides[i].roles)) {
       found.push_back({baseline, i, roles, line(first.scenario->faults.at(roles.baseline.fault).action),
-                       role_difference_text(roles, *first.scenario, shown_title(first), shown_title(*sides[i].side))});
+                       role_difference_text(roles, *first.scenario, title_of(first), title_of(*sides[i].side))});
     }
   }
   return found;

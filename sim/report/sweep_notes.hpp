@@ -16,8 +16,6 @@ inline constexpr std::string_view kLowerBoundNote =
     "\">\" marks a lower bound: the outage outlasted its run, or the value depends on skipped time or on behaviour "
     "that is not modelled. More seeds will not resolve this; a longer duration may.";
 
-/// `title_of`, for prose: the unchanged scenario, labelled "as it is" in JSON and saved results, is "baseline".
-[[nodiscard]] std::string shown_title(const Side& side);
 /// The same with the values of the side's grid point.
 [[nodiscard]] std::string shown_label(const Side& side);
 

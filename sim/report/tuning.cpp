@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/report/data/run_fields.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/layout.hpp"
@@ -13,7 +14,6 @@
 namespace kraftsim::report {
 namespace {
 
-using scenario::Document;
 using scenario::Trade;
 using scenario::Tuned;
 using enum Table::Align;
@@ -106,33 +106,6 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
                                length_text(tuned.influence_length)));
 }
 
-Document trade_json(const Trade& trade) {
-  const auto quantiles = [](const measure::Censored& samples) {
-    const auto value = [&](std::uint32_t millionths, bool open) {
-      const auto sample = samples.quantile(millionths);
-      return sample && sample->open == open ? Document(sample->value) : Document();
-    };
-    return Document{{"p50", value(500'000, false)},
-                    {"p99", value(990'000, false)},
-                    {"p50_at_least", value(500'000, true)},
-                    {"p99_at_least", value(990'000, true)}};
-  };
-  Document settings = Document::object();
-  for (const scenario::Override& set : trade.settings) {
-    settings[set.pointer] = scenario::parse_document(set.value);
-  }
-  return {
-      {"timeout_ns", trade.timeout.count()},
-      {"settings", std::move(settings)},
-      {"runs", trade.runs},
-      {"not_ready", trade.not_ready},
-      {"false_failovers", trade.failovers},
-      {"hours", trade.hours},
-      {"most_per_hour", std::isfinite(trade.most_per_hour) ? Document(trade.most_per_hour) : Document()},
-      {"noticed_ns", quantiles(trade.noticed)},
-      {"replaced_ns", quantiles(trade.back)}};
-}
-
 }  // namespace
 
 std::string tuning_text(const scenario::Scenario& scenario, const Tuned& tuned, const scenario::TuneOptions& how,
@@ -167,48 +140,85 @@ std::string tuning_text(const scenario::Scenario& scenario, const Tuned& tuned, 
   return text + '\n' + influences_text(tuned, *how.metric, paint);
 }
 
-std::string tuning_json(const scenario::Scenario& scenario, const Tuned& tuned, const scenario::TuneOptions& how) {
-  Document curve = Document::array();
-  for (const Trade& trade : tuned.curve) curve.push_back(trade_json(trade));
-  Document influences = Document::array();
-  for (const scenario::Influence& influence : tuned.influences) {
-    const auto& difference = influence.judged.difference;
-    const auto rounded = [&](double measure::Estimate::* what) {
-      return difference ? Document(std::llround(*difference.*what)) : Document();
+Layout tuning_layout() {
+  using measure::Judged;
+  using scenario::Influence;
+  using scenario::TuneOptions;
+  const auto percentiles = [](measure::Censored Trade::* member) {
+    return [member](const Trade& its) {
+      return Percentiles{(its.*member).quantile(500'000), (its.*member).quantile(990'000)};
     };
-    influences.push_back({{"setting", influence.setting},
-                          {"simulator_only", influence.simulator_only},
-                          {"from", influence.usual},
-                          {"to", influence.tried},
-                          {"false_failovers_from", influence.false_usual},
-                          {"false_failovers_to", influence.false_tried},
-                          {"finding", line(influence.judged.finding)},
-                          {"mean", rounded(&measure::Estimate::mean)},
-                          {"low", rounded(&measure::Estimate::low)},
-                          {"high", rounded(&measure::Estimate::high)},
-                          {"open_from", influence.judged.baseline_open},
-                          {"open_to", influence.judged.design_open}});
-  }
-  Document result{{"scenario", scenario.name},
-                  {"coordination", line(scenario.coordination.front())},
-                  {"wanted_per_hour", how.wanted_per_hour},
-                  {"chosen_ns", tuned.chosen ? Document(tuned.chosen->count()) : Document()},
-                  {"curve", std::move(curve)},
-                  {"fresh", tuned.fresh ? trade_json(*tuned.fresh) : Document()},
-                  {"fresh_smaller", tuned.fresh_smaller ? trade_json(*tuned.fresh_smaller) : Document()},
-                  {"metric", how.metric->name},
-                  {"influences", std::move(influences)},
-                  {"interrupted", tuned.interrupted}};
-  if (const std::string caveat = caveat_text(tuned); !caveat.empty()) result["caveat"] = caveat;
-  if (tuned.metric_missing) {
-    result["missing_metric"] = {{"reason", reason_name(*tuned.metric_missing)},
-                                {"text", missing_metric_text(tuned, *how.metric)}};
-  }
-  if (!tuned.engine_builds.empty()) {
-    result["engine"] = engine_name(scenario.clusters.front());
-    result["engine_release"] = tuned.engine_builds.front().release;
-  }
-  return result.dump(2, ' ', false, Document::error_handler_t::replace) + '\n';
+  };
+  const Fields trade{
+      field("timeout_ns", "the timeout", &Trade::timeout),
+      field("settings", "the values of --set that apply it",
+            [](const Trade& its) { return settings_of(its.settings); }),
+      field("runs", "number of runs", &Trade::runs),
+      field("not_ready", "those whose cluster never became ready", &Trade::not_ready),
+      field("false_failovers", "failovers of live controllers", &Trade::failovers),
+      field("hours", "the simulated time in which they were counted", &Trade::hours),
+      field("upper_bound_per_hour", "their rate, with 95 % confidence", &Trade::most_per_hour),
+      record("detection_ns", "time to detect a killed controller", percentiles(&Trade::noticed), percentile_fields()),
+      record("failover_ns", "time to replace it", percentiles(&Trade::back), percentile_fields())};
+  const auto part = [](double measure::Estimate::* member) {
+    return [member](const Judged& its) {
+      return its.difference ? std::optional<std::int64_t>(std::llround(*its.difference.*member)) : std::nullopt;
+    };
+  };
+  const Fields influence =
+      Fields{field("setting", "the key", &Influence::setting),
+             field("simulator_only", "whether Kafka has no such key", &Influence::simulator_only),
+             field("from", "its value", &Influence::usual), field("to", "the value that was tried", &Influence::tried),
+             field("false_failovers_from", "false failovers with its value", &Influence::false_usual),
+             field("false_failovers_to", "those with the other", &Influence::false_tried)} +
+      with(&Influence::judged,
+           {field("finding", "better, worse, equivalent or inconclusive", &Judged::finding),
+            field("difference", "mean change of the metric", part(&measure::Estimate::mean)),
+            field("low", "lower end of its 95 % confidence interval", part(&measure::Estimate::low)),
+            field("high", "upper end of that interval", part(&measure::Estimate::high)),
+            field("baseline_lower_bounds", "runs with its value that have only a lower bound", &Judged::baseline_open),
+            field("variant_lower_bounds", "likewise with the other", &Judged::design_open)});
+  return {
+      .name = "tune",
+      .description = "The lowest timeouts that meet a target for false failovers.",
+      .fields =
+          {field("coordination", "the metadata mode",
+                 [](const scenario::Scenario& its) { return its.coordination.front(); }),
+           field("target_per_hour", "the highest acceptable rate of false failovers", &TuneOptions::wanted_per_hour),
+           field("chosen_ns", "the recommended timeout", &Tuned::chosen),
+           rows("curve", "each timeout that was tried", &Tuned::curve, trade),
+           record("validation", "the chosen timeout with new seeds", &Tuned::fresh, trade),
+           record("validation_of_smaller", "the next smaller one with the same seeds", &Tuned::fresh_smaller, trade),
+           field("metric", "the metric of the sensitivity", [](const TuneOptions& how) { return how.metric->name; }),
+           rows("sensitivity", "the effect of each setting on it, the largest first", &Tuned::influences, influence),
+           record("missing_metric", "why there is no sensitivity", &Tuned::metric_missing,
+                  {field("reason", "other_mode or no_samples", [](Missing why) { return reason_name(why); }),
+                   field("text", "the reason as a sentence",
+                         [](const Tuned& tuned, const TuneOptions& how) {
+                           return missing_metric_text(tuned, *how.metric);
+                         })}),
+           field("engine", "the engine of the controllers",
+                 [](const scenario::Scenario& its) { return engine_name(its.clusters.front()); }),
+           field("engine_release", "the release of Kafka that ran",
+                 [](const Tuned& its) { return its.engine_builds.empty() ? "" : its.engine_builds.front().release; })},
+      .main_table = "curve"};
+}
+
+Result tuning_result(const scenario::Scenario& scenario, const Tuned& tuned, const scenario::TuneOptions& how,
+                     const std::string& command) {
+  using enum scenario::Verdict;
+  const bool is_chosen = tuned.chosen && !tuned.interrupted;
+  Heading heading{.command = command,
+                  .scenario = identity_of(scenario),
+                  .summary = is_chosen ? fmt::format("A timeout of {} meets the target.", length_text(*tuned.chosen))
+                                       : "No timeout is recommended.",
+                  .interrupted = tuned.interrupted};
+  if (std::string caveat = caveat_text(tuned); !caveat.empty()) heading.caveats.push_back(std::move(caveat));
+  heading.conclude(is_chosen ? kHeld : kInconclusive, tuned.interrupted ? "runs_missing" : "no_timeout");
+  return {.layout = tuning_layout,
+          .heading = std::move(heading),
+          .body = body_of(scenario, tuned, how),
+          .text = [&](const TextOptions& options) { return tuning_text(scenario, tuned, how, options); }};
 }
 
 }  // namespace kraftsim::report

@@ -11,7 +11,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/faults/fault.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_result.hpp"
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/report/saved_digest.hpp"
@@ -123,7 +123,7 @@ std::string whole(const std::string& text, std::uint64_t seed) {
   const Scenario scenario = read_for_browser(text);
   std::vector<RunResult> runs;
   for (const scenario::Coordination one : scenario.coordination) runs.push_back(scenario::run(scenario, one, seed, {}));
-  return report::run_json(report::this_build(), scenario, runs);
+  return report::run_result(scenario, runs).json_text();
 }
 
 Document measure(const std::string& text, std::uint64_t seed, const std::string& coordination) {
@@ -207,7 +207,7 @@ Document result(const Simulation& simulation, RunResult run) {
   Document replicas = under_replicated(run, scenario.jmx);
   std::vector<RunResult> runs;
   runs.push_back(std::move(run));
-  Document all = scenario::parse_document(report::run_json(report::this_build(), scenario, runs));
+  Document all = report::run_result(scenario, runs).json();
   all["under_replicated"] = std::move(replicas);
   return all;
 }

@@ -6,6 +6,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/sweep_options.hpp"
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/import/read_input.hpp"
@@ -50,9 +51,9 @@ void add_options(Options& options) {
       "seed range or list; every failure runs with each seed");
   add_jobs_option(options);
   add("no-suggestions", po::bool_switch(), "skip the reruns that look for a helpful change");
-  add_duration_option(options, "max-partition-outage", "", "also fail if a partition is unavailable for longer");
-  add_duration_option(options, "max-controller-outage", "", "also fail if there is no active controller for longer");
-  add_duration_option(options, "max-client-outage", "", "also fail if a client cannot write or read for longer");
+  add("limit", po::value<std::vector<std::string>>()->value_name("METRIC=VALUE")->composing(),
+      "also fail if a metric exceeds this value in a failure that counts, such as unavailable_acks_all_longest=15s; "
+      "may be repeated");
   add("fail-on-stalls", po::bool_switch(),
       "count GC pauses, disk stalls, slow brokers and lossy links towards the verdict");
   add("fail-on-pairs", po::bool_switch(), "count pairs of failures towards the verdict; requires --depth 2");
@@ -61,16 +62,11 @@ void add_options(Options& options) {
   add("save-scenario", po::value<std::string>()->value_name("FILE"),
       "write the imported scenario to this file, as 'kraftsim import --out' does");
   add("anonymise", po::bool_switch(), "hide the names in imported files; requires --save-scenario");
-  add("all,verbose,v", po::bool_switch(), "also list every failure, warning and note");
-  add_junit_option(options);
-  add_html_option(options);
-  add_result_options(options);
+  add("verbose,v", po::bool_switch(), "also list every failure, warning and note");
+  add_output_options(options);
 }
 
 assess::Options options_from(const Arguments& arguments) {
-  const auto limit = [&](const char* option) {
-    return arguments.contains(option) ? std::optional(duration(arguments, option)) : std::nullopt;
-  };
   assess::Options options;
   const scenario::SeedList seeds = seed_list(arguments, report::kMostAssessmentSeeds);
   options.seeds.clear();
@@ -83,11 +79,15 @@ assess::Options options_from(const Arguments& arguments) {
     if (!options.kinds.empty()) throw UsageError("expected either --show or --only, got both");
   }
   options.suggest = !flag(arguments, "no-suggestions");
-  options.thresholds = {.partition_outage = limit("max-partition-outage"),
-                        .controller_outage = limit("max-controller-outage"),
-                        .client_outage = limit("max-client-outage"),
-                        .pairs = flag(arguments, "fail-on-pairs"),
-                        .stalls = flag(arguments, "fail-on-stalls")};
+  options.thresholds = {.pairs = flag(arguments, "fail-on-pairs"), .stalls = flag(arguments, "fail-on-stalls")};
+  try {
+    if (arguments.contains("limit")) {
+      for (const std::string& text : arguments["limit"].as<std::vector<std::string>>())
+        options.thresholds.limits.push_back(assess::Limit::parse(text));
+    }
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(fmt::format("--limit: {}", error.what()));
+  }
   if (options.thresholds.pairs && options.depth < 2 && options.only.empty())
     throw UsageError("--fail-on-pairs requires --depth 2");
   options.jobs = jobs(arguments);
@@ -116,8 +116,8 @@ const char* phase_text(assess::Progress::Phase phase) {
 }
 
 report::AssessmentReport simulate(scenario::ScenarioInput input, const scenario::ReadOptions& read,
-                                  assess::Options options, bool quiet) {
-  Progress progress("runs", 0, quiet);
+                                  assess::Options options, const Arguments& arguments) {
+  Progress progress("runs", 0, flag(arguments, "quiet"));
   report::RunCounter counter;
   options.keep_going = [] { return !interrupted(); };
   options.on_progress = [&](const assess::Progress& now) {
@@ -126,7 +126,7 @@ report::AssessmentReport simulate(scenario::ScenarioInput input, const scenario:
     progress.update(counter.done(), fmt::format("{} ({})", phase_text(now.phase), line(now.mode)));
   };
   watch_for_interrupt();
-  return report::assess_input(std::move(input), read, options);
+  return report::assess_input(std::move(input), read, options, request_of(arguments));
 }
 
 /// For --show: repeats the worst run of each row, and prints it as `run` does.
@@ -147,16 +147,6 @@ void print_runs(const report::AssessmentReport& found, const scenario::ReadOptio
   }
 }
 
-int exit_code_of(assess::Verdict verdict) {
-  switch (verdict) {
-    case assess::Verdict::kPass: return kHeld;
-    case assess::Verdict::kInconclusive: return kInconclusive;
-    case assess::Verdict::kFail:
-    case assess::Verdict::kUnhealthy: return kViolated;
-  }
-  return kInternalError;
-}
-
 int assess_and_report(const Arguments& arguments) {
   const assess::Options options = options_from(arguments);
   scenario::ReadOptions read{.overrides = overrides(arguments), .only = only(arguments)};
@@ -164,16 +154,12 @@ int assess_and_report(const Arguments& arguments) {
   read.checkpoint = input.checkpoint;
   // Reading the scenario registers its profile and checkpoint as inputs, which the outputs must not replace.
   static_cast<void>(scenario::read_text(input.text, input.path, read));
-  const std::optional<OutputFile> junit = output(arguments, "junit");
-  const std::optional<OutputFile> page = html(arguments);
+  const Outputs outputs(arguments, report::assessment_layout());
 
-  const report::AssessmentReport found = simulate(std::move(input), read, options, flag(arguments, "quiet"));
-  const report::AssessmentTextOptions style{.colour = text_options(arguments).colour, .all = flag(arguments, "all")};
-  print(format(arguments) == Format::kJson ? report::assessment_json(found) : report::assessment_text(found, style));
-  if (!options.only.empty() && format(arguments) == Format::kText) print_runs(found, read, arguments);
-  if (junit) junit->write(report::assessment_junit(found));
-  if (page) page->write(report::assessment_page(found));
-  if (!found.result.interrupted && !interrupted()) return exit_code_of(found.result.verdict);
+  const report::AssessmentReport found = simulate(std::move(input), read, options, arguments);
+  const int code = outputs.write(assessment_result(found));
+  if (!options.only.empty() && outputs.prints_text()) print_runs(found, read, arguments);
+  if (!found.result.interrupted && !interrupted()) return code;
   std::fputs("kraftsim: interrupted; the assessment is incomplete\n", stderr);
   return kInterrupted;
 }
@@ -207,13 +193,13 @@ Command assess_command() {
           "report has the verdict, the causes of the failures that the cluster does not tolerate, changes that a\n"
           "rerun shows to remove them, and the main assumptions.\n\n"
           "Exit code 1 means that the loss of one node or one rack, or the rolling restart, loses acknowledged\n"
-          "data or leaves the quorum or a partition unavailable until the node returns; that a threshold is\n"
+          "data or leaves the quorum or a partition unavailable until the node returns; that a --limit is\n"
           "exceeded; or that the cluster is unavailable without any failure. Exit code 4 means inconclusive:\n"
           "the cluster has a problem that no run can show, or an assumption decides the verdict. Ctrl-C\n"
           "reports the completed failures and exits with 130.\n\n"
           "  kraftsim assess kafka.yaml topics.yaml\n"
           "  kraftsim assess my_cluster.json --depth 2 --html assessment.html\n"
-          "  kraftsim assess my_cluster.json --max-partition-outage 15s --junit assessment.xml\n"
+          "  kraftsim assess my_cluster.json --limit unavailable_writing_longest=15s --junit assessment.xml\n"
           "  kraftsim assess demo_like_for_like --coordination kraft --only rolling_restart\n"
           "  kraftsim assess demo_like_for_like --coordination kraft --show crash:controller:1 --seeds 2\n"
           "  kraftsim assess server.properties /var/lib/kafka/metadata --save-scenario my_cluster.json",

@@ -11,6 +11,8 @@
 #include "sim/cli/diagnostics.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/cli/outputs.hpp"
+#include "sim/report/data/file_results.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/support/text.hpp"
 
@@ -22,8 +24,7 @@ namespace fs = std::filesystem;
 
 void check_options(Options& options) {
   add_engine_options(options);
-  add_format_option(options);
-  options.add_options()("quiet,q", po::bool_switch(), "do not list valid files");
+  add_output_options(options);
 }
 
 /// Folders stand for the .json files directly within; `empty` is told of one that has none.
@@ -47,14 +48,6 @@ std::vector<std::string> files_of(const std::vector<std::string>& operands,
     files.insert(files.end(), inside.begin(), inside.end());
   }
   return files;
-}
-
-nlohmann::ordered_json as_json(const scenario::Diagnostic& one) {
-  nlohmann::ordered_json object{{"path", one.path},       {"line", one.line},       {"column", one.column},
-                                {"pointer", one.pointer}, {"message", one.message}, {"suggestion", nullptr},
-                                {"severity", one.is_warning ? "warning" : "error"}};
-  if (!one.suggestion.empty()) object["suggestion"] = one.suggestion;
-  return object;
 }
 
 /// A profile has latencies or service times, and nothing that a scenario must have.
@@ -83,29 +76,30 @@ scenario::Scenario read(const std::string& file, const scenario::ReadOptions& op
 }
 
 int check_main(const Arguments& arguments) {
-  const bool json = format(arguments) == Format::kJson;
-  nlohmann::ordered_json found = nlohmann::ordered_json::array();
-  int code = kHeld;
+  const bool is_text = format(arguments) == Format::kText && !arguments.contains("table");
+  std::vector<scenario::Diagnostic> found;
+  std::string text;
   const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
-  const auto report = [&](const scenario::Diagnostic& diagnostic) {
-    const scenario::Diagnostic one = with_engine_option(diagnostic, arguments);
-    if (!one.is_warning) code = kBadScenario;
-    if (!json) print_diagnostic("{}\n", line(one));
-    found.push_back(as_json(one));
+  const auto note = [&](const scenario::Diagnostic& diagnostic) {
+    const std::string message = line(found.emplace_back(with_engine_option(diagnostic, arguments))) + "\n";
+    if (is_text) print_diagnostic("{}", message);
+    text += message;
   };
-  for (const std::string& file : files_of(operands(arguments), report)) {
+  for (const std::string& file : files_of(operands(arguments), note)) {
     try {
       const auto warnings = read(file, options).warnings;
-      std::ranges::for_each(warnings, report);
-      if (json || flag(arguments, "quiet")) continue;
+      std::ranges::for_each(warnings, note);
       const std::string count = support::plural(std::ssize(warnings), "warning", "warnings");
-      print(file + ": valid" + (warnings.empty() ? "" : ", with " + count) + "\n");
+      const std::string valid = file + ": valid" + (warnings.empty() ? "" : ", with " + count) + "\n";
+      if (is_text && !flag(arguments, "quiet")) print(valid);
+      text += valid;
     } catch (const scenario::ScenarioError& error) {
-      std::ranges::for_each(error.diagnostics(), report);
+      std::ranges::for_each(error.diagnostics(), note);
     }
   }
-  if (json) print(found.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n");
-  return code;
+  const report::Result result = report::check_result(found, request_of(arguments).text(), text);
+  const int code = Outputs(arguments, report::check_layout()).write(result, report::only_if(is_text, std::string()));
+  return code == kHeld ? kHeld : kBadScenario;
 }
 
 }  // namespace

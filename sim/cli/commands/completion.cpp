@@ -116,12 +116,6 @@ Candidates candidates_within(const Command& command, std::span<const std::string
   Candidates found;
   if (current.starts_with('-') || given >= command.most) {
     for (const auto& option : options.options()) found.words.push_back("--" + option->long_name());
-    if (std::ranges::any_of(found.words, [&](const std::string& word) { return word.starts_with(current); }))
-      return found;
-    for (const auto& option : options.options()) {  // only an alias can match
-      const auto [first, count] = option->long_names();
-      for (const std::string& name : std::span(first, count)) found.words.push_back("--" + name);
-    }
     return found;
   }
   if (given == 0 && command.first_operands != nullptr) {

@@ -6,7 +6,9 @@
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/seed.hpp"
+#include "sim/report/data/file_results.hpp"
 #include "sim/report/text/run_diff.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -23,7 +25,7 @@ void diff_options(Options& options) {
       ("against-seed", po::value<Seed>()->value_name("M"),
        "seed of the second run (default: the first run's; with --against and no --seed, that file's replay seed)")
       ("against", po::value<std::string>()->value_name("FILE"), "scenario of the second run (default: FILE)");
-  add_run_options(options, 1);
+  add_run_options(options);
 }
 
 int diff_main(const Arguments& arguments) {
@@ -36,10 +38,10 @@ int diff_main(const Arguments& arguments) {
                                 : other_file && !stated             ? second.replay.seed
                                                                     : seed;
 
-  announce(arguments, fmt::format("kraftsim diff {}{} --seed {}{}{}{}", scenario::shell_word(first.path),
-                                  other_file ? " --against " + scenario::shell_word(second.path) : "", seed,
-                                  against != seed ? fmt::format(" --against-seed {}", against) : "",
-                                  said_coordination(arguments), first.arguments));
+  scenario::Request request = request_of(arguments).with("seed", std::to_string(seed));
+  if (against != seed) request = request.with("against-seed", std::to_string(against));
+  const Outputs outputs(arguments, report::diff_layout());
+  announce(arguments, request.text());
   watch_for_interrupt();
   const Scenario first_run = first_mode_of(first);
   const Scenario second_run = first_mode_of(second);
@@ -47,7 +49,7 @@ int diff_main(const Arguments& arguments) {
   const auto keep_going = [] { return !interrupted(); };
   const auto found = report::diff_runs(first, seed, second, against, flag(arguments, "shuffle-ties"), keep_going);
   if (!found) return kInterrupted;
-  print(found->text);
+  outputs.write(report::diff_result(first, seed, *found, request.text()));
   if (found->same) return kHeld;
   const bool same_input = first.hash == second.hash && seed == against;
   return same_input ? kNotDeterministic : kViolated;

@@ -124,7 +124,7 @@ int run(const Arguments& arguments) {
   std::vector<std::string> names = operands(arguments);
   const std::string subcommand = names.front();
   names.erase(names.begin());
-  const bool as_json = flag(arguments, "json") || format(arguments) == Format::kJson;
+  const bool as_json = format(arguments) == Format::kJson;
   watch_for_interrupt();
   if (subcommand == "install") {
     install(arguments, releases_named(names), as_json);
@@ -147,7 +147,6 @@ int run(const Arguments& arguments) {
 
 void add_options(Options& options) {
   add_format_option(options);
-  options.add_options()("json", boost::program_options::bool_switch(), "the same as --format json");
   options.add_options()("quiet,q", boost::program_options::bool_switch(), "do not show progress");
   namespace po = boost::program_options;
   auto add = options.add_options();

@@ -9,6 +9,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/experiment/missing_metrics.hpp"
@@ -33,12 +34,12 @@ void explain_options(Options& options) {
   options.add_options()
       ("seed", po::value<Seed>()->default_value(Seed{}, "the file's replay seed, or 1")->value_name("N"),
        "seed of the run: an integer, 0x... or a commit hash")
-      ("event,what", po::value<std::string>()->value_name("KIND"),
+      ("event", po::value<std::string>()->value_name("KIND"),
        "explain a timeline event of this kind, such as controller_lost")
       ("at", po::value<std::string>()->value_name("TIME"), "explain the symptom at this time, such as 11.9s")
       ("metric", po::value<std::string>()->value_name("NAME"),
        "explain the worst value of this metric (see 'kraftsim list metrics')")
-      ("reruns,lucks", po::value<std::uint64_t>()->value_name("N"),
+      ("reruns", po::value<std::uint64_t>()->value_name("N"),
        "number of additional seeds for each counterfactual (default: 20 to 320, until it is decided)")
       ("forks", po::value<std::uint64_t>()->value_name("N"),
        "number of forks at each time of the probability curve; 0 omits it (default: within a budget, and 0 on the "
@@ -46,8 +47,7 @@ void explain_options(Options& options) {
       ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000 with 'sweep'")->value_name("A-B"),
        "seeds of 'explain sweep'; without 'sweep', the seeds of each counterfactual, instead of --reruns");
   add_jobs_option(options);
-  add_html_option(options);
-  add_run_options(options, 2);
+  add_run_options(options);
 }
 
 scenario::Question question(const Arguments& arguments) {
@@ -101,20 +101,6 @@ scenario::SeedList rerun_seeds(const Arguments& arguments, std::uint64_t explain
   return scenario::SeedList::of(std::move(others));
 }
 
-/// The options that select the symptom and the size of the experiment, as they were given.
-std::string question_arguments(const Arguments& arguments) {
-  std::string text;
-  for (const char* option : {"event", "at", "metric"}) {
-    if (arguments.count(option) == 0) continue;
-    text += fmt::format(" --{} {}", option, scenario::shell_word(arguments[option].as<std::string>()));
-  }
-  for (const char* option : {"reruns", "forks"}) {
-    if (const auto count = count_of(arguments, option)) text += fmt::format(" --{} {}", option, *count);
-  }
-  if (!arguments["seeds"].defaulted()) text += " --seeds " + line(seed_list(arguments));
-  return text;
-}
-
 void expect_metric_of_mode(const Arguments& arguments, const scenario::Scenario& scenario) {
   if (arguments.count("metric") == 0) return;
   const measure::Metric& metric = metric_named("metric", arguments["metric"].as<std::string>());
@@ -128,9 +114,7 @@ scenario::Document document(const Arguments& arguments, const std::string& path,
   bool names_engine = scenario::selects_kafka_engine(scenario);
   for (const scenario::Override& set : overrides(arguments)) {
     names_engine = names_engine || set.pointer == scenario::kEnginePointer;
-    scenario::Document value = scenario::try_parse_document(set.value);
-    if (value.is_discarded()) value = set.value;
-    document = scenario::with(document, {{set.pointer, std::move(value)}});
+    document = scenario::with(document, {{set.pointer, scenario::setting_value(set.value)}});
   }
   const std::string coordination = line(scenario.coordination.front());
   document["coordination"] = coordination;
@@ -143,9 +127,11 @@ int explain_sweep(const Arguments& arguments, const std::string& path) {
   scenario.coordination.resize(1);
   scenario.clusters.resize(1);
   expect_metric_of_mode(arguments, scenario);
-  const std::string said = fmt::format("{} --coordination {}{}", scenario::shell_word(path),
-                                       line(scenario.coordination.front()), scenario.arguments);
-  announce(arguments, fmt::format("kraftsim explain sweep {} --seeds {}", said, line(seed_list(arguments))));
+  const scenario::Request request = request_of(arguments)
+                                        .with("coordination", line(scenario.coordination.front()))
+                                        .with("seeds", line(seed_list(arguments)));
+  const Outputs outputs(arguments, report::in_common_layout());
+  announce(arguments, request.text());
   warn(arguments, scenario);
   prepare_engines(arguments, {&scenario});
   scenario::SweepResult sweep;
@@ -158,9 +144,10 @@ int explain_sweep(const Arguments& arguments, const std::string& path) {
   if (!runs.empty()) {
     const auto named = arguments.count("metric") > 0 ? question(arguments).metric : std::nullopt;
     const auto found = report::explain_sweep(runs, named ? measure::find_metric(*named) : nullptr);
-    print(format(arguments) == Format::kJson
-              ? report::in_common_json(report::this_build(), scenario, found)
-              : report::in_common_text(found, "kraftsim explain " + said, text_options(arguments)));
+    report::Result result = report::in_common_result(scenario, found, request);
+    result.heading.interrupted = sweep.interrupted;
+    if (sweep.interrupted) result.heading.conclude(scenario::Verdict::kInconclusive, "runs_missing");
+    outputs.write(std::move(result));
   }
   if (sweep.engine_error) throw external::EngineError(*sweep.engine_error);
   if (!sweep.interrupted) return kHeld;
@@ -175,12 +162,9 @@ int explain_main(const Arguments& arguments) {
     if (given.front() != "sweep") {
       throw UsageError(fmt::format("expected FILE or sweep FILE, got '{} {}'", given.front(), given.back()));
     }
-    for (const char* option : {"html", "forks"}) {
-      if (arguments.count(option) > 0) throw UsageError(fmt::format("--{} does not apply to 'explain sweep'", option));
-    }
-    for (const char* option : {"seed", "event", "at", "reruns"}) {  // earlier releases accepted these
-      if (arguments.count(option) == 0 || arguments[option].defaulted()) continue;
-      std::fprintf(stderr, "kraftsim: warning: --%s does not apply to 'explain sweep', and is ignored\n", option);
+    for (const char* option : {"seed", "event", "at", "reruns", "forks"}) {
+      if (request_of(arguments).options.contains(option))
+        throw UsageError(fmt::format("--{} does not apply to 'explain sweep'", option));
     }
     return explain_sweep(arguments, given.back());
   }
@@ -200,11 +184,12 @@ int explain_main(const Arguments& arguments) {
   options.jobs = jobs(arguments);
   options.has_custom_engine = external::environment_variable(external::kCommandVariable).has_value();
   options.shuffle_ties = flag(arguments, "shuffle-ties") || (as_saved && scenario.replay.shuffle_ties);
-  const std::string ties = options.shuffle_ties && !flag(arguments, "shuffle-ties") ? " --shuffle-ties" : "";
-  const std::string run = fmt::format("{} --seed {} --coordination {}{}{}", scenario::shell_word(path), options.seed,
-                                      line(scenario.coordination.front()), scenario.arguments, ties);
-  const std::optional<OutputFile> page = html(arguments);
-  announce(arguments, "kraftsim explain " + run);
+  scenario::Request request = request_of(arguments)
+                                  .with("seed", std::to_string(options.seed))
+                                  .with("coordination", line(scenario.coordination.front()));
+  if (options.shuffle_ties && !flag(arguments, "shuffle-ties")) request.options.emplace("shuffle-ties", std::nullopt);
+  const Outputs outputs(arguments, report::explanation_layout());
+  announce(arguments, request.text());
   warn(arguments, scenario);
   watch_for_interrupt();
   scenario::Scenario one_mode = scenario;
@@ -225,14 +210,8 @@ int explain_main(const Arguments& arguments) {
       throw UsageError(error.what());
     }
   }
-  print(format(arguments) == Format::kJson
-            ? report::explanation_json(report::this_build(), scenario, explanation)
-            : report::explanation_text(scenario, explanation, "kraftsim run " + run, text_options(arguments)));
-  if (page) {
-    page->write(report::explanation_page(report::this_build(), scenario, explanation,
-                                         "kraftsim explain " + run + question_arguments(arguments)));
-  }
-  if (!explanation.interrupted) return kHeld;
+  const int code = outputs.write(report::explanation_result(scenario, explanation, request));
+  if (!explanation.interrupted) return code;
   std::fputs("kraftsim: interrupted; some counterfactual reruns were not completed\n", stderr);
   return kInterrupted;
 }

@@ -7,6 +7,7 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/option_table.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/search_reports.hpp"
 #include "sim/cli/searching.hpp"
 #include "sim/scenario/built_in.hpp"
@@ -25,12 +26,11 @@ void add_all_options(Options& options) {
   options.add_options()("out",
                         boost::program_options::value<std::string>()->default_value("build/explore")->value_name("DIR"),
                         "directory for the scenarios that the report refers to");
-  add_html_option(options);
   add_search_options(options);
   add_coordination_option(options, "metadata mode (default: each mode of FILE)");
   add_set_option(options);
   add_engine_options(options);
-  add_result_options(options);
+  add_output_options(options);
 }
 
 /// None after Ctrl-C.
@@ -52,13 +52,13 @@ int run(const Arguments& arguments) {
   const explore::Exploration exploration(scenario::scenario_text(path), path, options,
                                          read_settings<explore::Settings>(arguments));
   prepare_engines(arguments, {&exploration.scenario()});
-  const std::optional<OutputFile> junit = output(arguments, "junit");
-  const std::optional<OutputFile> page = html(arguments);
+  const Outputs outputs(arguments, report::exploration::layout());
   SearchCommand command(arguments);
   const ScenarioFolder folder{arguments["out"].as<std::string>(), path};
   const OutputFile reserved(folder.path, "--out", OutputFile::Mode::kDirectory);
-  const search::Invocation invocation = invocation_of(arguments, path);
-  announce(arguments, exploration_command(exploration, seed_list(arguments), invocation));
+  search::Invocation invocation = invocation_of(arguments, path);
+  invocation.command = request_of(arguments).with("seeds", line(seed_list(arguments))).text();
+  announce(arguments, invocation.command);
   warn(arguments, exploration.scenario());
 
   const auto began = std::chrono::steady_clock::now();
@@ -71,7 +71,7 @@ int run(const Arguments& arguments) {
   report::exploration::Report report = placements.report(command.rule());
   report.wall_ns = std::chrono::duration_cast<kraft::Duration>(std::chrono::steady_clock::now() - began).count();
   const std::optional<OutputError> lost = try_saving([&] { save_scenarios(report, folder); });
-  print_exploration(report, arguments, junit, page);
+  outputs.write(result_of(report));
   if (lost) throw OutputError(*lost);
   return command.finish(verdict(report));
 }

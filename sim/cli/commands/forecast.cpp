@@ -8,6 +8,7 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/option_table.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/search_reports.hpp"
 #include "sim/cli/searching.hpp"
 #include "sim/ops/bad_request.hpp"
@@ -28,23 +29,20 @@ void add_all_options(Options& options) {
   options.add_options()(
       "out", boost::program_options::value<std::string>()->default_value("build/forecast")->value_name("DIR"),
       "directory for an example of each main cause");
-  add_html_option(options);
   add_search_options(options);
   add_coordination_option(options, "metadata mode (default: each mode of FILE)");
   add_set_option(options);
-  add_result_options(options);
+  add_output_options(options);
 }
 
 /// None after Ctrl-C.
 std::optional<search::Header> plan_episodes(const forecast::Model& model, const Arguments& arguments) {
-  std::string input;
-  for (const std::string& operand : operands(arguments)) input += " " + scenario::shell_word(operand);
   Progress progress("episodes", 0, flag(arguments, "quiet"));
   const auto keep_going = [&] {
     progress.update(0, "pilot runs");
     return !interrupted();
   };
-  return search::plan_forecast(model, input + said_coordination(arguments) + repeated_text(arguments, "set"),
+  return search::plan_forecast(model, request_of(arguments).text(),
                                {.jobs = jobs(arguments), .keep_going = keep_going});
 }
 
@@ -53,12 +51,10 @@ int forecast_and_report(const Arguments& arguments) {
   const forecast::Model model =
       forecast::read_model(input, {.overrides = overrides(arguments), .only = only(arguments)},
                            read_settings<forecast::Settings>(arguments));
-  const std::optional<OutputFile> junit = output(arguments, "junit");
-  const std::optional<OutputFile> page = html(arguments);
+  const Outputs outputs(arguments, report::year::layout());
   SearchCommand command(arguments);
   const ScenarioFolder folder{arguments["out"].as<std::string>(), input.path};
   const OutputFile reserved(folder.path, "--out", OutputFile::Mode::kDirectory);
-  const auto began = std::chrono::steady_clock::now();
   const std::optional<search::Header> header = plan_episodes(model, arguments);
   if (!header) return kInterrupted;
   search::ForecastSearch episodes(*header, &model);
@@ -66,9 +62,8 @@ int forecast_and_report(const Arguments& arguments) {
   command.run();
 
   report::year::Report report = episodes.report(command.rule());
-  report.wall_ns = std::chrono::duration_cast<kraft::Duration>(std::chrono::steady_clock::now() - began).count();
   const std::optional<OutputError> lost = try_saving([&] { save_scenarios(report, folder); });
-  print_forecast(report, arguments, junit, page);
+  outputs.write(result_of(report));
   if (lost) throw OutputError(*lost);
   return command.finish(report.result.conclusion.verdict);
 }

@@ -5,6 +5,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/sweep_options.hpp"
 #include "sim/incident/output/render.hpp"
 #include "sim/incident/request.hpp"
@@ -30,8 +31,7 @@ void add_options(Options& options) {
       "seed range or list of the replay");
   add_jobs_option(options);
   add("verbose,v", po::bool_switch(), "list every fault, error, election round and timeline entry");
-  add_html_option(options);
-  add_result_options(options);
+  add_output_options(options);
 }
 
 std::optional<incident::Logs> read(const incident::Request& request, bool quiet) {
@@ -55,7 +55,7 @@ int read_and_report(const Arguments& arguments) {
   const bool quiet = flag(arguments, "quiet");
   const bool replays = flag(arguments, "replay") || arguments.contains("out");
   const std::optional<OutputFile> out = output(arguments, "out");
-  const std::optional<OutputFile> page = html(arguments);
+  const Outputs outputs(arguments, incident::incident_layout());
   std::optional<incident::Logs> logs = read(request, quiet);
   if (!logs) return kInterrupted;
   const incident::Incident found(std::move(*logs));
@@ -72,11 +72,13 @@ int read_and_report(const Arguments& arguments) {
                                       .keep_going = [] { return !interrupted(); },
                                       .on_run = [&](std::uint64_t done) { progress.update(done); }});
   }
-  const report::TextOptions style = text_options(arguments);
-  if (page) page->write(incident::incident_page(report));
-  print(format(arguments) == Format::kJson ? incident::incident_json(report)
-                                           : incident::incident_text(report, style.verbose, style.colour));
-  if (!interrupted()) return found.verdict >= incident::Verdict::kInconclusive ? kInconclusive : kHeld;
+  scenario::Request again = request_of(arguments);
+  if (replays && !flag(arguments, "replay")) again.options.emplace("replay", std::nullopt);
+  auto result = incident_result(report, again.text());
+  result.heading.interrupted = interrupted();
+  if (report.replay) result.heading.seeds = line(seeds);
+  const int code = outputs.write(std::move(result));
+  if (!interrupted()) return code;
   std::fputs("kraftsim: interrupted; the report has no replay\n", stderr);
   return kInterrupted;
 }

@@ -19,13 +19,13 @@
 #include "sim/cli/planted_bugs.hpp"
 #include "sim/cluster/faults/fault.hpp"
 #include "sim/cluster/target.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/measure/catalogue/tables.hpp"
 #include "sim/measure/jmx.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/profiles.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/suggest.hpp"
 
@@ -261,7 +261,7 @@ Listing profiles(const std::optional<std::string>& folder) {
 Listing versions(const std::optional<std::string>&) {
   Listing listing{{"ticket", "since", "coordination", "of", "key", "before", "what"},
                   {}, {"ticket", "since", "coordination", "of"}, "what", true};
-  for (const scenario::VersionChange& change : scenario::version_changes()) {
+  for (const cluster::VersionChange& change : cluster::version_changes()) {
     const auto known = std::ranges::find(scenario::known_keys(), change.key, [](const auto& k) { return k.key.name; });
     std::string what(change.what);
     if (!change.backports.empty()) what += fmt::format(" Also in {}.", fmt::join(change.backports, " and "));

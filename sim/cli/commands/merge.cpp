@@ -5,13 +5,16 @@
 #include <algorithm>
 #include <span>
 
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/search_reports.hpp"
 #include "sim/cli/searching.hpp"
 #include "sim/cli/sweep_options.hpp"
+#include "sim/report/data/sweep_result.hpp"
 #include "sim/search/exploration_search.hpp"
 #include "sim/search/forecast_search.hpp"
 #include "sim/search/swarm_search.hpp"
 #include "sim/search/sweep_header.hpp"
+#include "sim/search/sweep_report.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -20,12 +23,11 @@ void merge_options(Options& options) {
   namespace po = boost::program_options;
   add_report_options(options);
   add_conclusion_options(options);
-  add_html_option(options);
   auto add = options.add_options();
   add("samples", po::bool_switch(), "include individual samples in JSON and CSV output");
   add("out", po::value<std::string>()->value_name("DIR"),
       "directory for the failing scenarios of a swarm (default: build/swarm) or an exploration");
-  add_result_options(options, 3);
+  add_output_options(options);
 }
 
 /// Adds the results of all files to the search.
@@ -34,6 +36,7 @@ search::Driver merge_files(search::Search& merged, const Arguments& arguments) {
   settings.max_inconclusive = max_inconclusive(arguments, settings.max_inconclusive);
   search::Driver driver(merged, settings);
   driver.add_files(operands(arguments));
+  warn_of_damage(driver);
   return driver;
 }
 
@@ -51,11 +54,8 @@ void list_missing(const search::Driver& driver, const scenario::SeedList& seeds,
 }
 
 void expect_no_sweep_options(const Arguments& arguments, std::string_view found) {
-  if (arguments.contains("table") || arguments.contains("metric") || flag(arguments, "samples") ||
-      format(arguments) == Format::kCsv) {
-    throw UsageError(
-        fmt::format("--table, --metric, --samples and --format csv: expected the files of a sweep, got {}", found));
-  }
+  if (arguments.contains("metric") || flag(arguments, "samples"))
+    throw UsageError(fmt::format("--metric and --samples: expected the files of a sweep, got {}", found));
 }
 
 int merge_exploration(const search::Header& header, const Arguments& arguments) {
@@ -65,9 +65,9 @@ int merge_exploration(const search::Header& header, const Arguments& arguments) 
   const std::optional<OutputError> lost = try_saving([&] {
     if (arguments.contains("out")) save_scenarios(merged, {arguments["out"].as<std::string>(), header.scenario_path()});
   });
-  print_exploration(merged, arguments, output(arguments, "junit"), html(arguments));
+  const int code = Outputs(arguments, report::exploration::layout()).write(result_of(merged));
   if (lost) throw OutputError(*lost);
-  return exit_code(verdict(merged));
+  return code;
 }
 
 int merge_forecast(const search::Header& header, const Arguments& arguments) {
@@ -77,9 +77,9 @@ int merge_forecast(const search::Header& header, const Arguments& arguments) {
   const std::optional<OutputError> lost = try_saving([&] {
     if (arguments.contains("out")) save_scenarios(merged, {arguments["out"].as<std::string>(), header.scenario_path()});
   });
-  print_forecast(merged, arguments, output(arguments, "junit"), html(arguments));
+  const int code = Outputs(arguments, report::year::layout()).write(result_of(merged));
   if (lost) throw OutputError(*lost);
-  return exit_code(merged.result.conclusion.verdict);
+  return code;
 }
 
 int merge_swarm(const search::Header& header, const Arguments& arguments) {
@@ -96,7 +96,7 @@ int merge_swarm(const search::Header& header, const Arguments& arguments) {
   const bool has_folder = arguments.contains("out");
   const ScenarioFolder folder{has_folder ? arguments["out"].as<std::string>() : kSwarmFolder, header.scenario_path()};
   const std::optional<OutputError> lost = try_saving([&] { save_failures(result, folder, facts); });
-  print_swarm(facts, result, arguments, output(arguments, "junit"));
+  write_swarm(facts, result, Outputs(arguments, report::swarm_layout()));
   list_missing(driver, facts.seeds, {});
   if (lost && has_folder) throw OutputError(*lost);
   if (lost) announce(arguments, fmt::format("note: {}; choose another directory with --out", lost->what()));
@@ -105,25 +105,25 @@ int merge_swarm(const search::Header& header, const Arguments& arguments) {
 
 int merge_sweep(const search::Header& header, const Arguments& arguments) {
   if (arguments.contains("out")) throw UsageError("--out: expected the files of a swarm or an exploration");
-  search::SweepSearch sweep(header);
+  const std::unique_ptr<search::SweepSearch> saved = saved_sweep(header);
+  search::SweepSearch& sweep = *saved;
   const search::Driver driver = merge_files(sweep, arguments);
-  const std::optional<OutputFile> junit = output(arguments, "junit");
+  const bool is_comparison = header.kind == search::Kind::kComparison;
+  const Outputs outputs(arguments, is_comparison ? report::comparison_layout() : report::sweep_layout(),
+                        /*has_run_tables=*/true);
   prepare_jmx_table(arguments, sweep.points(), /*runs_are_saved=*/true);
   if (const std::vector<std::string> lacking = not_recorded(header); !lacking.empty()) {
     announce(arguments, fmt::format("note: not recorded by kraftsim {}: {}", header.build, fmt::join(lacking, ", ")));
   }
-  const SweepReport result(sweep, driver.rule(), arguments);
-  print(result.text());
-  if (junit) junit->write(result.junit());
+  const scenario::Verdict verdict = write_sweep(sweep, driver.rule(), arguments, outputs);
   list_missing(driver, sweep.plan().seeds, sweep.points());
-  return exit_code(result.verdict());
+  return exit_code(verdict);
 }
 
 int merge_main(const Arguments& arguments) {
   const search::Header header = search::Header::read(operands(arguments).front());
   if (header.kind == search::Kind::kExploration) return merge_exploration(header, arguments);
   if (header.kind == search::Kind::kForecast) return merge_forecast(header, arguments);
-  if (arguments.contains("html")) throw UsageError("--html: expected the files of an exploration or a forecast");
   return header.kind == search::Kind::kSwarm ? merge_swarm(header, arguments) : merge_sweep(header, arguments);
 }
 
@@ -132,7 +132,7 @@ int merge_main(const Arguments& arguments) {
 Command merge_command() {
   return {
       .name = "merge",
-      .summary = "combine the shards of a sweep, swarm, exploration or forecast",
+      .summary = "combine the shards of a sweep, comparison, swarm, exploration or forecast",
       .operands = "FILE...",
       .least = 1,
       .most = kManyFiles,
@@ -140,9 +140,9 @@ Command merge_command() {
           "Reads the results that 'kraftsim sweep --save' saved for each --shard, and prints the same report as\n"
           "an unsharded sweep. Files from earlier releases are accepted; metrics that they lack are shown as\n"
           "not recorded.\n\n"
-          "The files of 'kraftsim swarm --save' and 'kraftsim explore --save', and those that Python saves, are\n"
-          "merged in the same way. The failing scenarios of a swarm are written to --out without shrinking.\n"
-          "For an exploration or a forecast, --out writes its scenarios and --html its report.\n\n"
+          "The files of compare, swarm, explore and forecast, and those that Python saves, are merged in the same\n"
+          "way. The failing scenarios of a swarm are written to --out without shrinking. For an exploration or a\n"
+          "forecast, --out writes its scenarios.\n\n"
           "--max-inconclusive defaults to the value with which the first file was created.\n"
           "If seeds are missing, they are listed on stderr and the exit code is 4, unless a run failed.\n\n"
           "  kraftsim merge part-*.runs\n"

@@ -7,6 +7,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/log_file.hpp"
@@ -34,17 +35,17 @@ void plan_options(Options& options) {
       "static-quorum", po::bool_switch(), "use a static quorum (controller.quorum.voters)")(
       "format",
       po::value<std::string>()->value_name("FORMAT")->default_value("text")->notifier([](const std::string& name) {
-        if (name != "text" && name != "markdown" && name != "json") {
-          throw UsageError(fmt::format("--format: expected one of text|markdown|json, got '{}'", name));
+        if (name != "text" && name != "markdown" && name != "json" && name != "csv") {
+          throw UsageError(fmt::format("--format: expected one of text|markdown|json|csv, got '{}'", name));
         }
       }),
-      "output format: text, markdown or json")(
+      "output format: text, markdown, json or csv")(
       "seeds", po::value<Seeds>()->default_value(Seeds{{1, 20}}, "1-20")->value_name("A-B"),
       "seed range or list of the runs that estimate each step's duration")(
       "no-runs", po::bool_switch(), "skip the simulations; the plan then has no durations");
   add_jobs_option(options);
+  add_output_options(options, 0);
   options.add_options()(
-      "quiet,q", po::bool_switch(), "do not show progress on stderr")(
       "restart",
       po::value<std::string>()->value_name("A-B")->default_value("10s-30s")->notifier([](const std::string& text) {
         static_cast<void>(pause_of(text));
@@ -75,10 +76,12 @@ int plan_main(const Arguments& arguments) {
   if (given[0] != "migration") throw UsageError(fmt::format("expected the subcommand 'migration', got '{}'", given[0]));
   given.erase(given.begin());
   tools::PlannedMigration plan;
+  std::optional<Outputs> outputs;
   try {
     const tools::MigrationInput input = tools::read_migration_input(given);
     const tools::PlanOptions options{.controllers = arguments["controllers"].as<int>(),
                                      .static_quorum = flag(arguments, "static-quorum")};
+    outputs.emplace(arguments, report::migration_layout());
     plan = tools::plan_migration(input.cluster, options);
     if (!flag(arguments, "no-runs")) simulate(input, options, arguments, plan);
   } catch (const tools::BadRequest& error) {
@@ -87,17 +90,15 @@ int plan_main(const Arguments& arguments) {
     print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
-  const std::string format = arguments["format"].as<std::string>();
-  print(format == "json"       ? report::migration_json(report::this_build(), plan)
-        : format == "markdown" ? report::migration_markdown(plan)
-                               : report::migration_text(plan));
+  const bool is_markdown = arguments["format"].as<std::string>() == "markdown" && !arguments.contains("table");
+  const int code =
+      outputs->write(report::migration_result(plan, request_of(arguments).with("seeds", line(seed_list(arguments)))),
+                     report::only_if(is_markdown, report::migration_markdown(plan)));
   if (interrupted()) {
     print_diagnostic("kraftsim: interrupted after {} of {} runs\n", plan.runs, seed_list(arguments).count());
     return kInterrupted;
   }
-  const bool problems = std::ranges::any_of(
-      plan.checks, [](const tools::PlanCheck& check) { return check.state == tools::PlanCheck::State::kProblem; });
-  return problems ? kViolated : kHeld;
+  return code;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/ops/import/diagnosis.hpp"
 #include "sim/ops/quorum/quorum_report.hpp"
 
@@ -15,7 +16,7 @@ namespace po = boost::program_options;
 void quorum_options(Options& options) {
   options.add_options()("status", po::bool_switch(), "show only the leader, epoch and voters")(
       "replication", po::bool_switch(), "show only each node's replication progress");
-  add_format_option(options);
+  add_output_options(options);
 }
 
 int quorum_main(const Arguments& arguments) {
@@ -28,15 +29,13 @@ int quorum_main(const Arguments& arguments) {
     print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
-  if (format(arguments) == Format::kJson) {
-    print(tools::diagnosis_json(found.quorum, found.problems, found.coverage));
-  } else {
-    const bool all = !flag(arguments, "status") && !flag(arguments, "replication");
-    print(found.description(all || flag(arguments, "status"), all || flag(arguments, "replication")));
-    print_diagnostic("{}", found.findings());
-  }
-  if (found.has_problem()) return kViolated;
-  return found.has_newer_format ? kInconclusive : kHeld;
+  const Outputs outputs(arguments, tools::quorum_layout());
+  const bool all = !flag(arguments, "status") && !flag(arguments, "replication");
+  const std::string tables = found.description(all || flag(arguments, "status"), all || flag(arguments, "replication"));
+  const int code =
+      outputs.write(found.result(request_of(arguments).text()), report::only_if(outputs.prints_text(), tables));
+  if (outputs.prints_text()) print_diagnostic("{}", found.findings());
+  return code;
 }
 
 }  // namespace

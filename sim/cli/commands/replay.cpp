@@ -12,8 +12,9 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/kafka_log.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/external/machine/installation.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/file_results.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/saved_digest.hpp"
 #include "sim/report/text/run_diff.hpp"
@@ -31,9 +32,7 @@ void replay_options(Options& options) {
   add_kafka_log_options(options);
   options.add_options()("kafka-debugger", boost::program_options::value<int>()->value_name("PORT"),
                         "make the JVM of a Kafka engine wait for a Java debugger on this local port");
-  add_html_option(options);
-  add_format_option(options);
-  options.add_options()("quiet,q", boost::program_options::bool_switch(), "do not list files that pass");
+  add_output_options(options);
 }
 
 void await_debugger(const Arguments& arguments, const Scenario& scenario) {
@@ -69,60 +68,49 @@ bool lacks_saved_build(const Arguments& arguments, const Scenario& scenario, con
          !has_custom(run.engine_builds) && !arguments.contains("engine") && !arguments.contains("kafka");
 }
 
-/// `verdict` is inconclusive if the run passed without the property or the build that it was saved for.
-scenario::Document replay_json(const Scenario& scenario, const RunResult& run, scenario::Verdict verdict) {
-  return {{"path", scenario.path},
-          {"verdict", line(verdict)},
-          {"outcome", report::replay_outcome_text(scenario, run)},
-          {"digest_changed", !report::digest_change_text(scenario, run).empty()},
-          {"result", scenario::parse_document(report::run_json(report::this_build(), scenario, {run}))}};
-}
-
-void print_replay(const Arguments& arguments, const Scenario& scenario, const RunResult& last, bool needs_python,
-                  bool needs_build) {
+std::string replay_text(const Arguments& arguments, const Scenario& scenario, const RunResult& last, bool needs_python,
+                        bool needs_build) {
   const std::string& path = scenario.path;
-  print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
-                    needs_build ? "inconclusive: it passed on other code than it was saved with"
-                                : report::replay_outcome_text(scenario, last)));
+  std::string text;
+  text += fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
+                      needs_build ? "inconclusive: it passed on other code than it was saved with"
+                                  : report::replay_outcome_text(scenario, last));
   const bool has_other_builds = report::has_other_builds(scenario, last);
   if (has_other_builds) {
-    print(fmt::format("  saved with {}\n  ran with   {}\n", build_identities(scenario.replay.builds),
-                      build_identities(last.engine_builds)));
+    text += fmt::format("  saved with {}\n  ran with   {}\n", build_identities(scenario.replay.builds),
+                        build_identities(last.engine_builds));
   }
-  if (needs_build) print("  select that code again, or pass --engine kafka to test the installed release\n");
+  if (needs_build) text += "  select that code again, or pass --engine kafka to test the installed release\n";
   if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
     const std::string given = engine_arguments(arguments);
-    print(fmt::format("  {}{}\n", change, given.empty() || has_other_builds ? "" : " or changed by" + given));
+    text += fmt::format("  {}{}\n", change, given.empty() || has_other_builds ? "" : " or changed by" + given);
   }
   if (needs_python) {
-    print(fmt::format("  to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY={}\n",
-                      scenario::shell_word(path)));
+    text += fmt::format("  to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY={}\n",
+                        scenario::shell_word(path));
   }
   const std::string& saved = scenario.replay.invariant;
   if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved && scenario.replay.builds.empty()) {
-    print("  the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again\n");
+    text += "  the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again\n";
   }
-  print(report::engine_lines(scenario, last));
+  text += report::engine_lines(scenario, last);
   if (last.verdict == scenario::Verdict::kViolated) {
-    print(fmt::format("  at t={}: {}\n  trace    {} --trace -\n  explain  kraftsim explain {}{}\n",
-                      line(last.violated_at), last.detail, report::reproduce_line(scenario, last),
-                      scenario::shell_word(path), engine_arguments(arguments)));
+    text += fmt::format("  at t={}: {}\n  trace    {} --trace -\n  explain  kraftsim explain {}{}\n",
+                        line(last.violated_at), last.detail, report::reproduce_line(scenario, last),
+                        scenario::shell_word(path), engine_arguments(arguments));
   }
+  return text;
 }
 
 int replay_main(const Arguments& arguments) {
-  if (arguments.contains("html") && operands(arguments).size() > 1) {
-    throw UsageError("--html: expected one file, got several; an HTML report shows one run");
-  }
   if (arguments.contains("kafka-log") && operands(arguments).size() > 1) {
     throw UsageError("--kafka-log: expected one file, got several; a log shows one run");
   }
   watch_for_interrupt();
   const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
-  std::vector<RunResult> runs;
-  bool all_read = true;
-  scenario::Verdict worst = scenario::Verdict::kHeld;
-  scenario::Document files = scenario::Document::array();
+  std::vector<report::Replayed> files;
+  std::optional<Outputs> outputs;  // are reserved once the first file is known as an input
+  std::string text;
   for (const std::string& path : operands(arguments)) {
     std::optional<Scenario> read;
     try {
@@ -131,12 +119,11 @@ int replay_main(const Arguments& arguments) {
       for (const scenario::Diagnostic& diagnostic : error.diagnostics()) {
         print_diagnostic("{}\n", line(with_engine_option(diagnostic, arguments)));
       }
-      all_read = false;
-      files.push_back({{"path", path}, {"verdict", nullptr}, {"error", error.what()}});
+      files.push_back({.path = path, .error = error.what()});
       continue;
     }
     Scenario& scenario = *read;
-    const std::optional<OutputFile> page = html(arguments);
+    if (!outputs) outputs.emplace(arguments, report::replay_layout());
     const KafkaLog log(arguments, scenario);
     await_debugger(arguments, scenario);
     prepare_engines(arguments, {&scenario});
@@ -146,26 +133,26 @@ int replay_main(const Arguments& arguments) {
     run_options.shuffle_ties = scenario.replay.shuffle_ties;
     run_options.engine_log = kafka_log_level(arguments);
     run_options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
-    runs.push_back(scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, run_options));
+    const std::vector runs{scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, run_options)};
     if (interrupted()) return kInterrupted;
     log.write(runs);
-    if (page) page->write(replay_page(scenario, engine_arguments(arguments)));
     const RunResult& last = runs.back();
     const bool needs_python = !scenario.replay.property.empty() && last.verdict == scenario::Verdict::kHeld;
     const bool needs_build = last.verdict == scenario::Verdict::kHeld && lacks_saved_build(arguments, scenario, last);
-    const scenario::Verdict verdict = needs_python || needs_build ? scenario::Verdict::kInconclusive : last.verdict;
-    worst = worse_of(worst, verdict);
-    if (format(arguments) == Format::kJson) {
-      files.push_back(replay_json(scenario, last, verdict));
-    } else if (verdict != scenario::Verdict::kHeld || !flag(arguments, "quiet")) {
-      print_replay(arguments, scenario, last, needs_python, needs_build);
-    }
+    report::Replayed& file = files.emplace_back(report::Replayed{.path = path, .scenario = scenario, .run = last});
+    if (needs_python) file.untested = "its property is defined in Python";
+    if (needs_build) file.untested = "it passed on other code than it was saved with";
+    if (file.verdict() == scenario::Verdict::kHeld && flag(arguments, "quiet")) continue;
+    const std::string lines = replay_text(arguments, scenario, last, needs_python, needs_build);
+    if (outputs->prints_text()) print(lines);  // at once, because there can be hundreds of files
+    text += lines;
   }
-  if (format(arguments) == Format::kJson) {
-    const scenario::Verdict verdict = all_read ? worst : worse_of(worst, scenario::Verdict::kInconclusive);
-    print(scenario::text_of({{"verdict", line(verdict)}, {"files", files}}));
-  }
-  const int code = exit_code(worst);
+  if (!outputs) outputs.emplace(arguments, report::replay_layout());
+  report::Result result = replay_result(files, request_of(arguments).text(), text);
+  if (const auto& only_one = files.front().scenario; only_one && files.size() == 1)
+    result.own_page = [&] { return replay_page(*only_one, engine_arguments(arguments)); };
+  const int code = outputs->write(result, report::only_if(outputs->prints_text(), std::string()));
+  const bool all_read = std::ranges::all_of(files, [](const report::Replayed& file) { return file.error.empty(); });
   return all_read || code == kViolated ? code : kBadScenario;
 }
 

@@ -12,11 +12,12 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/kafka_log.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/experiment/caveats.hpp"
 #include "sim/report/data/csv.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_result.hpp"
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/report/sweep_notes.hpp"
@@ -45,8 +46,6 @@ void run_options(Options& options) {
       ("check-determinism", po::bool_switch(), "run twice and exit with code 5 if the digests differ")
       ("verbose,v", po::bool_switch(), "also print every timeline entry, the latency tables and coverage markers");
   add_kafka_log_options(options);
-  add_html_option(options);
-  add_table_option(options);
   add_run_options(options, 6);
 }
 
@@ -123,11 +122,18 @@ std::string mermaid(const std::vector<RunResult>& runs) {
   return diagram.text;
 }
 
-std::string result_text(const Scenario& scenario, const std::vector<RunResult>& runs, const Arguments& arguments) {
-  if (auto table = table_text(arguments, runs)) return *std::move(table);
+/// The formats that only this command has.
+std::optional<std::string> own_text(const Scenario& scenario, const std::vector<RunResult>& runs,
+                                    const Arguments& arguments) {
+  if (const measure::TableCard* const table = run_table(arguments)) {
+    std::vector<const RunResult*> all;
+    for (const RunResult& run : runs) all.push_back(&run);
+    return report::csv(report::frame(*table, all));
+  }
+  if (arguments.contains("table")) return std::nullopt;
   switch (format(arguments)) {
-    case Format::kText: return report::run_text(report::this_build(), scenario, runs, text_options(arguments));
-    case Format::kJson: return report::run_json(report::this_build(), scenario, runs);
+    case Format::kText:
+    case Format::kJson: break;
     case Format::kCsv: {
       const auto sides = [&] {
         std::vector<report::Side> result;
@@ -142,18 +148,7 @@ std::string result_text(const Scenario& scenario, const std::vector<RunResult>& 
     case Format::kPerfetto: return report::perfetto(runs);
     case Format::kMermaid: return mermaid(runs);
   }
-  return {};
-}
-
-std::vector<std::string> caveat_sentences(const Scenario& scenario, const std::vector<RunResult>& runs) {
-  std::vector<report::SideCaveats> sides;
-  for (const RunResult& run : runs) {
-    sides.push_back(
-        {.label = line(run.coordination), .runs = 1, .caveats = report::caveats_of(run.measures, run.seed)});
-  }
-  std::vector<std::string> sentences = report::caveat_texts(sides);
-  for (const report::SidesDiffer& roles : report::different_roles(scenario, runs)) sentences.push_back(roles.text);
-  return sentences;
+  return std::nullopt;
 }
 
 /// True if a second time gives the same.
@@ -181,12 +176,12 @@ int run_main(const Arguments& arguments) {
   const bool prints_trace = arguments.count("trace") > 0 && arguments["trace"].as<std::string>() == "-";
   const std::optional<OutputFile> trace = prints_trace ? std::nullopt : output(arguments, "trace");
   const KafkaLog log(arguments, scenario);
-  const std::optional<OutputFile> page = html(arguments);
-  if (flag(arguments, "events") && !page) throw UsageError("--events requires --html FILE; for text, use --trace");
+  const Outputs outputs(arguments, report::run_layout(), /*has_run_tables=*/true);
+  if (flag(arguments, "events") && !outputs.has_page())
+    throw UsageError("--events requires --html FILE; for text, use --trace");
   const std::optional<OutputFile> dirs = output(arguments, "log-dirs", OutputFile::Mode::kDirectory);
   if (dirs) expect_log_dirs(scenario, dirs->path());
-  const std::string command = fmt::format("kraftsim run {} --seed {}{}{}", scenario::shell_word(scenario.path), seed,
-                                          said_coordination(arguments), scenario.arguments);
+  const std::string command = request_of(arguments).with("seed", std::to_string(seed)).text();
   announce(arguments, command);
   warn(arguments, scenario);
   if (const auto note = scenario::unchecked_limits_note(scenario)) announce(arguments, "note: " + *note);
@@ -211,24 +206,25 @@ int run_main(const Arguments& arguments) {
   }
   log.write(runs);
   if (prints_trace) write_trace(runs, [](std::string_view text) { print(std::string(text)); });
-  announce_caveats(arguments, caveat_sentences(scenario, runs));
-  print(result_text(scenario, runs, arguments));
+  report::Result result = report::run_result(scenario, runs, command);
+  result.heading.interrupted = interrupted() || engine_error;
+  if (flag(arguments, "events")) {
+    result.own_page = [&] {
+      std::vector<std::string> events;
+      for (const RunResult& run : runs) events.push_back(report::packed_events(run));
+      return report::page(scenario, result.json(), events);
+    };
+  }
+  const int code = outputs.write(result, own_text(scenario, runs, arguments));
   if (trace) trace->write([&](const OutputFile::Sink& sink) { write_trace(runs, sink); });
   if (dirs) write_log_dirs(runs, dirs->path());
-  if (page) {
-    std::vector<std::string> events;
-    for (const RunResult& run : runs) {
-      if (flag(arguments, "events")) events.push_back(report::packed_events(run));
-    }
-    page->write(report::page(scenario, report::run_json(report::this_build(), scenario, runs), command, events));
-  }
   if (engine_error) return report_engine_error(*engine_error, "the KRaft run is missing from the results above");
   if (interrupted()) {
     std::fputs("kraftsim: interrupted; the last run above is incomplete\n", stderr);
     return kInterrupted;
   }
   if (flag(arguments, "check-determinism") && !same_again(scenario, runs, arguments)) return kNotDeterministic;
-  return interrupted() ? kInterrupted : exit_code(runs);
+  return interrupted() ? kInterrupted : code;
 }
 
 }  // namespace

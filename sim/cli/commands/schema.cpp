@@ -6,7 +6,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/results/layouts.hpp"
 #include "sim/support/suggest.hpp"
 
 namespace kraftsim::cli {
@@ -18,7 +18,7 @@ int schema_main(const Arguments& arguments) {
   if (name == "scenario" || name == "profile") {
     print(scenario::json_schema(name));
   } else if (name == "result") {
-    print(report::result_schema());
+    print(results::schema_text());
   } else if (name == "reference") {
     print(scenario::reference());
   } else {

@@ -62,7 +62,7 @@ void expect_no_format_options(const Arguments& arguments, const std::string& ver
   }
 }
 
-tools::FormatRequest request_of(const Arguments& arguments) {
+tools::FormatRequest format_request(const Arguments& arguments) {
   const auto text = [&](const char* name) { return arguments[name].as<std::string>(); };
   const bool listed = !text("initial-controllers").empty();
   if (flag(arguments, "standalone") + flag(arguments, "no-initial-controllers") + listed > 1) {
@@ -111,7 +111,7 @@ int storage_main(const Arguments& arguments) {
   try {
     const tools::NodeSettings node = tools::read_node_settings(arguments["config"].as<std::string>());
     if (verb == "info") return tools::print_storage_info(node, std::cout) ? kHeld : kViolated;
-    format_all(tools::plan_format(node, request_of(arguments)));
+    format_all(tools::plan_format(node, format_request(arguments)));
   } catch (const tools::BadRequest& error) {
     throw UsageError(error.what());
   } catch (const tools::FileError& error) {

@@ -12,6 +12,7 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/option_table.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/cli/saved_scenario.hpp"
 #include "sim/cli/search_reports.hpp"
 #include "sim/cli/searching.hpp"
@@ -51,7 +52,7 @@ void swarm_options(Options& options) {
                         "add the executed lines of Kafka to this JaCoCo file, for 'kraftsim engine coverage'");
   add_duration_option(options, "for", "", "run for this long, such as 10m, starting at seed A and ignoring B");
   add_duration_option(options, "shrink-for", "60s", "time limit for shrinking one scenario");
-  add_result_options(options);
+  add_output_options(options);
 }
 
 /// The coordination, engine and release that the options select.
@@ -153,17 +154,16 @@ int swarm_main(const Arguments& arguments) {
   } else {
     prepare_releases(arguments, scenario::swarm_releases(options));
   }
-  const std::optional<OutputFile> junit = output(arguments, "junit");
+  const Outputs outputs(arguments, report::swarm_layout());
   SearchCommand command(arguments);
   const ScenarioFolder folder{arguments["out"].as<std::string>(),
                               faults ? std::optional(faults->path()) : std::nullopt};
   const OutputFile reserved(folder.path, "--out", OutputFile::Mode::kDirectory);
-  search::SwarmSearch swarm(chosen, options, invocation_of(arguments, folder.source));
-  std::string selection = faults ? "" : said_coordination(arguments) + engine_arguments(arguments);
-  if (!options.upgrade_from.empty())
-    selection += fmt::format(" --upgrade-from {}", fmt::join(options.upgrade_from, ","));
-  announce(arguments,
-           fmt::format("kraftsim swarm{} --seeds {}{}", swarm.facts({}).file_arguments, line(seeds), selection));
+  const scenario::Request request = request_of(arguments).without("seeds").without("for");
+  search::Invocation invocation = invocation_of(arguments, folder.source);
+  invocation.command = request.text();
+  search::SwarmSearch swarm(chosen, options, invocation);
+  announce(arguments, request.with("seeds", line(seeds)).text());
   if (faults) warn(arguments, faults->scenario());
   command.start(swarm);
   const std::uint64_t saved_runs = swarm.parts().sum().runs();
@@ -176,7 +176,7 @@ int swarm_main(const Arguments& arguments) {
   scenario::SwarmResult result = swarm.parts().sum();
   result.engine_error = command.engine_error();
   const std::optional<OutputError> lost = try_saving([&] { save_and_shrink(result, folder, arguments, facts); });
-  print_swarm(facts, result, arguments, junit);
+  write_swarm(facts, result, outputs);
   if (lost) throw OutputError(*lost);
   const int code = command.finish(result.conclusion(facts.rule).verdict);
   return result.engine_error && !command.engine_error() ? report_engine_error(*result.engine_error) : code;
@@ -213,7 +213,7 @@ Command swarm_command() {
           "--max-inconclusive tolerates it. Without FILE, inconclusive runs are only counted, except that a\n"
           "swarm with --allow-known-bugs on a Kafka engine needs a run that passed.\n\n"
           "  kraftsim swarm --seeds 1-10000\n"
-          "  kraftsim swarm --for 10m --stop-at-first --junit swarm.xml\n"
+          "  kraftsim swarm --for 10m --fail-fast --junit swarm.xml\n"
           "  kraftsim swarm --coordination zookeeper\n"
           "  kraftsim swarm --seeds 1-16000 --shard 3/16 --save swarm-3.runs\n"
           "  kraftsim swarm --seeds 17 --print\n"

@@ -5,6 +5,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/cli/outputs.hpp"
 #include "sim/experiment/tune.hpp"
 #include "sim/report/tuning.hpp"
 #include "sim/scenario/built_in.hpp"
@@ -31,7 +32,7 @@ void tune_options(Options& options) {
   add_coordination_option(options, "metadata mode to tune (default: the scenario's first)");
   add_set_option(options);
   add_engine_options(options);
-  add_result_options(options, 2);
+  add_output_options(options);
 }
 
 int tune_main(const Arguments& arguments) {
@@ -51,9 +52,9 @@ int tune_main(const Arguments& arguments) {
   const scenario::Scenario scenario = first_mode_of(scenario::read_text(text, path, options));
   if (const std::string why = scenario::why_not_tunable(scenario); !why.empty()) throw UsageError(path + ": " + why);
   options.only = scenario.coordination.front();
-  announce(arguments, fmt::format("kraftsim tune {} --coordination {} --false-failovers {}{}",
-                                  scenario::shell_word(path), line(*options.only),
-                                  arguments["false-failovers"].as<std::string>(), scenario.arguments));
+  const std::string command = request_of(arguments).with("coordination", line(*options.only)).text();
+  const Outputs outputs(arguments, report::tuning_layout());
+  announce(arguments, command);
   warn(arguments, scenario);
   watch_for_interrupt();
   prepare_engines(arguments, {&scenario});
@@ -64,11 +65,9 @@ int tune_main(const Arguments& arguments) {
     how.tell = [&](const std::string& what) { progress.update(++steps, what); };
     tuned = scenario::tune(text, path, options, how);
   }
-  print(format(arguments) == Format::kJson ? report::tuning_json(scenario, tuned, how)
-                                           : report::tuning_text(scenario, tuned, how, text_options(arguments)));
+  const int code = outputs.write(report::tuning_result(scenario, tuned, how, command));
   if (engine_failed(tuned.engine_error)) return report_engine_error(*tuned.engine_error, "the results are partial");
-  if (tuned.interrupted) return kInterrupted;
-  return tuned.chosen ? kHeld : kInconclusive;
+  return tuned.interrupted ? kInterrupted : code;
 }
 
 }  // namespace

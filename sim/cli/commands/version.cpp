@@ -14,7 +14,7 @@ constexpr const char* kRandom = "xoshiro256++ by splitmix64";
 
 int version_main(const Arguments& arguments) {
   const report::Build built = report::this_build();
-  if (!flag(arguments, "json")) {
+  if (format(arguments) != Format::kJson) {
     print(fmt::format("kraftsim {} ({}, {})\n", built.version, built.commit, built.compiler));
     return kHeld;
   }
@@ -38,11 +38,8 @@ Command version_command() {
       .most = 0,
       .help =
           "Prints the version, commit and compiler of this build.\n\n"
-          "  kraftsim version --json",
-      .options = [](Options& options) {
-        options.add_options()("json", boost::program_options::bool_switch(),
-                              "print JSON, which adds the scenario format version and the random number generator");
-      },
+          "  kraftsim version --format json",
+      .options = [](Options& options) { add_format_option(options); },
       .run = version_main,
   };
 }

@@ -9,6 +9,7 @@
 
 #include "sim/incident/replay/replay.hpp"
 #include "sim/incident/request.hpp"
+#include "sim/report/data/result.hpp"
 
 namespace kraftsim::incident {
 
@@ -22,7 +23,9 @@ struct IncidentReport {
 
 /// Unless `complete`, long lists keep only their first and last items.
 [[nodiscard]] std::string incident_text(const IncidentReport& report, bool complete, bool colour);
-[[nodiscard]] std::string incident_json(const IncidentReport& report);
+[[nodiscard]] report::Layout incident_layout();
+/// It passes if the logs have an answer, whether or not that is an incident.
+[[nodiscard]] report::Result incident_result(const IncidentReport& found, const std::string& command);
 [[nodiscard]] std::string incident_page(const IncidentReport& report);
 
 namespace wording {

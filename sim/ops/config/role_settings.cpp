@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/versions.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/text_lines.hpp"
 #include "sim/scenario/names.hpp"
-#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::tools {
 
@@ -30,8 +30,8 @@ std::optional<std::string_view> name_in_files(const cluster::ConfigKey& key) {
 }
 
 RoleSettings::RoleSettings(cluster::KeyRole role, cluster::Coordination coordination, std::string_view release)
-    : of_release_(scenario::settings_of(release, coordination, role)) {
-  if (!release.empty()) release_ = scenario::version_number(release);
+    : of_release_(cluster::settings_of(release, coordination, role)) {
+  if (!release.empty()) release_ = cluster::version_number(release);
   for (const scenario::KnownKey& known : scenario::known_keys()) {
     if (known.coordination == coordination && known.key.role == role) keys_.push_back(&known.key);
   }
@@ -61,7 +61,7 @@ void RoleSettings::read(const Properties& settings, Values& into) {
     const std::string text = settings.value(*name);
     const Origin origin = settings.origin(*name);
     if (const auto first = key->declared->since;
-        !first.empty() && release_ && *release_ < scenario::version_number(first)) {
+        !first.empty() && release_ && *release_ < cluster::version_number(first)) {
       replaced_.push_back({.text = fmt::format("{}, which Kafka ignores before {}", *name, first), .origin = origin});
       continue;
     }

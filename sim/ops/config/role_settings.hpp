@@ -62,7 +62,7 @@ class RoleSettings {
 
   std::vector<const cluster::ConfigKey*> keys_;
   cluster::ConfigValues of_release_;
-  std::optional<std::int32_t> release_;  // as scenario::version_number
+  std::optional<std::int32_t> release_;  // as cluster::version_number
   std::map<kraft::NodeId, Values> of_nodes_;
   Values of_all_;
   std::map<kraft::NodeId, Values> dynamic_;

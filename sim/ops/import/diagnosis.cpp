@@ -2,6 +2,7 @@
 // A cluster in ZooKeeper mode has no quorum, and so neither table.
 #include "sim/ops/import/diagnosis.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <iterator>
 
@@ -40,6 +41,21 @@ Diagnosis diagnose(const std::vector<std::string>& paths) {
     std::ranges::move(find_timeout_conflicts(found.quorum), std::back_inserter(found.problems));
   found.coverage = coverage_of(found.quorum);
   return found;
+}
+
+report::Result Diagnosis::result(const std::string& command) const {
+  using enum scenario::Verdict;
+  report::Heading heading{
+      .command = command,
+      .summary = fmt::format("Nodes: {}. Problems and warnings: {}.", quorum.nodes.size(), problems.size())};
+  if (has_problem()) {
+    heading.conclude(kViolated, "problems");
+  } else if (has_newer_format) {
+    heading.verdict = kInconclusive;
+    heading.reasons.push_back({.code = "newer_format", .text = "a file has a format that this kraftsim cannot read"});
+  }
+  return {quorum_layout, std::move(heading), report::body_of(quorum, problems, coverage),
+          [this](const report::TextOptions&) { return description() + findings(); }};
 }
 
 }  // namespace kraftsim::tools

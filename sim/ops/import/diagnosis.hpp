@@ -8,6 +8,7 @@
 #include "sim/ops/quorum/problem.hpp"
 #include "sim/ops/quorum/quorum.hpp"
 #include "sim/ops/quorum/quorum_evidence.hpp"
+#include "sim/report/data/result.hpp"
 
 namespace kraftsim::tools {
 
@@ -23,6 +24,8 @@ struct Diagnosis {
   [[nodiscard]] std::string description(bool with_status = true, bool with_replication = true) const;
   /// Notes, problems, and the checks that were not made.
   [[nodiscard]] std::string findings() const;
+  /// It refers to this object.
+  [[nodiscard]] report::Result result(const std::string& command) const;
 };
 
 /// Throws FileError.

@@ -19,7 +19,7 @@ namespace kraftsim::tools {
 /// Facts only: a count or a rack that is merely assumed is left out, and its checks are skipped.
 struct ClusterOutline {
   bool uses_zookeeper = false;
-  std::optional<std::int32_t> release{};  // as scenario::version_number
+  std::optional<std::int32_t> release{};  // as cluster::version_number
   std::optional<std::size_t> voters{};    // KRaft voters, or voting ZooKeeper servers
   std::optional<std::size_t> brokers{};
   std::vector<std::string> voter_racks{};              // of every voter, "" if unknown; or empty

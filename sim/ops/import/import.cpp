@@ -10,6 +10,7 @@
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/import/imported_topics.hpp"
@@ -19,7 +20,6 @@
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::tools {
 
@@ -146,7 +146,7 @@ void Importer::check_scenario(const std::string& text) {
 
 ClusterOutline Importer::outline() const {
   ClusterOutline result{.uses_zookeeper = with_zookeeper_, .topics = deployment_.topics};
-  if (!release_.stated.empty()) result.release = scenario::version_number(release_.stated);
+  if (!release_.stated.empty()) result.release = cluster::version_number(release_.stated);
   if (!has_placement(deployment_.topics)) result.application_topics = deployment_.application_topics;
   if (voters_.is_certain) result.voters = voters_.value;
   if (broker_count_.is_certain && broker_count_.value > 0) result.brokers = broker_count_.value;

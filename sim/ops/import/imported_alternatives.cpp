@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/import/importer.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/support/json_text.hpp"
 
 namespace kraftsim::tools {
@@ -101,7 +101,7 @@ void Importer::add_release_alternative(const Document& scenario) {
   std::string older = is_dynamic ? "3.9" : "3.4";
   if (deployment_.manager == Deployment::Manager::kHelmChart) older = is_dynamic ? "4.0" : "3.5";  // charts 32 and 24
   if (with_zookeeper_) older = "2.4";
-  if (scenario::version_number(older) >= scenario::version_number(release_.simulated)) return;
+  if (cluster::version_number(older) >= cluster::version_number(release_.simulated)) return;
   alternatives_.push_back({.doubt = "the Kafka release is unknown",
                            .assumed = "Kafka " + release_.simulated,
                            .other = "Kafka " + older,

@@ -7,13 +7,13 @@
 #include <set>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/ops/config/addresses.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/import/importer.hpp"
 #include "sim/ops/quorum/checks.hpp"
 #include "sim/scenario/checkpoint.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::tools {
@@ -131,8 +131,8 @@ void Importer::write_machines(Document& cluster) {
 void Importer::write_rolls(Document& facts) {
   using By = DeclaredRoll::By;
   using Check = DeclaredProbe::Check;
-  const bool binds_early = !keys::kBrokerBindsWhenReady.enabled(
-      scenario::settings_of(release_.simulated, mode(), cluster::KeyRole::kBroker));
+  const bool binds_early =
+      !keys::kBrokerBindsWhenReady.enabled(cluster::settings_of(release_.simulated, mode(), cluster::KeyRole::kBroker));
   std::map<std::string, Document> rolls;
   for (const Process& process : processes()) {
     const NodeRuntime& runtime = *process.runtime;

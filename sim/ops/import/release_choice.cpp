@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/scenario/versions.hpp"
+#include "sim/cluster/versions.hpp"
 
 namespace kraftsim::tools {
 namespace release_choice {
@@ -27,9 +27,9 @@ Series series_of(const Release& release) { return {release.major, release.minor}
 /// The series that can be simulated in this mode, the oldest first.
 std::vector<Release> supported_series(Coordination mode) {
   std::vector<Release> found;
-  for (const std::string_view version : scenario::kafka_versions()) {
+  for (const std::string_view version : cluster::kafka_versions()) {
     const auto release = parse_release(version, {});
-    if (release && !release->patch && scenario::has(version, mode)) found.push_back(*release);
+    if (release && !release->patch && cluster::has(version, mode)) found.push_back(*release);
   }
   return found;
 }
@@ -37,7 +37,7 @@ std::vector<Release> supported_series(Coordination mode) {
 bool patch_differs_from_series(const Release& release, Coordination mode) {
   using enum cluster::KeyRole;
   return std::ranges::any_of(std::initializer_list<cluster::KeyRole>{kController, kBroker, kClient}, [&](auto role) {
-    return scenario::settings_of(release.text(), mode, role) != scenario::settings_of(release.series(), mode, role);
+    return cluster::settings_of(release.text(), mode, role) != cluster::settings_of(release.series(), mode, role);
   });
 }
 

@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/migration/markdown.hpp"
@@ -15,13 +14,10 @@
 namespace kraftsim::report {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using tools::PlanCheck;
 using tools::PlannedMigration;
 using tools::PlanSign;
 using tools::PlanStep;
-
-template <class Number> Json or_null(const std::optional<Number>& number) { return number ? Json(*number) : Json(); }
 
 std::string word(PlanCheck::State state) {
   constexpr std::array kWords{"holds", "problem", "check"};
@@ -213,59 +209,76 @@ std::string page_of(const PlannedMigration& plan, bool markdown) {
 std::string migration_text(const PlannedMigration& plan) { return page_of(plan, false); }
 std::string migration_markdown(const PlannedMigration& plan) { return page_of(plan, true); }
 
-std::string migration_json(const Build& build, const PlannedMigration& plan) {
-  Json checks = Json::array();
+Layout migration_layout() {
+  using Plan = PlannedMigration;
+  using tools::PlanLength;
+  using tools::PlanTrials;
+  const Fields step{
+      field("id", "a stable name", &PlanStep::id).key("step"),
+      field("title", "its title", &PlanStep::title),
+      record(
+          "duration", "its simulated duration", &PlanStep::length,
+          {field("p05_ns", "the 5th percentile", &PlanLength::low), field("p50_ns", "the median", &PlanLength::middle),
+           field("p95_ns", "the 95th percentile", &PlanLength::high)}),
+      field("no_writes_ns", "the longest time without metadata writes", &PlanStep::no_writes),
+      field("description", "what it does", &PlanStep::what),
+      field("files", "the files to write, by name",
+            [](const PlanStep& its) {
+              Named<std::string> files;
+              for (const PlanStep::File& file : its.files) files.emplace_back(file.name, file.text);
+              return files;
+            }),
+      field("commands", "its shell commands", &PlanStep::commands),
+      field("unavailable", "what is unavailable meanwhile", &PlanStep::unavailable),
+      rows("signs", "how to verify it", &PlanStep::signs,
+           {field("where", "the nodes to look at", &PlanSign::where),
+            field("log", "a log message", [](const PlanSign& sign) { return sign.is_log ? sign.what : ""; }),
+            field("metric", "or a metric", [](const PlanSign& sign) { return sign.is_log ? "" : sign.what; }),
+            field("value", "its value", [](const PlanSign& sign) { return only_if(!sign.is_log, sign.value); })}),
+      field("if_not", "what else may be seen", &PlanStep::if_not),
+      field("back_only_if", "the precondition of a rollback",
+            [](const PlanStep& its) { return its.rollback.precondition(); }),
+      field("back", "how to roll back", &PlanStep::back)};
+  return {
+      .name = "plan migration",
+      .description = "The steps of a migration from ZooKeeper to KRaft.",
+      .fields = {field("brokers", "number of brokers", &Plan::brokers),
+                 field("zookeeper_servers", "number of ZooKeeper servers", &Plan::servers),
+                 field("topics", "number of topics", &Plan::topics),
+                 field("partitions", "number of partitions", &Plan::partitions),
+                 field("metadata_bytes", "the size of the metadata", &Plan::metadata_bytes),
+                 field("unknown", "what the input does not state", &Plan::unknown),
+                 field("runs", "the runs that the durations are from", &Plan::runs),
+                 field("restart_ns", "the shortest and the longest restart of a node",
+                       [](const Plan& plan) {
+                         return std::array{plan.restart.quantile(0), plan.restart.quantile(1'000'000)};
+                       }),
+                 rows("real_trials", "real migrations beside their simulation", &Plan::trials,
+                      {field("partitions", "their size", &PlanTrials::partitions),
+                       field("real_ns", "their durations", &PlanTrials::real),
+                       field("simulated_ns", "the simulated duration", &PlanTrials::simulated)}),
+                 rows("checks", "the prerequisites", &Plan::checks,
+                      {field("state", "whether it is met", [](const PlanCheck& check) { return word(check.state); }),
+                       field("description", "the prerequisite", &PlanCheck::what),
+                       field("how", "how to check or meet it", &PlanCheck::how)}),
+                 field("hardware", "what the controllers need", &Plan::hardware),
+                 rows("steps", "the steps, in order", &Plan::steps, step)},
+      .main_table = "steps"};
+}
+
+Result migration_result(const PlannedMigration& plan, const scenario::Request& request) {
+  Heading heading{.command = request.text()};
+  if (const auto seeds = request.options.find("seeds"); seeds != request.options.end() && plan.runs > 0)
+    heading.seeds = seeds->second.value_or("");
   for (const PlanCheck& check : plan.checks) {
-    checks.push_back({{"state", word(check.state)}, {"what", check.what}, {"how", check.how}});
+    if (check.state == PlanCheck::State::kProblem)
+      heading.reasons.push_back({.code = "prerequisite", .text = check.what});
   }
-  Json steps = Json::array();
-  for (const PlanStep& step : plan.steps) {
-    Json files = Json::object();
-    for (const PlanStep::File& file : step.files) files[file.name] = file.text;
-    Json signs = Json::array();
-    for (const PlanSign& sign : step.signs) {
-      signs.push_back({{"where", sign.where}, {sign.is_log ? "log" : "metric", sign.what}});
-      if (!sign.is_log) signs.back()["value"] = sign.value;
-    }
-    Json length;
-    if (step.length) {
-      length = {{"p05_ns", step.length->low.count()},
-                {"p50_ns", step.length->middle.count()},
-                {"p95_ns", step.length->high.count()}};
-    }
-    steps.push_back({{"id", step.id},
-                     {"title", step.title},
-                     {"length", std::move(length)},
-                     {"no_writes_ns", step.no_writes ? Json(step.no_writes->count()) : Json()},
-                     {"what", step.what},
-                     {"files", std::move(files)},
-                     {"commands", step.commands},
-                     {"unavailable", step.unavailable},
-                     {"signs", std::move(signs)},
-                     {"if_not", step.if_not},
-                     {"back_only_if", step.rollback.precondition()},
-                     {"back", step.back}});
-  }
-  Json trials = Json::array();  // none without simulations
-  for (const tools::PlanTrials& size : plan.trials) {
-    Json real = Json::array();
-    for (const auto length : size.real) real.push_back(length.count());
-    trials.push_back({{"partitions", size.partitions}, {"real_ns", real}, {"simulated_ns", size.simulated.count()}});
-  }
-  const Json all{{"kraftsim", fmt::format("{} {}", build.version, build.commit)},
-                 {"brokers", or_null(plan.brokers)},
-                 {"zookeeper_servers", plan.servers},
-                 {"topics", or_null(plan.topics)},
-                 {"partitions", or_null(plan.partitions)},
-                 {"metadata_bytes", or_null(plan.metadata_bytes)},
-                 {"unknown", plan.unknown},
-                 {"runs", plan.runs},
-                 {"restart_ns", {plan.restart.quantile(0).count(), plan.restart.quantile(1'000'000).count()}},
-                 {"real_trials", std::move(trials)},
-                 {"checks", std::move(checks)},
-                 {"hardware", plan.hardware},
-                 {"steps", std::move(steps)}};
-  return all.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
+  if (!heading.reasons.empty()) heading.verdict = scenario::Verdict::kViolated;
+  heading.summary =
+      fmt::format("Steps: {}. Prerequisites that are not met: {}.", plan.steps.size(), heading.reasons.size());
+  return {migration_layout, std::move(heading), body_of(plan),
+          [&](const TextOptions&) { return migration_text(plan); }};
 }
 
 }  // namespace kraftsim::report

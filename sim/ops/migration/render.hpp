@@ -6,6 +6,8 @@
 
 #include "sim/ops/migration/migration_plan.hpp"
 #include "sim/report/build.hpp"
+#include "sim/report/data/result.hpp"
+#include "sim/support/request.hpp"
 
 namespace kraftsim::report {
 
@@ -13,7 +15,8 @@ namespace kraftsim::report {
 [[nodiscard]] std::string migration_text(const tools::PlannedMigration& plan);
 /// For a wiki or a ticket: steps are headings, settings and commands can be copied.
 [[nodiscard]] std::string migration_markdown(const tools::PlannedMigration& plan);
-/// One object; lengths are in nanoseconds, and null where nothing was simulated, as is a number that is not known.
-[[nodiscard]] std::string migration_json(const Build& build, const tools::PlannedMigration& plan);
+[[nodiscard]] Layout migration_layout();
+/// `request` has the seeds.
+[[nodiscard]] Result migration_result(const tools::PlannedMigration& plan, const scenario::Request& request);
 
 }  // namespace kraftsim::report

@@ -16,12 +16,10 @@ namespace kraftsim::tools {
 namespace quorum_report {
 namespace {
 
-using scenario::Document;
-
 enum class Role : std::uint8_t { kLeader, kFollower, kObserver, kUnknown };
 constexpr const char* kRoleTitles[] = {"Leader", "Follower", "Observer", "Unknown"};
 constexpr const char* kRoleNames[] = {"leader", "follower", "observer", "unknown"};
-constexpr const char* kModeNames[] = {"unknown", "kraft", "zookeeper", "migrating"};  // by MetadataMode
+constexpr const char* kModeNames[] = {"unknown", "kraft", "zookeeper", "migration"};  // by MetadataMode
 
 bool has_known_end(const QuorumNode& node) { return node.has_log_dir && (node.metadata || node.unreadable.empty()); }
 
@@ -138,68 +136,6 @@ template <class Value> std::string status_line(const char* name, const Value& va
   return fmt::format("{:<24}{}\n", name, value);
 }
 
-Document or_null(std::int64_t number) { return number < 0 ? Document() : Document(number); }
-Document or_null(const std::string& text) { return text.empty() ? Document() : Document(text); }
-
-Document members_json(const std::vector<QuorumVoter>& members) {
-  Document list = Document::array();
-  for (const QuorumVoter& member : members) {
-    list.push_back(
-        {{"id", member.id.value()}, {"directory_id", or_null(member.directory_id)}, {"endpoints", member.endpoints}});
-  }
-  return list;
-}
-
-Document status_json(const Quorum& quorum) {
-  const Election latest = latest_election(quorum);
-  const bool knows_voters = !quorum.voters.empty();
-  return {{"leader_id", or_null(latest.leader)},
-          {"leader_epoch", or_null(latest.epoch)},
-          {"high_watermark", or_null(high_watermark(quorum))},
-          {"max_follower_lag", or_null(max_follower_lag(quorum))},
-          {"voters", knows_voters ? members_json(quorum.voters) : Document()},
-          {"observers", knows_voters ? members_json(observers(quorum)) : Document()}};
-}
-
-Document nodes_json(const Quorum& quorum) {
-  const std::int64_t leader = latest_election(quorum).leader;
-  const std::int64_t longest = longest_log(quorum);
-  const bool has_quorum = quorum.mode() != MetadataMode::kZookeeper;
-  Document list = Document::array();
-  for (const QuorumNode& node : quorum.nodes) {
-    const bool replicates = has_quorum && is_replica(node);
-    const bool has_end = replicates && has_known_end(node);
-    const std::vector<std::string> roles =
-        node.is_zookeeper_broker() ? std::vector<std::string>{"broker"} : checks::known_list(node, "process.roles");
-    list.push_back(
-        {{"id", or_null(node.id.value())},
-         {"roles", roles.empty() ? Document() : Document(roles)},
-         {"zookeeper_mode", node.is_zookeeper_broker()},
-         {"configuration", or_null(node.settings_from)},
-         {"log_directory", node.has_log_dir ? Document(node.path) : Document()},
-         {"cluster_id", or_null(checks::cluster_of(node))},
-         {"directory_id", or_null(node.meta.value("directory.id"))},
-         {"status", replicates ? Document(kRoleNames[static_cast<int>(role_of(quorum, leader, node))]) : Document()},
-         {"log_end_offset", or_null(has_end ? node.end_offset() : -1)},
-         {"lag", or_null(has_end ? longest - node.end_offset() : -1)}});
-  }
-  return list;
-}
-
-Document advice_json(const cluster::Advice& advice) {
-  if (advice.empty()) return {};
-  if (!advice.is_remedy()) return {{"see", advice.action()}};
-  return {{"remedy", advice.name()}, {"only_if", advice.precondition()}, {"fix", advice.action()}};
-}
-
-Document problem_json(const Problem& problem) {
-  Document origins = Document::array();
-  for (const Origin& origin : problem.origins) origins.push_back(origin.text());
-  return {{"code", code_name(problem.code)}, {"severity", severity_name(problem.severity)},
-          {"message", problem.what},         {"advice", advice_json(problem.advice)},
-          {"nodes", problem.nodes},          {"origins", std::move(origins)}};
-}
-
 }  // namespace
 }  // namespace quorum_report
 
@@ -290,27 +226,123 @@ std::string zookeeper_status(const Quorum& quorum) {
          status_line("ZooKeeperServers:", quorum.ensemble.empty() ? "unknown" : std::to_string(quorum.ensemble.size()));
 }
 
-std::string diagnosis_json(const Quorum& quorum, const std::vector<Problem>& problems, const Coverage& coverage) {
-  using scenario::Document;
-  const MetadataMode mode = quorum.mode();
-  Document json{{"mode", quorum_report::kModeNames[static_cast<int>(mode)]},
-                {"cluster_id", quorum_report::or_null(quorum_report::stored_cluster_id(quorum))},
-                {"status", mode == MetadataMode::kZookeeper ? Document() : quorum_report::status_json(quorum)},
-                {"nodes", quorum_report::nodes_json(quorum)},
-                {"problems", Document::array()},
-                {"checks_made", Document::array()},
-                {"checks_not_made", Document::array()},
-                {"unknowns", coverage.unknowns},
-                {"election_note", quorum_report::or_null(election_note(quorum))}};
-  for (const Problem& problem : problems) json["problems"].push_back(quorum_report::problem_json(problem));
-  for (const Coverage::Made& check : coverage.made) {
-    json["checks_made"].push_back({{"code", code_name(check.code)}, {"nodes", check.nodes}});
-  }
-  for (const Coverage::NotMade& check : coverage.not_made) {
-    json["checks_not_made"].push_back(
-        {{"code", code_name(check.code)}, {"needs", check.needs}, {"nodes", check.nodes}});
-  }
-  return json.dump(2, ' ', false, Document::error_handler_t::replace) + "\n";
+namespace quorum_report {
+namespace {
+
+using report::field;
+using report::Fields;
+using report::only_if;
+
+/// A negative number is unknown.
+std::optional<std::int64_t> known(std::int64_t number) { return only_if(number >= 0, number); }
+
+report::Field status() {
+  const auto members = [](const char* name, const char* description, auto list) {
+    return report::rows(name, description, list,
+                        {field("id", "its node id", [](const QuorumVoter& its) { return its.id.value(); }),
+                         field("directory_id", "its directory id", &QuorumVoter::directory_id),
+                         field("endpoints", "its endpoints", &QuorumVoter::endpoints)});
+  };
+  return report::record(
+      "status", "as kafka-metadata-quorum describes it; null in ZooKeeper mode",
+      [](const Quorum& its) { return its.mode() == MetadataMode::kZookeeper ? nullptr : &its; },
+      {field("leader_id", "the last leader", [](const Quorum& its) { return known(latest_election(its).leader); }),
+       field("leader_epoch", "its epoch", [](const Quorum& its) { return known(latest_election(its).epoch); }),
+       field("high_watermark", "the end of the committed log",
+             [](const Quorum& its) { return known(high_watermark(its)); }),
+       field("max_follower_lag", "the largest lag of a voter",
+             [](const Quorum& its) { return known(max_follower_lag(its)); }),
+       members("voters", "the voters; empty if they are unknown", &Quorum::voters),
+       members("observers", "the other replicas",
+               [](const Quorum& its) { return its.voters.empty() ? std::vector<QuorumVoter>() : observers(its); })});
+}
+
+bool replicates(const Quorum& quorum, const QuorumNode& node) {
+  return quorum.mode() != MetadataMode::kZookeeper && is_replica(node);
+}
+
+Fields node_fields() {
+  const auto of_end = [](auto value) {
+    return [value](const Quorum& quorum, const QuorumNode& node) {
+      return known(replicates(quorum, node) && has_known_end(node) ? value(quorum, node.end_offset()) : -1);
+    };
+  };
+  return {
+      field("id", "its node id", [](const QuorumNode& node) { return known(node.id.value()); }),
+      field("roles", "its process.roles",
+            [](const QuorumNode& node) {
+              const std::vector<std::string> roles = node.is_zookeeper_broker()
+                                                         ? std::vector<std::string>{"broker"}
+                                                         : checks::known_list(node, "process.roles");
+              return only_if(!roles.empty(), roles);
+            }),
+      field("zookeeper_mode", "whether it is a broker in ZooKeeper mode", &QuorumNode::is_zookeeper_broker),
+      field("configuration", "the file of its settings", &QuorumNode::settings_from),
+      field("log_directory", "its log directory",
+            [](const QuorumNode& node) { return node.has_log_dir ? node.path : ""; }),
+      field("cluster_id", "its cluster id", [](const QuorumNode& node) { return checks::cluster_of(node); }),
+      field("directory_id", "its directory id", [](const QuorumNode& node) { return node.meta.value("directory.id"); }),
+      field("status", "its role in the quorum",
+            [](const Quorum& quorum, const QuorumNode& node) {
+              if (!replicates(quorum, node)) return "";
+              return kRoleNames[static_cast<int>(role_of(quorum, latest_election(quorum).leader, node))];
+            }),
+      field("log_end_offset", "the end of its log", of_end([](const Quorum&, std::int64_t end) { return end; })),
+      field("lag", "records that it lacks of the longest log",
+            of_end([](const Quorum& quorum, std::int64_t end) { return longest_log(quorum) - end; }))};
+}
+
+Fields problem_fields() {
+  using cluster::Advice;
+  return {field("code", "a stable name", [](const Problem& its) { return code_name(its.code); }),
+          field("severity", "its severity", [](const Problem& its) { return severity_name(its.severity); }),
+          field("message", "the problem", [](const Problem& its) { return its.what; }),
+          report::record(
+              "advice", "what to do", [](const Problem& its) { return its.advice.empty() ? nullptr : &its.advice; },
+              {field("remedy", "a stable name of the remedy",
+                     [](const Advice& its) { return its.is_remedy() ? std::string(its.name()) : ""; }),
+               field("only_if", "its precondition",
+                     [](const Advice& its) { return its.is_remedy() ? std::string(its.precondition()) : ""; }),
+               field("fix", "its action",
+                     [](const Advice& its) { return its.is_remedy() ? std::string(its.action()) : ""; }),
+               field("see", "without a remedy, where to look",
+                     [](const Advice& its) { return its.is_remedy() ? "" : std::string(its.action()); })}),
+          field("nodes", "the ids of the nodes that have it", [](const Problem& its) { return its.nodes; }),
+          field("origins", "the files and lines that show it", [](const Problem& its) {
+            std::vector<std::string> texts;
+            for (const Origin& origin : its.origins) texts.push_back(origin.text());
+            return texts;
+          })};
+}
+
+}  // namespace
+}  // namespace quorum_report
+
+report::Layout quorum_layout() {
+  using namespace quorum_report;
+  using Problems = std::vector<Problem>;
+  using report::rows;
+  return {
+      .name = "quorum describe",
+      .description = "The state and the problems of a cluster, from the files of its nodes.",
+      .fields = {field("coordination", "the metadata mode, or unknown",
+                       [](const Quorum& its) { return kModeNames[static_cast<int>(its.mode())]; }),
+                 field("cluster_id", "the stored cluster id", [](const Quorum& its) { return stored_cluster_id(its); }),
+                 status(), rows("nodes", "each node", &Quorum::nodes, node_fields()),
+                 rows(
+                     "problems", "each problem", [](const Problems& all) -> const Problems& { return all; },
+                     problem_fields()),
+                 rows("checks_made", "the checks that were made", &Coverage::made,
+                      {field("code", "its name", [](const Coverage::Made& its) { return code_name(its.code); }),
+                       field("nodes", "the nodes that it covered", &Coverage::Made::nodes)}),
+                 rows("checks_not_made", "those that lacked their input", &Coverage::not_made,
+                      {field("code", "its name", [](const Coverage::NotMade& its) { return code_name(its.code); }),
+                       field("needs", "that input", &Coverage::NotMade::needs),
+                       field("nodes", "the nodes that lack it", &Coverage::NotMade::nodes)}),
+                 field("unknowns", "values that the files do not determine", &Coverage::unknowns),
+                 field("election_note", "who can win an election",
+                       [](const Quorum& its) { return election_note(its); })},
+      .main_table = "problems"};
 }
 
 }  // namespace kraftsim::tools

@@ -8,6 +8,7 @@
 #include "sim/ops/quorum/problem.hpp"
 #include "sim/ops/quorum/quorum.hpp"
 #include "sim/ops/quorum/quorum_evidence.hpp"
+#include "sim/report/data/layout.hpp"
 
 namespace kraftsim::tools {
 
@@ -16,8 +17,7 @@ namespace kraftsim::tools {
 /// What the leader epoch says about past elections, and why other tools show another controller. Empty if the epoch
 /// is unknown or 0.
 [[nodiscard]] std::string election_note(const Quorum& quorum);
-/// The layout is in docs/formats.md.
-[[nodiscard]] std::string diagnosis_json(const Quorum& quorum, const std::vector<Problem>& problems,
-                                         const Coverage& coverage);
+/// The scope needs a Quorum, its problems and their Coverage.
+[[nodiscard]] report::Layout quorum_layout();
 
 }  // namespace kraftsim::tools

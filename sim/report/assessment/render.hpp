@@ -7,6 +7,7 @@
 
 #include "sim/assess/assessment.hpp"
 #include "sim/report/build.hpp"
+#include "sim/report/data/result.hpp"
 #include "sim/scenario/scenario_input.hpp"
 
 namespace kraftsim::report {
@@ -17,6 +18,7 @@ struct AssessmentReport {
   scenario::ScenarioInput input{};
   std::vector<assess::FailureKind> kinds{};  // as assess::Options::kinds
   std::string only{};                        // as assess::Options::only
+  std::string request{};                     // the command that repeats it
   std::string command{};                     // "kraftsim assess" with the input, the overrides and the thresholds
   bool has_several_modes = false;            // `command` does not select one metadata mode
   assess::Assessment result{};
@@ -28,8 +30,8 @@ struct AssessmentTextOptions {
 };
 
 [[nodiscard]] std::string assessment_text(const AssessmentReport& report, const AssessmentTextOptions& options);
-/// Described by result_schema().
-[[nodiscard]] std::string assessment_json(const AssessmentReport& report);
+[[nodiscard]] Layout assessment_layout();
+[[nodiscard]] Result assessment_result(const AssessmentReport& report);
 /// One test suite per metadata mode, and one test case per failure.
 [[nodiscard]] std::string assessment_junit(const AssessmentReport& report);
 [[nodiscard]] std::string assessment_page(const AssessmentReport& report);

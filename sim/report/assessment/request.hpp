@@ -7,14 +7,14 @@
 #include <vector>
 
 #include "sim/report/assessment/render.hpp"
+#include "sim/support/request.hpp"
 
 namespace kraftsim::report {
 
 inline constexpr std::uint64_t kMostAssessmentSeeds = 1000;
 
 [[nodiscard]] std::vector<std::string> failure_kind_names();
-/// In the order of assess::failure_kinds(), without repetitions. Accepts the aliases of fault_aliases.hpp, and throws
-/// std::invalid_argument for an unknown name.
+/// In the order of assess::failure_kinds(), without repetitions. Throws std::invalid_argument for an unknown name.
 [[nodiscard]] std::vector<assess::FailureKind> failure_kinds_named(const std::vector<std::string>& names);
 
 /// Adds up the runs of an assessment, whose own counts restart with each phase and mode.
@@ -32,6 +32,6 @@ class RunCounter {
 
 /// Throws as assess::assess does.
 [[nodiscard]] AssessmentReport assess_input(scenario::ScenarioInput input, scenario::ReadOptions read,
-                                            const assess::Options& options);
+                                            const assess::Options& options, scenario::Request request);
 
 }  // namespace kraftsim::report

@@ -240,7 +240,7 @@ std::string assessment_text(const AssessmentReport& report, const AssessmentText
     return text +
            assessment_as_text::list_text("Assumptions", assessment_wording::main_assumptions(report),
                                          assessment_as_text::kMostItems, paint) +
-           "\n--all lists every failure, warning and note.\n";
+           "\n--verbose lists every failure, warning and note.\n";
   }
   for (const assessment_wording::NoteSection& section : assessment_wording::note_sections(report)) {
     text += assessment_as_text::list_text(section.title, section.items, section.items.size(), paint);

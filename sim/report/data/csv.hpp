@@ -9,19 +9,16 @@
 #include "sim/experiment/comparison.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/experiment/summary.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/build.hpp"
+#include "sim/report/sweep_facts.hpp"
 
 namespace kraftsim::report {
 
 /// A field as it stands in a line: quoted when it must be. Text that a spreadsheet would evaluate as a formula gets a
 /// leading apostrophe.
 [[nodiscard]] std::string csv_field(std::string_view text);
-/// One line per sample: side,coordination,seed,metric,unit,sample. What `run` and `sweep --samples` print.
+/// One line per sample: configuration,coordination,seed,metric,unit,sample. What `run` and `sweep --samples` print.
 [[nodiscard]] std::string samples_csv(const std::vector<Side>& sides, const SweepFacts& facts = {});
-/// One line per side and metric, with quantiles: what `sweep` prints.
-[[nodiscard]] std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts = {});
-/// One line per metric, all sides in it, and how each differs from the first: what `compare` prints.
-[[nodiscard]] std::string compare_csv(const std::vector<Summary>& sides, const Comparison& comparison);
 /// RFC 4180, with a header line; a missing number is an empty field.
 [[nodiscard]] std::string csv(const Frame& frame);
 

@@ -10,6 +10,7 @@
 
 #include "sim/explore/plan.hpp"
 #include "sim/report/build.hpp"
+#include "sim/report/data/result.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report::exploration {
@@ -61,7 +62,8 @@ struct Report {
 [[nodiscard]] std::vector<std::pair<std::string, const std::string*>> scenarios(const explore::Result& result);
 
 [[nodiscard]] std::string text(const Build& build, const Report& report, const Paint& paint);
-[[nodiscard]] std::string json(const Build& build, const Report& report);
+[[nodiscard]] Layout layout();
+[[nodiscard]] Result result_of(const Report& report);
 [[nodiscard]] std::string page(const Build& build, const Report& report);
 [[nodiscard]] std::string junit_xml(const Report& report);
 

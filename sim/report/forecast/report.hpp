@@ -4,6 +4,7 @@
 
 #include "sim/forecast/estimates.hpp"
 #include "sim/report/build.hpp"
+#include "sim/report/data/result.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report::year {
@@ -19,10 +20,10 @@ struct Report {
   const forecast::Plan* plan = nullptr;
   const forecast::Outcomes* outcomes = nullptr;
   forecast::Forecast result{};
+  scenario::PassRule rule{};
   std::string command{};
   std::map<std::pair<std::size_t, std::uint64_t>, Example> examples{};  // by configuration and episode
   std::string folder{};  // of the examples; empty unless they are written
-  std::int64_t wall_ns = 0;
 };
 
 /// With an example of each main cause.
@@ -30,7 +31,8 @@ struct Report {
                                forecast::Forecast result);
 
 [[nodiscard]] std::string text(const Report& report, const Paint& paint);
-[[nodiscard]] std::string json(const Build& build, const Report& report);
+[[nodiscard]] Layout layout();
+[[nodiscard]] Result result_of(const Report& report);
 [[nodiscard]] std::string junit_xml(const Report& report);
 [[nodiscard]] std::string page(const Build& build, const Report& report);
 

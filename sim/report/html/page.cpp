@@ -9,15 +9,16 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_result.hpp"
+#include "sim/report/data/sweep_result.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/html/series.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/trade_offs.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/fields.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -49,9 +50,9 @@ Document cluster_for_page(const scenario::Scenario& scenario, scenario::Coordina
     const auto found = scenario.stated.find(pointer);
     return found == scenario.stated.end() ? std::string(fallback) : found->second;
   };
-  const auto& releases = scenario::kafka_versions();
+  const auto& releases = cluster::kafka_versions();
   const auto newest =
-      std::find_if(releases.rbegin(), releases.rend(), [&](std::string_view one) { return scenario::has(one, mode); });
+      std::find_if(releases.rbegin(), releases.rend(), [&](std::string_view one) { return cluster::has(one, mode); });
   const auto servers = std::ranges::count_if(spec.coordinators, [&](const cluster::NodeSpec& node) {
     return mode == scenario::Coordination::kZookeeper || cluster::is_of_ensemble(node.id);
   });
@@ -75,7 +76,7 @@ Document cluster_for_page(const scenario::Scenario& scenario, scenario::Coordina
 
 /// What the report shows of each run beyond its JSON result: [{"cluster", "series"}].
 Document details_for_page(const scenario::Scenario& scenario, const Document& result, bool with_series) {
-  const std::uint64_t seed = std::stoull(result.at("seed").get<std::string>());
+  const std::uint64_t seed = std::stoull(result.at("seeds").get<std::string>());
   Document details = Document::array();
   for (const Document& run : result.at("runs")) {
     const scenario::Coordination mode = scenario::choose(scenario, run.at("coordination").get<std::string>());
@@ -85,18 +86,14 @@ Document details_for_page(const scenario::Scenario& scenario, const Document& re
   return details;
 }
 
-/// comparison_json, with the words that the text report uses for the baseline and for settings that are not set.
+/// The findings, with the words that the text report uses for configurations and for settings that are not set.
 Document comparison_for_page(const std::vector<Summary>& sides, const Comparison& comparison) {
-  std::vector<std::string> titles;
-  titles.reserve(sides.size());
-  for (const Summary& summary : sides) titles.push_back(shown_title(*summary.side));
-  Document json = comparison_json(sides, comparison);
-  json["baseline"] = titles.front();
-  json["outcomes"][0]["design"] = titles.front();
-  json["to_be_weighed"] = to_be_weighed(sides, titles);
-  for (Document& difference : json["also_different"]) {
-    for (const char* side : {"baseline", "here"}) {
-      if (difference[side].get<std::string>() == scenario::kNotSet) difference[side] = "not set";
+  ConfigurationNames titles;
+  for (const Summary& summary : sides) titles.names.push_back(title_of(*summary.side));
+  Document json = object_of(comparison_fields(), Scope(), sides, comparison, titles);
+  for (Document& difference : json["other_differences"]) {
+    for (const char* side : {"baseline", "variant"}) {
+      if (difference[side] == std::string(scenario::kNotSet)) difference[side] = "not set";
     }
   }
   return json;
@@ -121,8 +118,8 @@ Document compared_means(const std::vector<Summary>& sides, const Comparison& com
 using Notable = std::pair<std::size_t, std::string>;
 
 /// The metrics that the distribution opens with, in order of preference.
-measure::Metrics preferred_metrics(const PageSource& source, const Comparison* comparison) {
-  measure::Metrics preferred = source.requested;
+measure::Metrics preferred_metrics(const SweepFacts& facts, const Comparison* comparison) {
+  measure::Metrics preferred = facts.metrics;
   if (comparison == nullptr) return preferred;
   for (const Versus& versus : comparison->versus) {
     const measure::Finding finding = versus.judged.finding;
@@ -153,8 +150,7 @@ std::vector<Notable> notable(const std::vector<RunValues>& runs, const measure::
   return found;
 }
 
-Document side_for_page(const Summary& summary, const RunLookup& run_at, const measure::Metric& shown, bool with_series,
-                       Document& examples) {
+Document side_for_page(const Summary& summary, const measure::Metric& shown, bool with_series, Document& examples) {
   const Side& side = *summary.side;
   Document seeds = Document::array(), broken = Document::object(), values = Document::object();
   Document open = Document::object();
@@ -173,10 +169,10 @@ Document side_for_page(const Summary& summary, const RunLookup& run_at, const me
     if (!std::ranges::all_of(means, &Document::is_null)) values[metric.name] = std::move(means);
     if (std::ranges::count(bounds, Document(true)) > 0) open[metric.name] = std::move(bounds);
   }
-  const std::string label = shown_title(side) + label_of(side).substr(title_of(side).size());
+  const std::string label = title_of(side) + label_of(side).substr(title_of(side).size());
   for (const auto& [place, why] : notable(summary.values, shown)) {
-    const std::vector<RunResult> runs{run_at(summary, place)};
-    Document result = scenario::parse_document(run_json(this_build(), *side.scenario, runs));
+    const std::vector<RunResult> runs{*side.runs[place]};
+    Document result = run_result(*side.scenario, runs).json();
     examples.push_back({{"side", label},
                         {"seed", seeds[place]},
                         {"why", why},
@@ -193,59 +189,49 @@ Document side_for_page(const Summary& summary, const RunLookup& run_at, const me
           {"open", std::move(open)}};
 }
 
-std::vector<std::string> notes_for_page(const std::vector<Summary>& sides, const PageSource& source) {
+std::vector<std::string> notes_for_page(const std::vector<Summary>& sides, const SweepFacts& facts) {
   std::vector<std::string> notes = caveat_sentences(sides);
   if (std::string assumed = assumptions_sentence(sides); !assumed.empty()) notes.push_back(std::move(assumed));
-  notes.insert(notes.end(), source.engine_notes.begin(), source.engine_notes.end());
+  std::ranges::move(engine_sentences(sides), std::back_inserter(notes));
   for (const Summary& side : sides) {
     for (const auto& result : side.expect) notes.push_back(expectation_sentence(side, result));
   }
-  for (const std::string& sentence : missing_metric_sentences(sides, source.requested)) notes.push_back(sentence);
+  for (const std::string& sentence : missing_metric_sentences(sides, facts.metrics)) notes.push_back(sentence);
   return notes;
 }
 
 }  // namespace
 
-std::string page(const scenario::Scenario& scenario, const std::string& result, const std::string& command,
-                 const std::vector<std::string>& events) {
+std::string page(const scenario::Scenario& scenario, const Document& result, const std::vector<std::string>& events) {
   const Document about{{"description", scenario.description},
-                       {"command", command},
+                       {"command", result.at("command")},
                        {"duration_ns", scenario.duration.count()},
-                       {"details", details_for_page(scenario, scenario::parse_document(result), /*with_series=*/true)},
+                       {"details", details_for_page(scenario, result, /*with_series=*/true)},
                        {"metrics", metrics_for_page()}};
   std::string page(scenario::report_page());
   put(page, "about", compact(about));
-  put(page, "result", result);
+  put(page, "result", compact(result));
   std::string list;
   for (const std::string& one : events) list += (list.empty() ? "[" : ",\n") + one;
   if (!list.empty()) put(page, "events", list + "]");
   return page;
 }
 
-std::string page(const std::vector<Summary>& sides, const std::string& command, const Comparison* comparison,
-                 bool stopped, const std::vector<const measure::Metric*>& requested) {
-  const PageSource source{.run_at = [](const Summary& side, std::size_t place) { return *side.side->runs[place]; },
-                          .engine_notes = engine_sentences(sides),
-                          .stopped = stopped,
-                          .requested = requested};
-  return page(sides, command, comparison, source);
-}
-
-std::string page(const std::vector<Summary>& sides, const std::string& command, const Comparison* comparison,
-                 const PageSource& source) {
+std::string page(const SweepFacts& facts, const std::vector<Summary>& sides, const Comparison* comparison,
+                 const std::vector<std::string>& code) {
   ENSURE(!sides.empty());
   Document examples = Document::array(), list = Document::array();
   constexpr std::size_t kMostSidesWithSeries = 12;  // each embedded run is repeated for its series
   const bool with_series = sides.size() <= kMostSidesWithSeries;
-  const measure::Metrics preferred = preferred_metrics(source, comparison);
+  const measure::Metrics preferred = preferred_metrics(facts, comparison);
   const measure::Metric& varying = varying_metric(sides);
   const measure::Metric& shown = preferred.empty() ? varying : *preferred.front();
   for (const Summary& side : sides) {
     const bool can_repeat =
-        !source.stopped || !uses_external_engine(side.side->scenario->spec(side.side->coordination));
-    list.push_back(side_for_page(side, source.run_at, shown, with_series && can_repeat, examples));
+        !lacks_runs(facts.rule.ending) || !uses_external_engine(side.side->scenario->spec(side.side->coordination));
+    list.push_back(side_for_page(side, shown, with_series && can_repeat, examples));
   }
-  for (std::size_t i = 0; i < source.code.size(); ++i) list.at(i)["see"] = source.code[i];
+  for (std::size_t i = 0; i < code.size(); ++i) list.at(i)["see"] = code[i];
   for (std::size_t i = 0; i < sides.size(); ++i) {
     list[i]["coordination"] = line(sides[i].side->coordination);
     Document& point = list[i]["point"] = Document::array();
@@ -256,10 +242,10 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   const scenario::Scenario& scenario = *sides.front().side->scenario;
   const Document about{{"name", scenario.name},
                        {"description", scenario.description},
-                       {"command", command},
+                       {"command", facts.command},
                        {"version", this_build().version}};
   Document many{{"metrics", metrics_for_page()}, {"sides", std::move(list)}, {"examples", std::move(examples)}};
-  many["notes"] = notes_for_page(sides, source);
+  many["notes"] = notes_for_page(sides, facts);
   many["passes_with_loss"] = passes_with_loss(sides);
   many["preferred"] = Document::array();
   for (const measure::Metric* metric : preferred) many["preferred"].push_back(metric->name);
@@ -277,7 +263,6 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
 Document metrics_for_page() {
   Document list = Document::array();
   for (const measure::Metric& metric : measure::metrics()) {
-    if (metric.is_alias()) continue;
     list.push_back({{"name", metric.name},
                     {"label", metric.title},
                     {"role", line(metric.role)},

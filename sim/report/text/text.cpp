@@ -273,7 +273,7 @@ std::string failure_text(const Build& build, const scenario::Scenario& scenario,
   }
   text += fmt::format("  digest     {} after {}\n", kraft::hex(run.digest), count_text(run.events, "event", "events"));
   if (!run.engine_release.empty()) {
-    text += fmt::format("  engine     {}\n", engine_text(scenario.spec(run.coordination), builds_of(run)));
+    text += fmt::format("  engine     {}\n", engine_text(scenario.spec(run.coordination), run.engine_builds));
   }
   text += fmt::format("  build      kraftsim {} ({}, {})\n", build.version, build.commit, build.compiler);
   return text + fmt::format("  reproduce  {}\n", reproduce_line(scenario, run));

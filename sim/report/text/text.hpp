@@ -10,7 +10,7 @@
 #include "sim/experiment/comparison.hpp"
 #include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/sweep_facts.hpp"
 #include "sim/report/text/trade_offs.hpp"
 #include "sim/report/text/values.hpp"
 #include "sim/support/layout.hpp"

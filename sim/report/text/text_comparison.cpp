@@ -26,7 +26,7 @@ constexpr std::size_t kMostDifferences = 8;
 std::vector<std::string> names_of(const std::vector<Summary>& sides) {
   constexpr std::size_t kLongest = 22;
   std::vector<std::string> names;
-  for (const Summary& summary : sides) names.push_back(shown_title(*summary.side));
+  for (const Summary& summary : sides) names.push_back(title_of(*summary.side));
   const bool fits = std::ranges::all_of(names, [](const std::string& name) { return name.size() <= kLongest; });
   if (fits) return names;
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -36,7 +36,7 @@ std::vector<std::string> names_of(const std::vector<Summary>& sides) {
 }
 
 std::string amount_text(double value, Unit unit) {
-  if (unit == Unit::kCount) return mean_text(value);
+  if (!is_time(unit)) return mean_text(value);
   return duration_text(std::llround(value));
 }
 
@@ -273,7 +273,7 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
   const std::vector<std::string> names = names_of(sides);
   std::string text = heading("Conclusion", paint);
   for (std::size_t i = 0; i < names.size(); ++i) {
-    const std::string title = shown_title(*sides[i].side);
+    const std::string title = title_of(*sides[i].side);
     if (names[i] != title) text += paragraph(names[i] + ": " + title);
   }
   for (std::size_t i = 1; i < names.size(); ++i) text += answer_text(sides, comparison, names, i, paint);

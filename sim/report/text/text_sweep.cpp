@@ -34,7 +34,7 @@ constexpr std::uint32_t kMedian = 500'000;
 /// What columns are headed by: the titles, or letters where these are too long for that.
 std::array<std::string, 2> column_names(const Summary& a, const Summary& b) {
   constexpr std::size_t kLongest = 12;
-  std::array<std::string, 2> names{shown_title(*a.side), shown_title(*b.side)};
+  std::array<std::string, 2> names{title_of(*a.side), title_of(*b.side)};
   if (std::max(names[0].size(), names[1].size()) > kLongest) names = {"A", "B"};
   return names;
 }
@@ -104,7 +104,7 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
     all.violated += summary.verdicts.violated;
     all.inconclusive += summary.verdicts.inconclusive;
     breakdown += fmt::format("{}{} {}", breakdown.empty() ? "" : ", ", count_text(summary.side->runs.size()),
-                             shown_title(*summary.side));
+                             title_of(*summary.side));
   }
   if (!sides.front().side->point.empty()) breakdown = count_text(sides.size(), "configuration", "configurations");
   std::string text = fmt::format("{} ({}){}.", count_text(runs, "run", "runs"), breakdown,
@@ -135,7 +135,7 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
   } else if (all.held == runs) {
     text += paint.good("All runs passed: no invariant or expectation was violated.") + '\n';
   } else {
-    text += fmt::format("{} passed{}, {} violated, {} inconclusive.\n", count_text(all.held),
+    text += fmt::format("{} passed{}, {} failed, {} inconclusive.\n", count_text(all.held),
                         losses.empty() ? "" : " (" + losses + ")", count_text(all.violated),
                         count_text(all.inconclusive));
   }
@@ -214,7 +214,7 @@ std::vector<Group> groups_of(const Side& side) {
       if (!failover.fault.empty() && !failover.faults.empty()) {
         planned = run->measures.faults[failover.faults.front()].planned;
       }
-      // Results of release 0.2.0 do not record the scenario's fault, but its time is the same in every run.
+      // A failover that names no fault of the scenario belongs to the one that is planned for its time.
       if (const auto same = std::ranges::find(faults, failover.fault_at, &cluster::Fault::at);
           !planned && same != faults.end()) {
         planned = static_cast<std::size_t>(same - faults.begin());
@@ -277,7 +277,7 @@ std::string group_text(const Group& group, cluster::Coordination coordination) {
 
 std::string phases_text(const Summary& summary, const Paint& paint) {
   const std::uint64_t failovers = summary["epochs"].count();  // one sample each
-  std::string text = heading(fmt::format("{}: time after the fault, by phase ({})", shown_title(*summary.side),
+  std::string text = heading(fmt::format("{}: time after the fault, by phase ({})", title_of(*summary.side),
                                          count_text(failovers, "failover", "failovers")),
                              paint);
   const std::vector<Group> groups = groups_of(*summary.side);
@@ -304,7 +304,7 @@ std::string happened_text(const Summary& summary, const Paint& paint) {
          what.longest ? sample_text(measure::Sample{what.longest->count(), what.open > 0}, Unit::kNanoseconds) : "",
          fmt::format("{}", what.worst_seed)});
   }
-  return heading(shown_title(*summary.side) + ": events", paint) + table.text();
+  return heading(title_of(*summary.side) + ": events", paint) + table.text();
 }
 
 /// The metrics that were requested. Otherwise the outages, losses and latencies in `main`, or with `verbose` all
@@ -316,7 +316,7 @@ std::string metrics_text(const SweepFacts& facts, const Summary& summary, const 
   bool has_rows = false;
   for (const Samples& samples : summary.metrics) {
     const Metric& metric = *samples.metric;
-    if (metric.is_alias() || !facts.shows(metric)) continue;
+    if (!facts.shows(metric)) continue;
     const std::optional<Missing> missing = why_missing(summary, metric);
     const bool is_default = missing ? missing == Missing::kNotRecorded
                                     : options.verbose || std::ranges::count(main, &metric) > 0;
@@ -336,7 +336,7 @@ std::string metrics_text(const SweepFacts& facts, const Summary& summary, const 
       summary.side->runs.empty()
           ? "No run completed.\n"
           : "No run had a loss, or an outage of the controller or of a topic or client that the scenario has.\n";
-  return heading(shown_title(*summary.side) + ": metrics", Paint(options.colour)) + (has_rows ? table.text() : nothing);
+  return heading(title_of(*summary.side) + ": metrics", Paint(options.colour)) + (has_rows ? table.text() : nothing);
 }
 
 /// Whether the report of `summary` has a ">" to explain.

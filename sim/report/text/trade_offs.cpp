@@ -77,7 +77,7 @@ Voters voters_of(const Side& side) {
 }  // namespace
 
 std::string baseline_of(const std::vector<std::string>& names) {
-  return names.front() == "as it is" || names.front() == "baseline" ? "the baseline" : names.front();
+  return names.front() == "baseline" ? "the baseline" : names.front();
 }
 
 std::vector<std::string> to_be_weighed(const std::vector<Summary>& sides, const std::vector<std::string>& names) {

@@ -18,6 +18,8 @@ std::string value_text(const std::optional<std::int64_t>& value, measure::Unit u
     case measure::Unit::kNanoseconds: return duration_text(*value);
     case measure::Unit::kPartitionNanoseconds: return partition_time_text(*value);
     case measure::Unit::kNone:
+    case measure::Unit::kBytes:
+    case measure::Unit::kPartsPerMillion:
     case measure::Unit::kCount: return fmt::format("{}", *value);
   }
   return {};
@@ -26,7 +28,7 @@ std::string value_text(const std::optional<std::int64_t>& value, measure::Unit u
 std::string sample_text(const std::optional<measure::Sample>& sample, measure::Unit unit) {
   if (!sample) return value_text(std::nullopt, unit);
   // A count that is still open need not grow.
-  return (!sample->open ? "" : unit == measure::Unit::kCount ? ">= " : "> ") + value_text(sample->value, unit);
+  return (!sample->open ? "" : !is_time(unit) ? ">= " : "> ") + value_text(sample->value, unit);
 }
 
 std::string markers_text(const check::MarkerCounts& counts, std::size_t indent, const std::string& label) {
