@@ -22,7 +22,7 @@ const UNKNOWN = "unknown";
 export const seconds = (ns) => `${(ns / 1e9).toFixed(1)} s`;
 const kindOf = (name) => name.replace(/ \d+$/, "");
 const isBroker = (name) => kindOf(name) === "broker";
-const ongoing = ({result}, table) => result?.timeline[table].filter((row) => row.to_ns === null) ?? [];
+const ongoing = ({result}, table) => result?.tables[table].filter((row) => row.to_ns === null) ?? [];
 
 /// {state, label, notes, epoch, isActive}. `state` is a key of STATES; `notes` lists the conditions that it hides.
 export function nodeStatus(cluster, name) {
@@ -62,13 +62,13 @@ export function nodeGroups({state, racks}) {
 // ---- status figures: {value, text, hint, tone}, where a null value is unknown ----
 
 const unknown = (hint) => ({value: null, text: UNKNOWN, hint, tone: "neutral"});
-const outageOf = (cluster, what) => ongoing(cluster, "unavailable").find((row) => row.what === what);
+const outageOf = (cluster, type) => ongoing(cluster, "unavailable").find((row) => row.type === type);
 const since = (cluster, outage) => seconds(Math.max(0, cluster.state.time_ns - outage.from_ns));
 
 function verdict({result}) {
   if (!result) return unknown("");
   const value = result.verdict;
-  if (value === "violated") return {value, text: "Violated", hint: result.invariant ?? "", tone: "bad"};
+  if (value === "failed") return {value, text: "Failed", hint: result.invariant ?? "", tone: "bad"};
   if (value === "inconclusive") return {value, text: "Inconclusive", hint: result.detail, tone: "warn"};
   if (result.data_loss) {
     return {value: result.now_ns === undefined ? value : "running", hint: "no invariant was violated", tone: "warn",

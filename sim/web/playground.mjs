@@ -116,7 +116,7 @@ async function goTo(ns) {
       left = [];
       for (const {run, coordination} of clusters) {
         const {runs: [one]} = await ask({do: "result", run});
-        left.push({...one, now_ns: now(), verdict: "held", coordination});
+        left.push({...one, now_ns: now(), verdict: "passed", coordination});
       }
     }
     for (const one of left) {
@@ -150,7 +150,7 @@ async function tellRun(anew = false) {
     if (isComplete) result = await finishCopy(run);
     const [one] = result.runs;
     if (!state.over && !isComplete) {
-      Object.assign(one, {now_ns: state.time_ns, verdict: state.broken ? "violated" : "held"});
+      Object.assign(one, {now_ns: state.time_ns, verdict: state.broken ? "failed" : "passed"});
     }
     runs.push(cluster.result = one);
   }
@@ -381,7 +381,7 @@ async function runMany(mine) {
         (side.values[name] ??= []).push(values[name] ?? null);
         (side.open[name] ??= []).push(bounds.includes(name));
       }
-      if (verdict !== "held") side.broken[seed] = invariant ?? verdict;
+      if (verdict !== "passed") side.broken[seed] = invariant ?? verdict;
     }
     if (mine !== crowds || performance.now() - shownAt < 100 && seed < most) continue;
     shownAt = performance.now();

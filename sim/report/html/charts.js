@@ -115,7 +115,7 @@ class LatencyChart extends Chart {
 function chartsOf(run, series, picture) {
   const {commit_latency: commits, offline, unwritable, under_replicated: replicas} = series;
   const end = run.ended_ns;
-  const outages = run.timeline.unavailable.filter(({what}) => what === "controller")
+  const outages = run.tables.unavailable.filter(({type}) => type === "controller")
       .map((row) => [row.from_ns, row.to_ns ?? end]);
   const noTopics = "not simulated: the scenario has no topics";
   const charts = [

@@ -1,58 +1,61 @@
 "use strict";
 // The top of a comparison's report: a conclusion for each variant, then each difference with its confidence interval.
-// The data is the "comparison" of `kraftsim compare --format json`.
+// The data has the keys that `kraftsim compare --format json` adds to those of a sweep.
 
 const FINDINGS = {
   better: {tone: "ok", sign: "✓", text: "Better"},
   worse: {tone: "bad", sign: "✕", text: "Worse"},
-  alike: {tone: "neutral", sign: "=", text: "Equivalent"},
-  open: {tone: "warn", sign: "?", text: "Inconclusive"},
+  equivalent: {tone: "neutral", sign: "=", text: "Equivalent"},
+  inconclusive: {tone: "warn", sign: "?", text: "Inconclusive"},
 };
 
-const hasBounds = (row) => row.baseline_open + row.design_open > 0;
+const hasBounds = (row) => row.baseline_lower_bounds + row.variant_lower_bounds > 0;
 const signed = (value, unit) => (value > 0 ? "+" : "") + amount(value, unit);
 
 const subjectOf = (metric, entry) => labelOf(metric) + (entry ? ` of clients:${entry}` : "");
 
 function differenceOf(row) {
-  if (row.baseline_open && row.design_open) return "unknown: both are lower bounds";
-  if (row.mean === null) return "too few samples";
-  return (row.design_open ? "at least " : row.baseline_open ? "at most " : "") + signed(row.mean, row.metric.unit);
+  if (row.baseline_lower_bounds && row.variant_lower_bounds) return "unknown: both are lower bounds";
+  if (row.difference === null) return "too few samples";
+  const bound = row.variant_lower_bounds ? "at least " : row.baseline_lower_bounds ? "at most " : "";
+  return bound + signed(row.difference, row.metric.unit);
 }
 
 /// The tone and the sentence that sum up the findings of one variant.
-function headlineOf(design, baseline, rows) {
+function headlineOf(name, baseline, rows) {
   const so = (finding) => rows.filter((row) => row.finding === finding).length;
   const on = (finding) => `on ${so(finding)} of ${counted(rows.length, "metric")}`;
-  if (rows.length === 0) return ["neutral", `${design} and ${baseline} have no metric that can be compared`];
+  if (rows.length === 0) return ["neutral", `${name} and ${baseline} have no metric that can be compared`];
   if (so("better") && so("worse")) {
-    return ["warn", `${design} is better than ${baseline} ${on("better")} and worse on ${so("worse")}`];
+    return ["warn", `${name} is better than ${baseline} ${on("better")} and worse on ${so("worse")}`];
   }
-  if (so("better")) return ["ok", `${design} is better than ${baseline} ${on("better")}`];
-  if (so("worse")) return ["bad", `${design} is worse than ${baseline} ${on("worse")}`];
+  if (so("better")) return ["ok", `${name} is better than ${baseline} ${on("better")}`];
+  if (so("worse")) return ["bad", `${name} is worse than ${baseline} ${on("worse")}`];
   const isSame = rows.every((row) => row.low === 0 && row.high === 0 && !hasBounds(row));
-  if (isSame && so("open")) return ["warn", `${design} matches ${baseline} in every run, but there are too few runs`];
-  if (so("open")) return ["warn", `The comparison of ${design} with ${baseline} is inconclusive ${on("open")}`];
-  return ["neutral", `${design} is equivalent to ${baseline} on the compared metrics`];
+  if (so("inconclusive")) {
+    return ["warn", isSame ? `${name} matches ${baseline} in every run, but there are too few runs`
+        : `The comparison of ${name} with ${baseline} is inconclusive ${on("inconclusive")}`];
+  }
+  return ["neutral", `${name} is equivalent to ${baseline} on the compared metrics`];
 }
 
-function conclusionOf(design, rows, {baseline, matters, limits}, runs) {
-  const [tone, headline] = headlineOf(design, baseline === "baseline" ? "the baseline" : baseline, rows);
-  const margin = `${count(100 * matters)}\u00a0%`;
+function conclusionOf(name, rows, {baseline, effect_size, limits}, runs) {
+  const [tone, headline] = headlineOf(name, baseline === "baseline" ? "the baseline" : baseline, rows);
+  const margin = `${count(100 * effect_size)}\u00a0%`;
   const item = (look, text, data) => element("li", {data}, badgeOf(look), element("span", {}, text));
   const items = Object.entries(FINDINGS).flatMap(([finding, look]) => {
     const found = rows.filter((row) => row.finding === finding);
     const list = found.map((row) => `${subjectOf(row.metric, row.entry)} (${differenceOf(row)})`).join(", ");
-    return found.length ? [item(look, finding === "alike" ? `Within ${margin}: ${list}` : list, {finding})] : [];
+    return found.length ? [item(look, finding === "equivalent" ? `Within ${margin}: ${list}` : list, {finding})] : [];
   });
-  for (const {limit, kept, entries} of limits.filter((one) => one.design === design)) {
-    const verdict = kept === null ? "inconclusive" : kept ? "held" : "violated";
-    items.push(item(kept === false ? {...VERDICTS.violated, text: "Exceeded"} : VERDICTS[verdict],
+  for (const {limit, passed, entries} of limits.filter((one) => one.configuration === name)) {
+    const verdict = passed === null ? "inconclusive" : passed ? "passed" : "failed";
+    items.push(item(passed === false ? {...VERDICTS.failed, text: "Exceeded"} : VERDICTS[verdict],
         `Limit ${limit}` + entries.map((entry) => `, clients:${entry}`).join(""), {limit: verdict}));
   }
-  const seeds = Math.max(0, ...rows.filter((row) => row.finding === "open" && row.pairs > 0 && !hasBounds(row))
-      .map((row) => Math.ceil(row.pairs_wanted * runs / row.pairs)));
-  return element("section", {className: "conclusion card", data: {tone, variant: design}},
+  const undecided = rows.filter((row) => row.finding === "inconclusive" && row.pairs > 0 && !hasBounds(row));
+  const seeds = Math.max(0, ...undecided.map((row) => Math.ceil(row.pairs_needed * runs / row.pairs)));
+  return element("section", {className: "conclusion card", data: {tone, variant: name}},
       element("h2", {}, headline), element("ul", {}, ...items),
       seeds > runs ? element("p", {className: "faint"},
           `Detecting a difference of ${margin} requires about ${count(seeds)} seeds.`) : null);
@@ -60,33 +63,34 @@ function conclusionOf(design, rows, {baseline, matters, limits}, runs) {
 
 /// The difference on an axis from -reach to +reach. With lower bounds there is an arrow instead of an interval.
 function intervalOf(row, reach) {
-  if (row.mean === null) return "–";
+  if (row.difference === null) return "–";
   const place = (value) => 50 + 46 * value / (reach || 1);
-  const [from, to] = row.design_open ? [place(row.mean), 100] : row.baseline_open ? [0, place(row.mean)]
-      : [place(row.low), place(row.high)];
+  const at = place(row.difference);
+  const [from, to] = row.variant_lower_bounds ? [at, 100]
+      : row.baseline_lower_bounds ? [0, at] : [place(row.low), place(row.high)];
   const text = hasBounds(row) ? "no interval: lower bounds"
       : `${signed(row.low, row.metric.unit)} to ${signed(row.high, row.metric.unit)}`;
-  const open = row.design_open ? "right" : row.baseline_open ? "left" : undefined;
+  const open = row.variant_lower_bounds ? "right" : row.baseline_lower_bounds ? "left" : undefined;
   return element("div", {}, element("div", {className: "interval", "aria-hidden": "true", data: {open}},
-      element("span", {style: `left: ${Math.min(50, place(row.mean))}%; width: ${Math.abs(place(row.mean) - 50)}%`}),
+      element("span", {style: `left: ${Math.min(50, at)}%; width: ${Math.abs(at - 50)}%`}),
       element("i", {style: `left: ${from}%; width: ${to - from}%`})),
       element("small", {className: "faint"}, text));
 }
 
-function findingsOf(rows, {baseline, looks}) {
+function findingsOf(rows, {baseline, interim_analyses: analyses}) {
   const columns = ["Finding", "Baseline mean", "Variant mean", "Difference", "95 % confidence interval", "Wins"];
-  const hasVariants = new Set(rows.map(({design}) => design)).size > 1;
+  const hasVariants = new Set(rows.map(({configuration: name}) => name)).size > 1;
   const body = rows.map((row) => {
-    const {metric, design, finding, means} = row;
+    const {metric, configuration: name, finding, means} = row;
     const reach = Math.max(...rows.filter((other) => other.metric === metric)
-        .flatMap(({low, mean, high}) => [low, mean, high].map((value) => Math.abs(value ?? 0))));
+        .flatMap(({low, difference, high}) => [low, difference, high].map((value) => Math.abs(value ?? 0))));
     const mean = (value, isOpen) => value === null ? "–" : (isOpen ? "at least " : "") + amount(value, metric.unit);
-    const cells = [badgeOf(FINDINGS[finding]), mean(means[0], row.baseline_open), mean(means[1], row.design_open),
-                   differenceOf(row), intervalOf(row, reach),
-                   row.wins === null ? "–" : `${Math.round(100 * row.wins)} %`];
+    const cells = [badgeOf(FINDINGS[finding]), mean(means[0], row.baseline_lower_bounds),
+                   mean(means[1], row.variant_lower_bounds), differenceOf(row), intervalOf(row, reach),
+                   row.win_rate === null ? "–" : `${Math.round(100 * row.win_rate)} %`];
     return element("tr", {data: {metric: metric.name, finding, tone: FINDINGS[finding].tone}},
         element("th", {scope: "row", title: `${metric.name}: ${metric.what}`}, subjectOf(metric, row.entry),
-            hasVariants ? element("small", {className: "faint"}, design) : null),
+            hasVariants ? element("small", {className: "faint"}, name) : null),
         ...cells.map((cell, i) => element("td", {data: {label: columns[i]}}, cell)));
   });
   const method = [
@@ -95,7 +99,7 @@ function findingsOf(rows, {baseline, looks}) {
     "Wins is the fraction of seeds in which the variant did better; ties count half.",
     rows.some(({metric}) => metric.per === "failover") ? "Only failovers caused by a fault are compared." : "",
     rows.length > 1 ? "Findings are corrected for multiple comparisons (Holm, 5 % family-wise error rate)." : "",
-    looks.length > 1 ? `The intervals account for ${looks.length} interim analyses (Lan and DeMets).` : "",
+    analyses.length > 1 ? `The intervals account for ${analyses.length} interim analyses (Lan and DeMets).` : "",
   ];
   const head = element("tr", {}, ...["Metric", ...columns].map((name) => element("th", {scope: "col"}, name)));
   return element("section", {className: "card", id: "comparison"},
@@ -122,21 +126,23 @@ function quantilesOf({quantiles, outcomes}, metrics) {
   });
   return element("section", {className: "card", id: "quantiles"},
       element("h2", {className: "card-title"}, "Quantiles over all runs"),
-      tableOf(outcomes.flatMap(({design}) => [`${design} p50`, `${design} p99`]), rows));
+      tableOf(outcomes.flatMap(({configuration: name}) => [`${name} p50`, `${name} p99`]), rows));
 }
 
 /// Trade-offs and other differences between the configurations that the findings do not show.
-function contextOf({baseline, notes, to_be_weighed, outcomes, also_different}) {
-  const designs = [...new Set(also_different.map(({design}) => design))];
+function contextOf({baseline, notes, trade_offs, outcomes, other_differences}) {
+  const variants = [...new Set(other_differences.map(({configuration: name}) => name))];
   return [
     ...notes.map((text) => noteOf("neutral", "Note", text)),
-    ...to_be_weighed.map((text) => noteOf("warn", "Trade-off", text)),
-    ...outcomes.filter(({none, unfinished}) => none + unfinished > 0).map(({design, failover, none, unfinished}) =>
-        noteOf("neutral", design, `failover in ${failover + unfinished} of ${failover + none + unfinished} runs` +
+    ...trade_offs.map((text) => noteOf("warn", "Trade-off", text)),
+    ...outcomes.filter(({none, unfinished}) => none + unfinished > 0)
+        .map(({configuration: name, failovers, none, unfinished}) => noteOf("neutral", name,
+            `failover in ${failovers + unfinished} of ${failovers + none + unfinished} runs` +
             (unfinished ? `; ${unfinished} had not completed, so failover times are lower bounds.` : "."))),
-    ...designs.map((design) => noteOf("neutral", `Other differences, ${design} vs ${baseline}`,
-        also_different.filter((one) => one.design === design)
-            .map(({what, baseline: there, here}) => `${what}: ${here} vs ${there}`).join("; ") + ".")),
+    ...variants.map((name) => noteOf("neutral", `Other differences, ${name} vs ${baseline}`,
+        other_differences.filter((one) => one.configuration === name)
+            .map(({description, baseline: there, variant: here}) => `${description}: ${here} vs ${there}`)
+            .join("; ") + ".")),
   ];
 }
 
@@ -144,8 +150,8 @@ function contextOf({baseline, notes, to_be_weighed, outcomes, also_different}) {
 function comparisonOf({comparison, means, metrics, sides}, notes) {
   const rows = comparison.findings.map((row, i) =>
       ({...row, metric: metrics.find(({name}) => name === row.metric), means: means[i]}));
-  const conclusions = comparison.outcomes.slice(1).map(({design}) =>
-      conclusionOf(design, rows.filter((row) => row.design === design), comparison, sides[0].seeds.length));
+  const conclusions = comparison.outcomes.slice(1).map(({configuration: name}) =>
+      conclusionOf(name, rows.filter((row) => row.configuration === name), comparison, sides[0].seeds.length));
   return [element("div", {className: "conclusions"}, ...conclusions),
           ...caveatsOf([...notes, ...contextOf(comparison)]),
           ...rows.length ? [findingsOf(rows, comparison)] : [],

@@ -23,9 +23,10 @@ const count = (value) => value.toLocaleString("en", {maximumFractionDigits: 1});
 const counted = (value, noun) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
+const isTime = (unit) => unit.endsWith("ns");
 /// A value in the unit of a metric. A line never breaks between the number and its unit.
 function amount(value, unit = "ns") {
-  const size = Math.abs(value), text = !unit.endsWith("ns") ? count(size) : size === 0 ? "0 s" : duration(size);
+  const size = Math.abs(value), text = !isTime(unit) ? count(size) : size === 0 ? "0 s" : duration(size);
   return (value < 0 ? "−" : "") + text.replaceAll(" ", "\u00a0");
 }
 const keepUnits = (text) => text.replace(/(\d) (?=(s|ms|µs|min|%)(?!\w))/g, "$1\u00a0");
@@ -33,7 +34,7 @@ const keepUnits = (text) => text.replace(/(\d) (?=(s|ms|µs|min|%)(?!\w))/g, "$1
 const labelOf = (metric) => capitalised((metric.label ?? metric.name).replaceAll("_", " "));
 /// These select what harm_metrics and outage_metrics do (sim/measure/catalogue/queries.hpp).
 const isHarm = ({role, parent}) => ["loss", "outage", "recovery"].includes(role) && !parent;
-const isOutage = (metric) => isHarm(metric) && metric.role === "outage" && metric.unit !== "count";
+const isOutage = (metric) => isHarm(metric) && metric.role === "outage" && isTime(metric.unit);
 
 /// `attributes` are DOM properties, except for `data` (data-* attributes), `role` and names with a hyphen.
 function element(tag, {data = {}, ...attributes} = {}, ...children) {

@@ -2,8 +2,8 @@
 // The top of a run's report: verdict, cluster summary, key figures, impact and caveats.
 
 const VERDICTS = {
-  held: {tone: "ok", sign: "✓", text: "Passed"},
-  violated: {tone: "bad", sign: "✕", text: "Violated"},
+  passed: {tone: "ok", sign: "✓", text: "Passed"},
+  failed: {tone: "bad", sign: "✕", text: "Failed"},
   inconclusive: {tone: "warn", sign: "?", text: "Inconclusive"},
 };
 const IMPACTS = {
@@ -14,7 +14,7 @@ const IMPACTS = {
 
 /// A run that passed but lost data must not look like one without loss.
 function verdictOf({verdict, data_loss: loss}) {
-  if (verdict !== "held" || !loss) return VERDICTS[verdict];
+  if (verdict !== "passed" || !loss) return VERDICTS[verdict];
   return {tone: "warn", sign: "!", text: `Passed with ${loss === "possible" ? "possible " : ""}data loss`};
 }
 
@@ -23,7 +23,7 @@ const NOTICED_NS = 2e8;  // kNoticed in sim/measure/waves.hpp
 
 /// Why the run did not pass, as a list of at most one note.
 function failureOf(run) {
-  if (run.verdict === "held") return [];
+  if (run.verdict === "passed") return [];
   const title = run.verdict === "inconclusive" ? "Inconclusive"
       : run.invariant === "Expectation" ? "Expectation not met" : `Invariant ${run.invariant} violated`;
   return [noteOf(VERDICTS[run.verdict].tone, title, run.detail ?? "", {failure: run.invariant ?? run.verdict})];
@@ -38,12 +38,12 @@ function gapsOf(run, first = run) {
 
 /// What each degraded item of the final state waits for.
 function waitsOf(run) {
-  const waits = (run.timeline?.degraded ?? []).map(({text, waits_for}) => `${text}: waits for ${waits_for}.`);
+  const waits = (run.tables?.degraded ?? []).map(({text, waits_for}) => `${text}: waits for ${waits_for}.`);
   return waits.map((text, index) => noteOf("warn", "Degraded at the end", text, {degraded: index}));
 }
 
 function assumptionsOf(assumptions) {
-  return assumptions ? [noteOf("", "Assumed", assumptions.join(" "))] : [];
+  return assumptions?.length ? [noteOf("", "Assumed", assumptions.join(" "))] : [];
 }
 
 function lowerBoundsOf(run, metrics) {
@@ -59,6 +59,7 @@ function lowerBoundsOf(run, metrics) {
 
 /// Undefined for a native run. A mixed quorum lists the engine of each controller.
 function engineOf({engine, controller_engines: engines}) {
+  if (engine === "native") return undefined;
   return engine === "mixed" ? Object.entries(engines).map((entry) => entry.join(": ")).join(", ") : engine;
 }
 
@@ -98,7 +99,7 @@ function figuresOf(run, metrics) {
           {metric: name, tone: "bad", state: "lower_bound"});
     }
     const hint = value === 0 ? "no outage" : total ? `${amount(run.metrics[total.name])} in total` : "";
-    const isNoticed = value >= (unit === "count" ? 1 : NOTICED_NS);
+    const isNoticed = value >= (isTime(unit) ? NOTICED_NS : 1);
     return statOf(labelOf(metric), amount(value, unit), hint, {metric: name, tone: isNoticed ? "warn" : undefined});
   };
   const latency = (metric) => {
@@ -123,8 +124,8 @@ function impactOf(run) {
     const look = area === "data_loss" && status === "affected" ? {...IMPACTS.affected, tone: "bad"} : IMPACTS[status];
     return statusRowOf({area, status}, label, look, text);
   });
-  for (const {text, held, observed, observed_ns, lower_bound} of run.expect) {
-    const verdict = held === null ? "inconclusive" : held ? "held" : "violated";
+  for (const {text, passed, observed, observed_ns, lower_bound} of run.expect) {
+    const verdict = passed === null ? "inconclusive" : passed ? "passed" : "failed";
     const value = observed ?? (observed_ns === null ? null : (lower_bound ? "at least " : "") + amount(observed_ns));
     rows.push(statusRowOf({expectation: verdict}, "Expectation", VERDICTS[verdict],
         `${text} (${value === null ? "no samples" : `observed: ${value}`})`));
@@ -138,9 +139,9 @@ function overviewOf(run, first, cluster, seed, metrics, assumptions) {
   return element("section", {className: "overview card", data: {verdict: run.verdict}},
       element("div", {className: "overview-head", data: {tone: verdict.tone}},
           element("div", {className: "headline"}, badgeOf(verdict), element("h2", {}, titleOf(run)),
-              run.verdict === "held" && !run.known_bugs?.length
+              run.verdict === "passed" && !run.known_bugs?.length
                   ? element("span", {className: "faint"}, "No invariant was violated.") : null),
-          factsOf(run, cluster, run.seed ?? seed)),
+          factsOf(run, cluster, seed)),
       element("div", {className: "notes"}, ...failureOf(run), ...knownBugsOf(run)),
       figuresOf(run, metrics), impactOf(run),
       element("div", {className: "notes"}, ...run === first ? assumptionsOf(assumptions) : [], ...gapsOf(run, first),

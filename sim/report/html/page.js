@@ -7,8 +7,8 @@ let about = {metrics: []}, result = {runs: []};  // what is shown: see `tell`
 
 /// From the first fault until clients had back what they missed.
 function troubleOf(runs) {
-  const faults = runs.flatMap((run) => run.timeline.faults);
-  const missed = runs.flatMap((run) => run.timeline.unavailable.map((row) => ({...row, to_ns: row.to_ns ?? run.end})));
+  const faults = runs.flatMap((run) => run.tables.faults);
+  const missed = runs.flatMap((run) => run.tables.unavailable.map((row) => ({...row, to_ns: row.to_ns ?? run.end})));
   const from = Math.min(...faults.map((row) => row.at_ns), ...missed.map((row) => row.from_ns));
   const to = Math.max(...faults.map((row) => row.at_ns), ...missed.map((row) => row.to_ns));
   if (!Number.isFinite(from)) return null;
@@ -25,7 +25,7 @@ let cursor = null;  // a time
 function endOf(run) {
   if (run.now_ns !== undefined) return run.now_ns;  // it goes on
   let end = Math.min(about.duration_ns ?? 0, run.ended_ns ?? Infinity);  // somebody may have ended it early
-  for (const table of Object.values(run.timeline)) {
+  for (const table of Object.values(run.tables)) {
     for (const row of table) end = Math.max(end, row.at_ns ?? 0, row.from_ns ?? 0, row.to_ns ?? 0);
   }
   return run.violated_at_ns ?? end;
@@ -56,17 +56,19 @@ function moveCursor(to) {
 
 // ---- a run ----
 
+/// The duration of these events is that of the absence before them.
+const ENDS_AN_ABSENCE = new Set(["brokers_unfenced", "sessions_restored"]);
+
 function storyOf(run, picture) {
   const goesOn = run.now_ns !== undefined;
   const text = (entry) =>
       keepUnits(goesOn ? entry.text.replace(/(any more, )?until the end( of the run)?/, "so far") : entry.text);
-  const rows = run.story.map((entry, index) => {
+  const rows = run.timeline.map((entry, index) => {
     const button = element("button", {type: "button"},
         element("time", {}, clock(entry.at_ns)), element("span", {}, text(entry)));
     const row = element("li", {data: {kind: entry.kind}}, button);
     button.addEventListener("click", () => {
-      // Who is back was away before.
-      const long = entry.duration_ns ?? 0, from = entry.at_ns - (entry.kind.endsWith("_back") ? long : 0);
+      const long = entry.duration_ns ?? 0, from = entry.at_ns - (ENDS_AN_ABSENCE.has(entry.kind) ? long : 0);
       const to = from + long, margin = Math.max(0.3 * long, 2e8);
       rows.forEach((other, i) => {
         other.classList.toggle("marked", i === index || i === entry.cause);
@@ -74,7 +76,7 @@ function storyOf(run, picture) {
       });
       picture.marked = [from, to];
       show([from - margin, to + margin]);
-      const cause = entry.cause === null ? "" : `. Cause: ${text(run.story[entry.cause])}`;
+      const cause = entry.cause === null ? "" : `. Cause: ${text(run.timeline[entry.cause])}`;
       picture.said.textContent = text(entry) + cause;
     });
     return row;
@@ -122,7 +124,7 @@ function tell(next, stay = false) {
   document.documentElement.classList.toggle("report", Boolean(about.details));
   const unlike = about.details ? (result.different_roles ?? []).map(({text}) => noteOf("warn", "", text)) : [];
   document.getElementById("overview")?.replaceChildren(...caveatsOf(unlike), ...(about.details ?? []).map((details, i) =>
-      overviewOf(result.runs[i], result.runs[0], details.cluster, result.seed, about.metrics,
+      overviewOf(result.runs[i], result.runs[0], details.cluster, result.seeds, about.metrics,
           result.scenario?.assumptions)));
   const main = document.getElementById("runs"), wasOpen = main.querySelector(".numbers")?.open ?? false;
   main.replaceChildren(...result.runs.map((run, i) => sectionOf(run, about.details?.[i])),

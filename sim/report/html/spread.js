@@ -87,7 +87,7 @@ class Spread {
   text(value, isOpen = false) {
     if (isOpen) return `> ${this.text(value)}`;
     const {unit} = this.metrics.find(({name}) => name === this.select.value);
-    if (unit.endsWith("ns")) return value === 0 ? "0 s" : duration(value);
+    if (isTime(unit)) return value === 0 ? "0 s" : duration(value);
     return value.toLocaleString("en", {maximumFractionDigits: 1});
   }
 

@@ -7,7 +7,7 @@ function totalsOf({sides, passes_with_loss: losses = ""}) {
   return element("dl", {className: "stats totals"},
       statOf("Runs passed", `${count(runs - failed)} of ${count(runs)}`, losses,
           {total: "passed", tone: losses ? "warn" : failed ? undefined : "ok"}),
-      statOf("Violated or inconclusive", count(failed), "", {total: "failed", tone: failed ? "bad" : undefined}),
+      statOf("Failed or inconclusive", count(failed), "", {total: "failed", tone: failed ? "bad" : undefined}),
       statOf("Configurations", count(sides.length), "", {total: "configurations"}),
       statOf("Seeds per configuration", count(Math.max(...sides.map(({seeds}) => seeds.length))), "",
           {total: "seeds"}));

@@ -2,8 +2,8 @@
 // The timeline of a run: a lane for the faults, for each node and for each kind of outage, drawn on a canvas.
 
 const LANE = 24;  // pixels, as in the style sheet
-const MISSED = {controller: "no controller", changes: "metadata writes", partitions: "offline partitions",
-                acks_all: "acks=all writes", writing: "producers", reading: "consumers"};
+const MISSED = {controller: "no controller", metadata_writes: "metadata writes", partitions: "offline partitions",
+                acks_all: "acks=all writes", produce: "producers", consume: "consumers"};
 // Every look has a pattern or a tone of its own: colour alone says nothing.
 const LOOKS = {
   active: {fill: "--active", ink: "--on-active", says: "active controller"},
@@ -22,7 +22,7 @@ const LOOKS = {
 const [ROLES, TERMS, PROCESSES, FENCINGS] = [0, 1, 2, 3];  // the layers of a node
 
 function lanesOf(run) {
-  const tables = run.timeline, end = run.end ?? 0;
+  const tables = run.tables, end = run.end ?? 0;
   const lanes = new Map();
   const add = (name, layer, bar) => {
     if (!lanes.has(name)) lanes.set(name, [[], [], [], []]);
@@ -45,7 +45,7 @@ function lanesOf(run) {
   }
   for (const row of tables.fencings) {
     const brief = {zookeeper: "deregistered", migration: "fenced or deregistered"}[run.coordination] ?? "fenced";
-    const why = {silence: "session expired", "clean stop": "controlled shutdown"}[row.why] ?? row.why;
+    const why = {silence: "session expired", "clean stop": "controlled shutdown"}[row.reason] ?? row.reason;
     over(row.broker, FENCINGS, {from: row.from_ns, to: row.to_ns, look: "fenced", text: `${brief}: ${why}`, brief});
   }
   for (const row of tables.processes) {
@@ -56,7 +56,7 @@ function lanesOf(run) {
   const nodes = [...lanes].sort(([a], [b]) => rank(a) - rank(b) || a.localeCompare(b, "en", {numeric: true}));
   const missed = new Map();
   for (const row of [...tables.unavailable].sort((a, b) => a.from_ns - b.from_ns)) {
-    const name = MISSED[row.what] ?? row.what;
+    const name = MISSED[row.type] ?? row.type;
     if (!missed.has(name)) missed.set(name, [[]]);
     const [bars] = missed.get(name), last = bars.at(-1), to = row.to_ns ?? end, partitions = row.partitions ?? 0;
     if (last && row.from_ns < last.to) {  // of other clients, at the same time

@@ -14,7 +14,7 @@ try {
   // ---- one run: choose an event, see what led to it ----
   const page = await open(address(run), {viewport: {width: 1280, height: 900}});
   const count = (selector, on = page) => on.locator(selector).count();
-  expect(await count("#overview [data-verdict=held]") === 2, "each run has a verdict");
+  expect(await count("#overview [data-verdict=passed]") === 2, "each run has a verdict");
   expect(await page.locator("[data-fact=controllers] dd").textContent() === "3", "the cluster is summarised");
   expect(await count("[data-area=controller][data-status=affected]") === 2, "the impact is listed");
   expect(await count(".stat[data-metric=unavailable_controller_longest]") === 2 &&

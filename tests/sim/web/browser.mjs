@@ -186,7 +186,7 @@ try {
   await page.locator(".finder input").press("Enter");
   expect((await page.locator(".chain [aria-current]").textContent()).includes("lost"),
          "a message that the cut lost is found");
-  expect(await figure(page, "verdict") === "held", "a complete run has its final verdict");
+  expect(await figure(page, "verdict") === "passed", "a complete run has its final verdict");
 
   // ---- many seeds: a distribution grows, and a dot is a run ----
   await until(page, "ready", () => page.locator("#start").click());

@@ -21,9 +21,9 @@ const cluster = {
   racks: {"broker 1": "r10", "broker 2": "r2", "broker 3": "r10"},
   partitions: {offline: 7, underReplicated: {count: 0, at_ns: 45e8}},
   result: {
-    verdict: "held",
+    verdict: "passed",
     now_ns: 5e9,
-    timeline: {
+    tables: {
       faults: [fault("partition broker:10 | *", "broker 10"), fault("partition broker:1 | * for 1s", "broker 1", 1e9),
                fault("partition of links controller:2,broker:1", "controller 2, broker 1")],
       fencings: [{broker: "broker 2", to_ns: null}, {broker: "broker 4", to_ns: null}, {broker: "broker 1", to_ns: 2e9}],

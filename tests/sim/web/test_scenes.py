@@ -18,10 +18,10 @@ def test_a_scene_tells_what_the_simulation_shows(scene):
     run = subprocess.run([BIN, "run", scene["scenario"], "--seed", scene["seed"], "--coordination", scene["coordination"],
                           "--format", "json", "--quiet"], cwd=ROOT, capture_output=True, text=True, timeout=300)
     assert run.returncode == 0, run.stderr
-    story = [{**entry, "at_s": round(entry["at_ns"] / 1e9, 1),
-              "duration_s": round((entry["duration_ns"] or 0) / 1e9, 1)}
-             for entry in json.loads(run.stdout)["runs"][0]["story"]]
+    timeline = [{**entry, "at_s": round(entry["at_ns"] / 1e9, 1),
+                 "duration_s": round((entry["duration_ns"] or 0) / 1e9, 1)}
+                for entry in json.loads(run.stdout)["runs"][0]["timeline"]]
     for shown in scene["shows"]:
-        assert any(shown.items() <= entry.items() for entry in story), (shown, story)
+        assert any(shown.items() <= entry.items() for entry in timeline), (shown, timeline)
     times = [step["until_s"] for step in scene["steps"] if "until_s" in step]
     assert times == sorted(times)
