@@ -40,8 +40,8 @@ class Benchmark:
 
 
 BENCHMARKS = (
-    Benchmark("large", 12, {"count": 2000, "partitions": 10, "replication": 3}, ("--no-suggestions",), "pass", 60),
-    Benchmark("small", 3, {"count": 10, "partitions": 6, "replication": 2}, (), "fail", 15),
+    Benchmark("large", 12, {"count": 2000, "partitions": 10, "replication": 3}, ("--no-suggestions",), "passed", 60),
+    Benchmark("small", 3, {"count": 10, "partitions": 6, "replication": 2}, (), "failed", 15),
 )
 
 
@@ -57,7 +57,7 @@ def meets_target(program: Path, benchmark: Benchmark, folder: Path) -> bool:
     child.returncode = os.waitstatus_to_exitcode(status)
     if child.returncode not in (0, 1):
         raise SystemExit(f"exit code {child.returncode} from {' '.join(command)}")
-    [mode] = json.loads(report.read_text())["modes"]
+    [mode] = json.loads(report.read_text())["configurations"]
     gib = used.ru_maxrss / 2**20
     met = seconds < benchmark.target_seconds and gib < MEMORY_TARGET_GIB and mode["verdict"] == benchmark.verdict
     print(

@@ -27,7 +27,7 @@ def measure(program: str, folder: Path, window: str) -> tuple[int, float, float]
         assert process.stdout is not None
         report = json.load(process.stdout)
         _, _, usage = os.wait4(process.pid, 0)
-    assert report["verdict"] == "held", report["doubts"]
+    assert report["verdict"] == "passed", report["reasons"]
     return report["placements"], usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
 
 

@@ -35,7 +35,7 @@ FILES = {
     "twelve.json": BASE | {"cluster": TWELVE},
 }
 ASSESS = (
-    "assess twelve.json --seeds 1 --jobs 1 --only crash,power_loss,pause,isolation,disk_stall,rack_loss,rolling_restart"
+    "assess twelve.json --seeds 1 --jobs 1 --only crash,power_loss,pause,partition,stall_disk,rack_loss,rolling_restart"
 )
 TUNE = "tune controllers_with_gc --coordination kraft --false-failovers 10/hour --jobs 1"
 # The arguments for this build, and for the baseline.

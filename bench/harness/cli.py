@@ -14,7 +14,7 @@ from dataclasses import asdict, dataclass
 from functools import partial
 from pathlib import Path
 
-from . import cpp_programs, growth, importing, instructions, jobs, kafka, partitions, python_sweep, speed
+from . import cpp_programs, growth, importing, instructions, jobs, kafka, partitions, python_sweep, results, speed
 from .options import Options, ProgramError
 from .output import Record, notice, show
 from .process import INTERRUPTS, BenchError
@@ -53,6 +53,12 @@ BENCHMARKS = {
         "Python's sweep against the command; needs a --program that pip installed",
         python_sweep.run,
         python_sweep.ROWS,
+        False,
+    ),
+    "results": Benchmark(
+        "size of a saved run; time of Sweep.to_dict(), for a --program that pip installed",
+        results.run,
+        results.ROWS,
         False,
     ),
     "instructions": Benchmark(
@@ -148,9 +154,9 @@ def run_benchmarks(arguments: argparse.Namespace) -> int:
     options = Options(
         arguments.program, arguments.base, arguments.base_program, arguments.pairs, arguments.scale, arguments.update
     )
-    results: list[Record] = []
+    records: list[Record] = []
     errors: list[str] = []
-    report: Record = {"machine": machine(), "interrupted": False, "errors": errors, "results": results}
+    report: Record = {"machine": machine(), "interrupted": False, "errors": errors, "results": records}
 
     def save() -> None:
         if arguments.json:
@@ -164,7 +170,7 @@ def run_benchmarks(arguments: argparse.Namespace) -> int:
         for name, rows in arguments.selected:
             try:
                 for record in BENCHMARKS[name].run(options, rows):
-                    results.append({"benchmark": name, **record})
+                    records.append({"benchmark": name, **record})
             except (BenchError, OSError) as error:
                 errors.append(f"{name}: {error}")
                 notice(f"FAILED: {errors[-1]}")

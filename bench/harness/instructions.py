@@ -60,7 +60,7 @@ Budgets = dict[str, dict[str, Count]]
 
 
 def toolchain_of(program: Program) -> str:
-    output = measure([program.path, "version", "--json"]).stdout
+    output = measure([program.path, "version", "--format", "json"]).stdout
     try:
         return f"{json.loads(output)['compiler']} {platform.machine()}"
     except (ValueError, LookupError, TypeError):

@@ -30,6 +30,14 @@ def find(name: str, label: str) -> Program:
     return Program(label, path, measure([path, "version"]).stdout.partition("\n")[0])
 
 
+def python_of(program: Program) -> str:
+    """The interpreter of the virtual environment into which pip installed the program."""
+    python = Path(program.path).with_name("python")
+    if not python.is_file():
+        raise BenchError(f"expected the command of a virtual environment, but {python} does not exist")
+    return str(python)
+
+
 def build_release(tree: Path, *arguments: str) -> None:
     run_visibly([str(tree / "tools/build"), "release", *arguments])
 

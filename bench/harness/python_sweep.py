@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from pathlib import Path
 
 from . import speed
 from .options import Options
 from .output import Record, show
 from .pairs import Comparison, Side, alternate
 from .process import BenchError, measure
-from .programs import Program
+from .programs import Program, python_of
 from .workloads import Sample, seed_block
 
 ROWS = {name: replace(row, seeds=2 * row.seeds) for name, row in speed.ROWS.items() if row.workload.scenario}
@@ -24,14 +23,12 @@ print(len(sweep), sum(sweep.runs["events"]))
 
 
 def python_side(program: Program, row: speed.Row, options: Options) -> Side:
-    python = Path(program.path).with_name("python")
-    if not python.exists():
-        raise BenchError(f"expected the command of a virtual environment, but {python} does not exist")
+    python = python_of(program)
     _, mode = row.workload.options
 
     def sample(pair: int) -> Sample:
         seeds = seed_block(pair, options.scaled(row.seeds))
-        usage = measure([str(python), "-I", "-c", SCRIPT, str(row.workload.scenario), mode, f"{seeds[0]}-{seeds[-1]}"])
+        usage = measure([python, "-I", "-c", SCRIPT, str(row.workload.scenario), mode, f"{seeds[0]}-{seeds[-1]}"])
         runs, events = map(int, usage.stdout.split())
         return Sample(runs, events, usage.cpu_seconds, usage.peak_bytes)
 

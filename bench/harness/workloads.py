@@ -50,9 +50,10 @@ class Workload:
                 usage = measure([*command, "--no-shrink", "--out", folder], (PASSED, VIOLATED, INCONCLUSIVE), env)
         try:
             document = json.loads(usage.stdout)
-            [result] = document["sides"] if self.scenario else [document]
-            runs, events, violations = int(result["runs"]), int(result["events"]), int(result["violated"])
-            digest = str(result["digest"])
+            # A base commit may be older than the keys "configurations" and "failed".
+            [result] = (document.get("configurations") or document["sides"]) if self.scenario else [document]
+            violations = int(result["failed" if "failed" in result else "violated"])
+            runs, events, digest = int(result["runs"]), int(result["events"]), str(result["digest"])
         except (ValueError, LookupError, TypeError):
             raise BenchError(
                 f"expected the JSON result of a {verb} from {program.path}, got {usage.stdout[:80]!r}"

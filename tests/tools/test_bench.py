@@ -28,14 +28,14 @@ BUDGET = "bench/instruction_budget.json"
 FAKE_KRAFTSIM = r"""#!/bin/sh
 case "$*" in
   version) echo "kraftsim {name}"; exit ;;
-  "version --json") echo '{{"compiler": "{compiler}"}}'; exit ;;
+  "version --format json") echo '{{"compiler": "{compiler}"}}'; exit ;;
 esac
 echo "{name} $*" >>{log}
 while [ "$1" != --seeds ]; do shift; done
-runs=$((${{2#*-}} - ${{2%-*}} + 1)) events={events} violated=0
+runs=$((${{2#*-}} - ${{2%-*}} + 1)) events={events} violated=0 failed=failed configurations=configurations
 {behaviour}
-result="\"runs\": $runs, \"events\": $((runs * events)), \"violated\": $violated, \"digest\": \"$events\""
-echo "{{$result, \"sides\": [{{$result}}]}}"
+result="\"runs\": $runs, \"events\": $((runs * events)), \"$failed\": $violated, \"digest\": \"$events\""
+echo "{{$result, \"$configurations\": [{{$result}}]}}"
 exit $violated
 """
 FAKE_VALGRIND = """#!/bin/sh
@@ -168,6 +168,17 @@ def test_the_base_commit_is_exported_and_built_once(checkout):
     assert all(call.endswith(" release kraftsim") for call in checkout.calls() if call.startswith("build"))
 
 
+def test_the_cost_of_results(checkout):
+    program = checkout.program("a", behaviour='printf %80s "" >"$4"')
+    done = checkout.bench("results", "--program", program)
+    assert done.returncode == 1 and "expected the command of a virtual environment" in done.stderr
+    checkout.script(checkout.bin / "python", "#!/bin/sh\necho 2 0.5\n")
+    assert checkout.bench("results", "--program", program).returncode == 0
+    saved, to_dict = checkout.report()["results"]
+    assert (saved["bytes"], saved["bytes_per_run"], saved["met"]) == (80, 2, True)
+    assert (to_dict["ratio"]["median"], to_dict["met"]) == (0.25, False)
+
+
 def test_growth_multiplies_one_dimension_at_a_time(checkout):
     assert checkout.bench("growth", "--program", checkout.program("a"), "--pairs", "1").returncode == 0
     assert [call.partition("--coordination ")[2].partition(" --seeds")[0] for call in checkout.calls()] == [
@@ -197,6 +208,12 @@ def test_a_failed_run_is_an_error(checkout, behaviour, message):
     done = checkout.bench("speed:write_load", "--program", broken, "--base-program", checkout.program("old"))
     assert done.returncode == 1 and message in done.stderr
     assert checkout.report()["results"] == []
+
+
+def test_a_base_with_the_keys_of_earlier_releases_is_read(checkout):
+    base = checkout.program("old", behaviour="failed=violated configurations=sides")
+    done = checkout.bench("speed:write_load,swarm_kraft", "--program", checkout.program("a"), "--base-program", base)
+    assert done.returncode == 0 and len(checkout.report()["results"]) == 2, done.stderr
 
 
 def test_a_violation_in_a_swarm_is_noted(checkout):
