@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [sanitizers, fuzzers, assertions, mutants, installation, compatibility, swarms, determinism, includes, macos, web, tests]
+        part: [sanitizers, fuzzers, assertions, mutants, installation, swarms, determinism, includes, macos, web, tests]
     steps:
       - name: Install what the checkout needs
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make

@@ -33,7 +33,8 @@ def test_assess_agrees_with_the_calculation(first: int, clusters: int) -> None:
 
 def test_a_hidden_outage_is_a_disagreement(tmp_path: Path) -> None:
     liar = tmp_path / "kraftsim"
-    liar.write_text(f"""#!/bin/sh\n'{BIN}' "$@" | sed -E 's/("(partitions|quorum)_lasting": )[^,]*/\\10/'\n""")
+    hide = r'/"until_failure_ends": \{/,/\}/s/("(partitions|controller)": )[^,]*/\10/'
+    liar.write_text(f"""#!/bin/sh\n'{BIN}' "$@" | sed -E '{hide}'\n""")
     liar.chmod(0o755)
     done = oracle(1, 1, liar)
     assert done.returncode == 1 and "simulated as" in done.stdout, done.stdout + done.stderr

@@ -51,19 +51,21 @@ def test_suggestions_predict_the_verdict() -> None:
 @pytest.mark.parametrize(
     ("check", "verdict", "lost", "expected"),
     [
-        ("sound", "fail", 0, "1 missed"),
-        ("sound", "pass", 1, "data is lost"),
-        ("weak", "pass", 0, "1 missed"),
-        ("weak", "fail", 0, "1 unnamed"),
-        ("suggestions", "fail", 0, "predicted pass, got"),
+        ("sound", "failed", 0, "1 missed"),
+        ("sound", "passed", 1, "data is lost"),
+        ("weak", "passed", 0, "1 missed"),
+        ("weak", "failed", 0, "1 unnamed"),
+        ("suggestions", "failed", 0, "predicted passed, got"),
     ],
 )
 def test_a_wrong_report_is_a_miss(tmp_path: Path, check: str, verdict: str, lost: int, expected: str) -> None:
-    worst = {"lost_records": lost, "partitions_with_loss": 0, "metadata_lost": 0}
-    suggestion = {"verdict": "pass", "changes": [{"kind": "voters", "value": "3", "text": "run three voters"}]}
-    mode = {"rows": [{"gates": True, "severity": "none", "worst": worst}], "suggestions": [suggestion]}
+    worst = {"records_lost": lost, "partitions_with_loss": 0, "metadata_lost": 0}
+    change = {"kind": "voters", "value": "3", "text": "run three voters", "key": None, "topics": []}
+    failure = {"counts_towards_verdict": True, "severity": "none", "worst": worst}
+    mode = {"failures": [failure], "suggestions": [{"verdict": "passed", "changes": [change]}]}
+    report = {"verdict": verdict, "summary": "vague", "configurations": [mode]}
     program = tmp_path / "kraftsim"
-    program.write_text(f"#!/bin/sh\necho '{json.dumps({'verdict': verdict, 'summary': 'vague', 'modes': [mode]})}'\n")
+    program.write_text(f"#!/bin/sh\necho '{json.dumps(report)}'\n")
     program.chmod(0o755)
     sample = ["--clusters=1"] if check == "sound" else ["--per-weakness=1", "--only=one_controller"]
     done = properties(check, *sample, program=program)

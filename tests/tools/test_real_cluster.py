@@ -202,8 +202,8 @@ def test_stalls_are_compared_by_rank_and_by_the_leaders_at_time_0(capsys):
     stated = scenarios.generate("first")["first_01_kill"]
 
     def run(broker, *stalls):
-        columns = "partition", "leader", "from_ns", "length_ns"
-        shared = {"entry": "java", "role": "producers", "open": "false"}
+        columns = "partition", "leader", "from_ns", "duration_ns"
+        shared = {"entry": "java", "role": "producers", "lower_bound": "false"}
         rows = [shared | dict(zip(columns, (str(int(value)) for value in stall), strict=True)) for stall in stalls]
         outcome = simulated.outcome_of_seed(stated, [{"nodes": f"broker {broker}"}], rows)
         return outcome | {"load": 0.5, "coordinator_hit": {}}

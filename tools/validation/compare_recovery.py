@@ -112,7 +112,7 @@ def simulate(data: Json, size: float, faults: list[Json], seeds: int) -> list[Js
 
 
 def longest_ms(run: Json, kind: str) -> float:
-    return max((entry["duration_ns"] / 1e6 for entry in run["story"] if entry["kind"] == kind), default=0.0)
+    return max((entry["duration_ns"] / 1e6 for entry in run["timeline"] if entry["kind"] == kind), default=0.0)
 
 
 def under_min_isr_ms(run: Json) -> float:
@@ -126,7 +126,8 @@ def under_min_isr_ms(run: Json) -> float:
 
 
 def stall(case: str, steps: list[Json], runs: list[Json]) -> Figure:
-    measured, simulated = [s["longest_stall_ms"] for s in steps], [longest_ms(run, "writing_stood") for run in runs]
+    measured = [step["longest_stall_ms"] for step in steps]
+    simulated = [longest_ms(run, "producers_stalled") for run in runs]
     return Figure(case, "Longest producer stall", measured, simulated, has_tolerance=False)
 
 
@@ -138,7 +139,7 @@ def unclean_restart(data: Json, steps: list[Json], seeds: int) -> Iterator[Figur
     runs = simulate(data, size, [{"at": f"{FAULT_AT_MS}ms", "crash": crash}], seeds)
     loading = [longest_ms(run, "log_loading") for run in runs]
     yield Figure(case, "Log recovery", [step["log_loading_ms"] for step in steps], loading, has_tolerance=True)
-    fenced = [run["timeline"]["fencings"][0]["to_ns"] / 1e6 - FAULT_AT_MS - FENCED_WITHIN_MS for run in runs]
+    fenced = [run["tables"]["fencings"][0]["to_ns"] / 1e6 - FAULT_AT_MS - FENCED_WITHIN_MS for run in runs]
     yield Figure(case, "Start to unfencing", [step["unfenced_ms"] for step in steps], fenced, has_tolerance=True)
     yield stall(case, steps, runs)
 

@@ -60,7 +60,7 @@ class Outcome(NamedTuple):
 
     @property
     def causes(self) -> set[str]:
-        return {one.get("known_bug") or one["invariant"] for one in self.report["failures"]}
+        return {one["known_bug"] or one["invariant"] for one in self.report["failures"]}
 
 
 def run_json(program: Path | str, arguments: Sequence[str]) -> Outcome:

@@ -41,7 +41,7 @@ def states(partitions: int, seeds: int) -> dict[str, list[float]]:
         done = subprocess.run([program, "sweep", file, "--seeds", f"1-{seeds}", "--table", "migration"],
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
     if done.returncode not in (0, 4):
-        print(f"migration: exit code {done.returncode}: a simulated run did not hold; its states are counted as far as "
+        print(f"migration: exit code {done.returncode}: a simulated run did not pass; its states are counted as far as "
               "they go", file=sys.stderr)
     found: dict[str, list[float]] = {state: [] for state in STATES}
     for row in csv.DictReader(io.StringIO(done.stdout)):

@@ -14,7 +14,7 @@ FIXED |= {"acks": {"acks": "all"}, "readiness_probe": {"readiness": True}}
 
 
 def expressible(c: Cluster, change: Tree) -> bool:
-    if change["kind"] == "min_isr" and OFFSETS in change.get("topics", []) and c.has("declared"):
+    if change["kind"] == "min_isr" and OFFSETS in change["topics"] and c.has("declared"):
         return False  # no broker key sets it for this topic alone
     if change["kind"] == "hosts" and not c.shared_host:
         return False  # the nodes only appear to share a host, because their addresses are wrong
@@ -22,8 +22,8 @@ def expressible(c: Cluster, change: Tree) -> bool:
 
 
 def apply(c: Cluster, change: Tree) -> None:
-    """Raises KeyError for a change that lacks a key or names an unknown topic."""
-    kind, names, by_name = change["kind"], change.get("topics"), {topic.name: topic for topic in c.topics}
+    """Raises TypeError for a change that lacks a count, and KeyError for one that names an unknown topic."""
+    kind, names, by_name = change["kind"], change["topics"], {topic.name: topic for topic in c.topics}
     topics = [by_name[name] for name in names or by_name]
     vars(c).update(FIXED.get(kind, {}))
     if kind in COUNTS:

@@ -22,7 +22,7 @@ OUTAGES = {"controller": "no active controller", "partitions": "partitions offli
 
 def draw_run(axis: Axes, run: dict[str, Any]) -> None:
     title, role, count = MODES[run["coordination"]]
-    timeline, [failover] = run["timeline"], run["failovers"]
+    tables, [failover] = run["tables"], run["failovers"]
     nodes = [f"{role} {number + 1}" for number in range(count)]
     rows = {node: row for row, node in enumerate(nodes)} | {name: 5.5 + row for row, name in enumerate(OUTAGES)}
 
@@ -34,14 +34,14 @@ def draw_run(axis: Axes, run: dict[str, Any]) -> None:
 
     for node in nodes:
         bar(node, "standby", {"from_ns": 0, "to_ns": None})
-    for interval in timeline["controllers"]:
+    for interval in tables["controllers"]:
         bar(interval["controller"], "active controller", interval)
-    for interval in timeline["processes"]:
+    for interval in tables["processes"]:
         if interval["node"] in rows:
             bar(interval["node"], interval["state"], interval)
-    for interval in timeline["unavailable"]:
-        if interval["what"] in OUTAGES and (end := bar(interval["what"], "outage", interval)) < END:
-            axis.text(end + 0.4, rows[interval["what"]], f"{interval['longest_ns'] / 1e9:.1f} s", va="center")
+    for interval in tables["unavailable"]:
+        if interval["type"] in OUTAGES and (end := bar(interval["type"], "outage", interval)) < END:
+            axis.text(end + 0.4, rows[interval["type"]], f"{interval['longest_ns'] / 1e9:.1f} s", va="center")
     elected = failover["phases"]["active"] / 1e9
     axis.text(elected + 0.4, rows[failover["leader"]], "elected", va="center", color="white")
     axis.axvline(0, color="black", linewidth=0.8)

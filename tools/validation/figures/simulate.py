@@ -53,4 +53,4 @@ def sweeps(scenario: str, seeds: int, jobs: int, settings: dict[str, object] | N
     cpu = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
     return {side["coordination"]: Sweep(runs=side["runs"], cpu_seconds=cpu, metrics={
                 name: metric["samples"] for name, metric in side["metrics"].items()})
-            for side in json.loads(done.stdout)["sides"]}
+            for side in json.loads(done.stdout)["configurations"]}

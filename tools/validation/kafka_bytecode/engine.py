@@ -75,7 +75,7 @@ class Engine:
         launcher.write_text(f"#!/bin/sh\nexec {shlex.join(java)}\n")
         launcher.chmod(0o755)
         variables = {"KRAFTSIM_ENGINE_COMMAND": str(launcher), "KRAFTSIM_ENGINE_TIMEOUT": "30"}
-        return self.swarm(seeds, "--jobs", 1, "--stop-at-first", out=directory, **variables)
+        return self.swarm(seeds, "--jobs", 1, "--fail-fast", out=directory, **variables)
 
     def control(self, directory: Path, seeds: str) -> dict[str, Any]:
         """The result of `swarm_with` for a directory without classes. The swarm must pass."""

@@ -41,8 +41,8 @@ def outcome_of_seed(scenario: Json, faults: list[Json], rows: list[Json]) -> Jso
             row["entry"],
             row["role"],
             int(row["partition"]),
-            int(row["length_ns"]) / 1e9,
-            row["open"].lower() in ("1", "true", "yes"),
+            int(row["duration_ns"]) / 1e9,
+            row["lower_bound"].lower() in ("1", "true", "yes"),
         )
         for row in rows
     ]
