@@ -6,9 +6,8 @@ import json
 import re
 import shlex
 
-from cli_process import BOTH, GOOD, SMALL, interrupt, kraftsim
-
 import pytest
+from cli_process import BOTH, GOOD, SMALL, interrupt, kraftsim
 
 FIVE = "five: /cluster/controllers/count=5"
 
@@ -20,8 +19,11 @@ def result(*arguments):
 
 
 def test_compare_pairs_coordinations_files_and_settings():
-    for arguments in ((BOTH,), ("scenarios/thesis_wan_same_f0.json", "scenarios/thesis_wan_same_f1.json"),
-                      (SMALL, "--variant", "/cluster/controllers/config/controller.quorum.fetch.timeout.ms=500")):
+    for arguments in (
+        (BOTH,),
+        ("scenarios/thesis_wan_same_f0.json", "scenarios/thesis_wan_same_f1.json"),
+        (SMALL, "--variant", "/cluster/controllers/config/controller.quorum.fetch.timeout.ms=500"),
+    ):
         done = kraftsim("compare", *arguments, "--seeds", "1-3", "--format", "json")
         assert done.returncode in (0, 4), done.stderr
         assert len(json.loads(done.stdout)["configurations"]) == 2, arguments
@@ -29,8 +31,21 @@ def test_compare_pairs_coordinations_files_and_settings():
 
 def test_variants_against_a_baseline():
     impatient = "impatient: /cluster/controllers/config/controller.quorum.fetch.timeout.ms=700"
-    arguments = ["compare", SMALL, "--variant", "/cluster/controllers/count=5", "--variant", impatient, "--seeds",
-                 "1-30", "--format", "json", "--quiet", "--metric", "controller_failover"]
+    arguments = [
+        "compare",
+        SMALL,
+        "--variant",
+        "/cluster/controllers/count=5",
+        "--variant",
+        impatient,
+        "--seeds",
+        "1-30",
+        "--format",
+        "json",
+        "--quiet",
+        "--metric",
+        "controller_failover",
+    ]
     done = kraftsim(*arguments)
     assert done.returncode == 0, done.stderr
     found = json.loads(done.stdout)
@@ -45,8 +60,11 @@ def test_variants_against_a_baseline():
 
 def test_a_run_of_a_comparison_can_be_run_again():
     """Its command has the variant's settings, and no others."""
-    compared = json.loads(kraftsim("compare", SMALL, "--seeds", "1-3", "--format", "json", "--variant",
-                                   "five:/cluster/controllers/count=5").stdout)
+    compared = json.loads(
+        kraftsim(
+            "compare", SMALL, "--seeds", "1-3", "--format", "json", "--variant", "five:/cluster/controllers/count=5"
+        ).stdout
+    )
     for worst in compared["worst"]:
         [side] = [side for side in compared["configurations"] if side["configuration"] == worst["configuration"]]
         _, *again = shlex.split(worst["command"])
@@ -57,14 +75,18 @@ def test_a_run_of_a_comparison_can_be_run_again():
 
 def test_a_mistake_in_a_variant_names_the_option():
     done = kraftsim("compare", SMALL, "--variant", "five: /cluster/controllers/cuont=5")
-    assert done.returncode == 3 and "--variant /cluster/controllers/cuont=5" in done.stderr and "--set" not in done.stderr
+    assert (
+        done.returncode == 3 and "--variant /cluster/controllers/cuont=5" in done.stderr and "--set" not in done.stderr
+    )
 
 
 def test_it_compares_until_enough_is_known_and_says_what_else_differs():
     done = kraftsim("compare", BOTH, "--quiet")
     assert done.returncode == 0
-    assert ("Other differences, ZooKeeper vs KRaft: - controller timeout: 18s (zookeeper.session.timeout.ms) vs 2s "
-            "(controller.quorum.fetch.timeout.ms)") in " ".join(done.stdout.split())
+    assert (
+        "Other differences, ZooKeeper vs KRaft: - controller timeout: 18s (zookeeper.session.timeout.ms) vs 2s "
+        "(controller.quorum.fetch.timeout.ms)"
+    ) in " ".join(done.stdout.split())
     assert int(re.search(r"^seeds 1 to (\d+)$", done.stdout, re.M)[1]) in (50, 100, 200, 400, 800, 1000)
     other = kraftsim("compare", "thesis_wan_same_f0", "thesis_wan_same_f1", "--seeds", "1-3", "--quiet").stdout
     assert re.search(r"Other differences, \S+ vs \S+:\s+- /faults/", other)
@@ -72,8 +94,15 @@ def test_it_compares_until_enough_is_known_and_says_what_else_differs():
 
 @pytest.mark.long
 def test_tune_finds_time_outs_that_hold_with_fresh_seeds(write):
-    pauses = [{"at": "1s", "every": {"uniform": ["0s", "20s"]}, "until": "1h", "pause": {"node": f"coordinator:{n}", "gc": "g1_128gb"}}
-              for n in (1, 2, 3)]
+    pauses = [
+        {
+            "at": "1s",
+            "every": {"uniform": ["0s", "20s"]},
+            "until": "1h",
+            "pause": {"node": f"coordinator:{n}", "gc": "g1_128gb"},
+        }
+        for n in (1, 2, 3)
+    ]
     path = write(GOOD | {"duration": "1h", "faults": pauses})
     found = json.loads(kraftsim("tune", path, "--false-failovers", "20/hour", "--format", "json", "--quiet").stdout)
     assert found["chosen_ns"] == found["validation"]["timeout_ns"] > found["validation_of_smaller"]["timeout_ns"]
@@ -90,8 +119,9 @@ def test_tune_finds_time_outs_that_hold_with_fresh_seeds(write):
 
 
 def test_an_interrupted_comparison_has_runs_of_every_configuration():
-    code, out, _ = interrupt(["compare", SMALL, "--seeds", "1-10000000", "--variant", FIVE, "--format", "json"],
-                             after=3.0)
+    code, out, _ = interrupt(
+        ["compare", SMALL, "--seeds", "1-10000000", "--variant", FIVE, "--format", "json"], after=3.0
+    )
     assert code == 130 and all(side["runs"] > 0 for side in json.loads(out)["configurations"])
 
 

@@ -20,7 +20,9 @@ def test_an_explanation_depends_on_no_number_of_jobs():
 
 def test_what_the_slowest_have_in_common():
     found = json.loads(kraftsim("explain", "sweep", SMALL, "--seeds", "1-60", "--format", "json").stdout)
-    assert found["metric"] == "unavailable_controller_longest" and found["runs"] == 60 and len(found["worst_seeds"]) == 3
+    assert (
+        found["metric"] == "unavailable_controller_longest" and found["runs"] == 60 and len(found["worst_seeds"]) == 3
+    )
     assert found["traits"][0]["worst"] == 3 > found["traits"][0]["others"] / 57 * 3
 
 
