@@ -10,14 +10,14 @@ from scenario_cli import BIN, ROOT
 TOOL = runpy.run_path(str(ROOT / "tools/validation/corpus"))
 FILES = sorted(Path(__file__).parent.glob("*.json"))
 
-PASSED = {"seed": "1", "verdict": "held", "invariant": "", "detail": "", "digest": "a"}
-DETECTED = PASSED | {"verdict": "violated", "invariant": "CheckQuorum"}
+PASSED = {"seed": "1", "verdict": "passed", "invariant": "", "detail": "", "digest": "a"}
+DETECTED = PASSED | {"verdict": "failed", "invariant": "CheckQuorum"}
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_a_case_has_a_mutant_and_no_violation(path):
     runs = TOOL["Case"](path).sweep(Path(BIN), range(1, 4), jobs=1)
-    assert [TOOL["describe"](run) for run in runs if run["verdict"] == "violated"] == []
+    assert [TOOL["describe"](run) for run in runs if run["verdict"] == "failed"] == []
 
 
 def test_every_corpus_mutant_has_a_case():

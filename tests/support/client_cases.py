@@ -29,7 +29,7 @@ def stalls(case, *options):
     found = {}
     for row in table(case, "client_stalls", *options):
         of_clients = found.setdefault((row["entry"], row["role"]), {})
-        stall = int(row["length_ns"]) / SECOND, int(row["leader"])
+        stall = int(row["duration_ns"]) / SECOND, int(row["leader"])
         of_clients[row["partition"]] = max(stall, of_clients.get(row["partition"], stall))
     return {clients: sorted(by_partition.values()) for clients, by_partition in found.items()}
 
@@ -41,4 +41,4 @@ def lengths(found, entry, role):
 def report(case, *options):
     """The impact rows by area, and the text of the timeline."""
     result = run(case, *options)
-    return {row["area"]: row for row in result["impact"]}, "\n".join(entry["text"] for entry in result["story"])
+    return {row["area"]: row for row in result["impact"]}, "\n".join(entry["text"] for entry in result["timeline"])

@@ -70,8 +70,8 @@ def generated(seed):
 
 def degraded(result):
     """The items of a run's final state, by kind."""
-    return {item["kind"]: item for item in result["timeline"]["degraded"]}
+    return {item["kind"]: item for item in result["tables"]["degraded"]}
 
 
 def timeline(result):
-    return "\n".join(entry["text"] for entry in result["story"])
+    return "\n".join(entry["text"] for entry in result["timeline"])

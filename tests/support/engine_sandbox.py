@@ -82,4 +82,5 @@ class Sandbox:
         return [call for call in map(json.loads, lines) if step in (None, call["step"])]
 
     def installed(self) -> list[str]:
-        return [entry["release"] for entry in json.loads(self.run("engine", "list", "--json").stdout)["installed"]]
+        listed = json.loads(self.run("engine", "list", "--format", "json").stdout)
+        return [entry["release"] for entry in listed["installed"]]

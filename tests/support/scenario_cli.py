@@ -42,9 +42,9 @@ def run(scenario: dict, *options: str) -> dict:
 
 
 def entries(result: dict, kind: str) -> list[dict]:
-    """The entries of one kind in a run's event narrative; there must be some."""
-    found = [entry for entry in result["story"] if entry["kind"] == kind]
-    assert found, [entry["text"] for entry in result["story"]]
+    """The entries of one kind in a run's timeline; there must be some."""
+    found = [entry for entry in result["timeline"] if entry["kind"] == kind]
+    assert found, [entry["text"] for entry in result["timeline"]]
     return found
 
 
@@ -59,7 +59,7 @@ def small_cluster(faults: list[dict]) -> dict:
 def warnings(scenario: dict) -> dict[str, str]:
     """The messages by JSON pointer."""
     found: dict[str, str] = {}
-    for warning in json.loads(on_scenario("check", scenario, "--format", "json")):
+    for warning in json.loads(on_scenario("check", scenario, "--format", "json"))["diagnostics"]:
         found[warning["pointer"]] = found.get(warning["pointer"], "") + warning["message"] + "\n"
     return found
 
@@ -72,5 +72,5 @@ def table(scenario: dict, name: str, *options: str) -> list[dict[str, str]]:
 def samples(scenario: dict, seeds: int, *metrics: str) -> list[list[list[int]]]:
     """For each metric, the samples of each run of a sweep."""
     options = ("--seeds", f"1-{seeds}", "--jobs", "1", "--format", "json", "--samples", "--quiet")
-    [side] = json.loads(on_scenario("sweep", scenario, *options))["sides"]
-    return [side["metrics"][metric]["samples"] for metric in metrics]
+    [configuration] = json.loads(on_scenario("sweep", scenario, *options))["configurations"]
+    return [configuration["metrics"][metric]["samples"] for metric in metrics]

@@ -107,7 +107,7 @@ def test_a_blocked_java_producer_notices_its_timeout_late():
 def test_a_send_that_blocks_for_max_block_ms_fails():
     def failed(config):
         rows = table(scenario([{"rate": "6MB/s", "acks": "1", "config": config}], [POWER_LOSS], 90), "clients")
-        return int(rows[0]["failed_records"])
+        return int(rows[0]["records_failed"])
 
     assert failed({}) == 0 and failed({"max.block.ms": 7000}) == 4
 

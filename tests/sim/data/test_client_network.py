@@ -60,7 +60,7 @@ def test_no_record_is_acknowledged_or_read_across_a_cut_link(mode, seed):
             assert sorted(int(row["leader"]) for row in own) == sorted([*brokers] * 2), (fault, name, role)
             for row in own:
                 assert int(row["from_ns"]) <= (start + 0.55 + last_response * (role == "consumers")) * SECOND
-                assert int(row["from_ns"]) + int(row["length_ns"]) >= (start + length) * SECOND
+                assert int(row["from_ns"]) + int(row["duration_ns"]) >= (start + length) * SECOND
 
 
 @pytest.mark.parametrize("is_fault", [False, True])

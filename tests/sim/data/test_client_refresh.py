@@ -41,5 +41,5 @@ def test_clients_back_off_from_a_crashed_broker_although_connections_need_no_han
     crash = {"at": "2s", "crash": {"node": "broker:1", "restart_after": "20s"}}
     case = scenario([{"library": library, "commit": "auto"}], [crash], 40, coordination=mode, profile="instant")
     instant = run(case)
-    assert instant["verdict"] == "held"
+    assert instant["verdict"] == "passed"
     assert instant["events"] < 2 * run(case | {"profile": "lan"})["events"]

@@ -93,6 +93,6 @@ def test_explain_offers_the_group_settings_and_no_rejected_one():
     case = silent("group_coordinator:app", entry)
     options = ("--event", "consumers_stalled", "--reruns", "20", "--forks", "0", "--format", "json")
     found = json.loads(on_scenario("explain", case, *options))
-    fixes = [each["set"][0] for each in found["tried"] + found["defaults"] if each["fix"]]
+    fixes = [each["settings"][0] for each in found["candidates"] if each["fix"]]
     assert {"group.protocol=consumer", "group.instance.id=instance"} <= {fix.rpartition("/")[2] for fix in fixes}
-    assert all(run(case, "--set", fix)["verdict"] == "held" for fix in fixes)
+    assert all(run(case, "--set", fix)["verdict"] == "passed" for fix in fixes)

@@ -49,7 +49,7 @@ def test_librdkafka_waits_for_its_former_members_and_reads_records_again(mode, s
     low, high = (89, 96) if mode == "kraft" else (45, 51)
     assert all(45 < length < 51 for length in found[:4]) and all(low < length < high for length in found[4:])
     row = group(case, *seed)
-    assert row["rebalances"] == "1" and int(row["reread_records"]) > 0
+    assert row["rebalances"] == "1" and int(row["records_reread"]) > 0
     assert "for their former member ids (session.timeout.ms)" in report(case, *seed)[1]
 
 
@@ -110,10 +110,10 @@ def test_an_offsets_topic_with_one_replica_shows_its_outage(mode, library, commi
 
 def test_a_listed_offsets_topic_has_its_own_replication_settings():
     case = scenario([{"commit": "sync"}], [KILL], 50)
-    assert group(case)["open"] == "0"
+    assert group(case)["lower_bound"] == "0"
     offsets = {"names": ["__consumer_offsets"], "partitions": 5, "replication": 3, "min_insync_replicas": 3}
     case["cluster"]["topics"].append(offsets)
-    assert group(case)["open"] == "1"
+    assert group(case)["lower_bound"] == "1"
 
 
 def test_the_seed_selects_the_coordinator():
@@ -134,10 +134,10 @@ def after_power_loss(config, down_for, library="java"):
 @pytest.mark.parametrize("library", ["java", "librdkafka"])
 def test_a_static_member_of_the_consumer_protocol_fails_if_it_returns_within_its_session(library):
     config = {"group.protocol": "consumer", "group.instance.id": "a"}
-    [item] = run(after_power_loss(config, 5, library))["timeline"]["degraded"]
+    [item] = run(after_power_loss(config, 5, library))["tables"]["degraded"]
     assert item["settings"] == "group.instance.id" and "their restart" in item["waits_for"]
-    assert not run(after_power_loss(config, 50, library))["timeline"]["degraded"]
-    assert not run(after_power_loss({"group.instance.id": "a"}, 5, library))["timeline"]["degraded"]
+    assert not run(after_power_loss(config, 50, library))["tables"]["degraded"]
+    assert not run(after_power_loss({"group.instance.id": "a"}, 5, library))["tables"]["degraded"]
 
 
 @pytest.mark.parametrize("down_for", [5, 7])

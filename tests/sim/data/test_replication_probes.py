@@ -72,7 +72,7 @@ def test_a_slow_append_is_an_outage_from_the_start_of_its_fault(replication):
 
 def test_a_configured_link_counts_as_a_fault_does():
     expect = [{"metric": DERIVED, "max": {"below": "500ms"}}]
-    for latency, verdict in (("20ms", "held"), ("400ms", "violated")):
+    for latency, verdict in (("20ms", "passed"), ("400ms", "failed")):
         case = scenario([], [], 10, network={"links": [LINK | {"latency": latency}]}, expect=expect)
         assert run(case)["verdict"] == verdict
 
@@ -86,7 +86,7 @@ def test_a_follower_that_rejoins_the_isr_is_not_awaited_on_its_old_connection():
 @pytest.mark.parametrize("fault", [{"cut": LINK}, {"slow_disk": {"node": "broker:1", "write": "1s", "for": "1s"}}])
 def test_a_broker_can_crash_at_the_instant_at_which_it_is_impaired(fault):
     faults = [{"at": "1s", "crash": {"node": "broker:1", "restart_after": "1s"}}, {"at": "1s"} | fault]
-    assert run(scenario([], faults, 5))["verdict"] == "held"
+    assert run(scenario([], faults, 5))["verdict"] == "passed"
 
 
 def test_probing_ends_with_the_impairment():
@@ -97,7 +97,7 @@ def test_probing_ends_with_the_impairment():
     assert events(cut, 120) - events(cut, 20) == pytest.approx(events([], 120) - events([], 20), rel=0.02)
 
 
-@pytest.mark.parametrize("stated, verdict", [({}, "violated"), ({"partitions": 24}, "held")])
+@pytest.mark.parametrize("stated, verdict", [({}, "failed"), ({"partitions": 24}, "passed")])
 def test_clients_use_every_class_of_partitions(stated, verdict):
     stop = {"at": "1s", "stop": {"node": "broker:1", "restart_after": "10s"}}
     case = scenario([stated], [stop], 30, expect=[{"metric": OBSERVED, "max": {"below": "5s"}}])
@@ -121,10 +121,10 @@ def test_assess_reports_gray_failures_without_counting_them():
         result = json.loads(
             on_scenario("assess", case, "--only", "slow_broker,lossy_link", "--format", "json", *options)
         )
-        return result["verdict"], result["modes"][0]["rows"]
+        return result["verdict"], result["configurations"][0]["failures"]
 
     verdict, rows = assess()
-    assert verdict == "pass" and not any(row["gates"] for row in rows)
+    assert verdict == "passed" and not any(row["counts_towards_verdict"] for row in rows)
     assert {row["id"].split("/")[0] for row in rows} == {"slow_broker", "lossy_link"}
     assert "slow broker (not counted)" in on_scenario("assess", scenario([{}], [], 10), "--only", "slow_broker")
-    assert assess("--fail-on-stalls", "--max-partition-outage", "200ms")[0] == "fail"
+    assert assess("--fail-on-stalls", "--limit", "unavailable_acks_all_longest=200ms")[0] == "failed"

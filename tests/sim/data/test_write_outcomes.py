@@ -53,17 +53,18 @@ def test_a_slow_link_is_one_slow_period_and_fails_a_limit_that_its_stalls_meet(m
         {"metric": "produce_latency", "p99.9": {"below": "1s"}},
     ]
     result = run(scenario(LIBRARIES[:1], [bad_link(latency="700ms")], 50, coordination=mode, expect=expect))
-    assert [each["held"] for each in result["expect"]] == [True, False]
+    assert [each["passed"] for each in result["expect"]] == [True, False]
     [period] = entries(result, "clients_slow")
     assert "producers are slow for" in period["text"]
-    assert not [entry for entry in result["story"] if entry["kind"] == "writing_stood"]
+    assert not [entry for entry in result["timeline"] if entry["kind"] == "producers_stalled"]
     [row] = [row for row in result["impact"] if row["area"] == "producers"]
     assert row["status"] == "affected" and "were slow" in row["text"]
 
 
 def test_an_outage_is_not_a_slow_period():
     result = run(scenario(LIBRARIES, [{"at": "5s", "pause": {"node": "broker:1", "for": "8s"}}], 30))
-    assert {entry["kind"] for entry in result["story"]} & {"clients_slow", "writing_stood"} == {"writing_stood"}
+    kinds = {entry["kind"] for entry in result["timeline"]}
+    assert kinds & {"clients_slow", "producers_stalled"} == {"producers_stalled"}
 
 
 def test_librdkafka_queues_a_request_for_each_batch_while_java_merges_them():
@@ -96,14 +97,14 @@ def test_a_slow_broker_gives_a_figure(fault):
     faults = [{"at": "3s", kind: keys | {"node": "broker:1", "for": "20s"}}]
     expect = [{"metric": "produce_latency", "p90": {"above": "100ms", "below": "1m"}}]
     result = run(scenario([{}], faults, 40, expect=expect))
-    assert result["verdict"] == "held"
+    assert result["verdict"] == "passed"
     assert ("us of CPU time" in on_scenario("run", scenario([{}], faults, 5))) == (kind == "slow_cpu")
 
 
 def test_a_slow_fsync_does_not_delay_appends():
     faults = [{"at": "3s", "slow_disk": {"node": "broker:1", "fsync": "500ms", "for": "20s"}}]
     expect = [{"metric": "produce_latency", "p99": {"below": "50ms"}}]
-    assert run(scenario([{}], faults, 30, expect=expect))["verdict"] == "held"
+    assert run(scenario([{}], faults, 30, expect=expect))["verdict"] == "passed"
 
 
 @pytest.mark.parametrize("kind", ["latency", "loss", "bandwidth", "disk", "cpu"])
@@ -139,8 +140,8 @@ def test_counts_of_records_follow_the_rate_and_not_the_interval():
         case = scenario([{"rate": "600kB/s", "every": every, "config": config}], [cut], 50)
         found = clients(case)["1", "producers"]
         assert found["records"] == pytest.approx(50 * 600, rel=0.02)
-        assert 9.5 * 600 < found["failed_records"] < 16 * 600
-        assert found["failed_writes_ppm"] == pytest.approx(1e6 * found["failed_records"] / found["records"], abs=1)
+        assert 9.5 * 600 < found["records_failed"] < 16 * 600
+        assert found["failed_writes_ppm"] == pytest.approx(1e6 * found["records_failed"] / found["records"], abs=1)
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -164,7 +165,7 @@ def test_a_failed_record_exceeds_every_limit():
     ]
     faults = [{"at": "4s", "pause": {"node": "broker:1", "for": "2s"}}, {"at": "5s", "crash": {"node": "broker:1"}}]
     result = run(scenario([entry, {"name": "other"}], faults, expect=expect))
-    assert [(each["text"], each["held"]) for each in result["expect"]] == [
+    assert [(each["text"], each["passed"]) for each in result["expect"]] == [
         ("produce_latency of clients:shop p100 below 3600s", False),
         ("failed_writes_ppm of clients:shop at most 0", False),
         ("failed_writes_ppm of clients:other at most 0", True),
@@ -176,7 +177,7 @@ def test_records_that_still_wait_at_the_end_are_lower_bounds(metric):
     def held(quantile, limit):
         expect = [{"metric": metric, quantile: {"below": limit}}]
         case = scenario([{}], [{"at": "25s", "pause": {"node": "brokers", "for": "1m"}}], 30, expect=expect)
-        return run(case)["expect"][0]["held"]
+        return run(case)["expect"][0]["passed"]
 
     assert [held("p50", "1s"), held("p99", "1s"), held("p99", "1m")] == [True, False, None]
 
@@ -184,14 +185,14 @@ def test_records_that_still_wait_at_the_end_are_lower_bounds(metric):
 @pytest.mark.parametrize("entry, latency", [({}, "120ms"), ({"config": {"linger.ms": 1000}}, "1ms")])
 def test_records_that_are_in_flight_as_usual_do_not_withhold_a_result(entry, latency):
     expect = [{"metric": "produce_latency", "max": {"below": "1m"}}, {"metric": "failed_writes_ppm", "most": 0}]
-    assert run(scenario([entry], [], 60, network={"latency": latency}, expect=expect))["verdict"] == "held"
+    assert run(scenario([entry], [], 60, network={"latency": latency}, expect=expect))["verdict"] == "passed"
 
 
 def test_records_that_a_full_buffer_holds_back_count_against_a_limit():
     expect = [{"metric": "produce_latency", "p50": {"below": "20ms"}}]
     faults = [bad_link("clients", "brokers", "40s", bandwidth="100kB/s")]
     result = run(scenario([{"consumers": 0, "rate": "10MB/s"}], faults, 60, expect=expect))
-    assert result["verdict"] == "violated"
+    assert result["verdict"] == "failed"
     assert any("a full buffer held back" in row["text"] for row in result["impact"])
 
 
@@ -199,7 +200,7 @@ def test_explain_measures_only_the_entry_whose_limit_failed():
     expect = [{"metric": "produce_latency", "clients": "java", "p99": {"below": "500ms"}}]
     case = scenario(LIBRARIES, [bad_link(latency="60ms", length="15s")], 20, expect=expect)
     found = json.loads(on_scenario("explain", case, "--reruns", "4", "--forks", "0", "--format", "json"))
-    assert found["effect"]["size"] == run(case)["expect"][0]["observed_ns"]
+    assert found["symptom"]["value"] == run(case)["expect"][0]["observed_ns"]
 
 
 def test_the_lag_of_consumers_is_what_was_committed_while_they_could_not_read():

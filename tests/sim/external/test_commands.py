@@ -22,21 +22,21 @@ def test_a_known_bug_is_reported_by_name(kafka_engine, tmp_path):
     log, page, saved = tmp_path / "kafka.log", tmp_path / "run.html", tmp_path / "sweep.runs"
     run = kraftsim("run", BUG, "--engine", "kafka", "--kafka-log", log, "--html", page)
     assert run.returncode == 1, run.stderr
-    assert re.search(r"KRaft: violated \(\w+; known Kafka bug stale_voter_set\)", run.stdout)
+    assert re.search(r"KRaft: failed \(\w+; known Kafka bug stale_voter_set\)", run.stdout)
     assert "engine: kafka (Apache Kafka 4.4.0)" in run.stdout
     assert re.search(r"reproduce  kraftsim run .* --engine kafka\n", run.stdout)
     assert re.search(r"^ +-?\d+\.\d{6} controller \d INFO  \S+: ", log.read_text(), re.MULTILINE)
-    assert '"name": "stale_voter_set"' in page.read_text()
+    assert re.search(r'"name": ?"stale_voter_set"', page.read_text())
 
     options = ("--grid", "/engine=native,kafka", "--seeds", "1-2", "--jobs", "1", "--save", saved)
     sweep = kraftsim("sweep", BUG, *options, "--format", "json")
     result = json.loads(sweep.stdout)
     jsonschema.validate(result, json.loads(kraftsim("schema", "result").stdout))
-    native, kafka = result["sides"]
-    assert (sweep.returncode, native["held"]) == (1, 2) and "known_bugs" not in native
+    native, kafka = result["configurations"]
+    assert (sweep.returncode, native["passed"]) == (1, 2) and native["known_bugs"] == []
     assert f"digest {kafka['failures'][0]['digest']}" in run.stdout  # logging does not change a run
     bug = next(bug for bug in kafka["known_bugs"] if bug["name"] == "stale_voter_set")
-    assert (bug["violations"], bug["first_seed"]) == (kafka["violated"], "1")
+    assert (bug["violations"], bug["first_seed"]) == (kafka["failed"], "1")
     assert f"Known Kafka bug stale_voter_set in {bug['runs']} of 2 runs" in kraftsim("merge", saved).stdout
 
 
@@ -72,9 +72,9 @@ def test_a_swarm_can_allow_known_bugs(kafka_engine, tmp_path):
             (len(suite.findall("*/failure")), len(suite.findall("*/error"))),
         )
 
-    violating = int(swarm("1-100", "--stop-at-first", "--jobs", "1")[1]["failures"][0]["seed"])
+    violating = int(swarm("1-100", "--fail-fast", "--jobs", "1")[1]["failures"][0]["seed"])
     shutil.rmtree(tmp_path / "failures")
-    status, result, junit = swarm(f"{violating}-{violating + 3}", "--allow-known-bugs", "--stop-at-first")
+    status, result, junit = swarm(f"{violating}-{violating + 3}", "--allow-known-bugs", "--fail-fast")
     assert (status, result["runs"], result["unexplained"], junit) == (0, 4, 0, (0, 0))
     assert not list(tmp_path.glob("failures/*"))
     failure = result["failures"][0]

@@ -35,6 +35,13 @@ def kafka_home(box: Sandbox, release: str) -> Path:
     return libs.parent
 
 
+def reproducible(output: str) -> dict:
+    """A JSON result without the wall-clock time."""
+    result = json.loads(output)
+    del result["wall_ns"]
+    return result
+
+
 def test_a_run_reports_its_engines(box):
     text = " ".join(box.run("run", box.scenario, "--kafka", "4.1").stdout.split())
     assert "which reports Kafka 4.1.0; native on controllers 1 and 2; kafka-raft on controller 3)" in text
@@ -49,11 +56,12 @@ def test_a_sweep_keeps_its_runs_and_resumes_after_a_failure(box):
     assert failed.returncode == ENGINE_ERROR
     assert "kraftsim: seed 3: " in failed.stderr and "after 2 of 4 runs" in failed.stderr
     partial = json.loads(failed.stdout)
-    assert partial["interrupted"] and partial["sides"][0]["runs"] == 2
+    assert partial["interrupted"] and partial["configurations"][0]["runs"] == 2
     assert "Engine: mixed" in (box.root / "a.html").read_text()
     resumed = box.run(*sweep, "--save", "a.runs", MOCK_FAULT="run3:crash")
-    assert resumed.stdout == box.run(*sweep).stdout == box.run("merge", "a.runs", "--format", "json").stdout
-    assert json.loads(resumed.stdout)["sides"][0]["engine_release"] == "4.4.0"
+    merged = box.run("merge", "a.runs", "--format", "json")
+    assert reproducible(resumed.stdout) == reproducible(box.run(*sweep).stdout) == reproducible(merged.stdout)
+    assert json.loads(resumed.stdout)["configurations"][0]["engine_release"] == "4.4.0"
 
 
 def test_all_workers_stop_with_one_message(box):
@@ -70,18 +78,22 @@ def test_a_run_keeps_the_mode_that_finished(box):
 
 
 def test_compare_takes_the_engine_as_its_variant_and_keeps_finished_runs(box):
-    options = ("--engine", "native", "--seeds", "1-3", "--jobs", "1", "--format", "json")
-    sides = json.loads(box.run("compare", box.scenario, *options).stdout)["sides"]
-    assert [(side["label"], side.get("engine")) for side in sides] == [("as it is", "mixed"), ("engine=native", None)]
+    options = ("--variant", "native: /cluster/nodes/controller:3/engine=native", "--seeds", "1-3")
+    options += ("--jobs", "1", "--format", "json")
+    configurations = json.loads(box.run("compare", box.scenario, *options).stdout)["configurations"]
+    assert {each["configuration"]: each["engine"] for each in configurations} == {
+        "baseline": "mixed",
+        "native": "native",
+    }
     failed = box.run("compare", box.scenario, *options, MOCK_FAULT="run3:exit")
     assert failed.returncode == ENGINE_ERROR
-    assert [side["runs"] for side in json.loads(failed.stdout)["sides"]] == [2, 0]
+    assert [each["runs"] for each in json.loads(failed.stdout)["configurations"]] == [2, 0]
 
 
-def test_compare_applies_the_release_to_both_sides_of_set(box):
-    options = ("--kafka", "4.1.1", "--set", "/duration=4s", "--seeds", "1-2", "--format", "json")
-    sides = json.loads(box.run("compare", box.scenario, *options).stdout)["sides"]
-    assert [side["engine_release"] for side in sides] == ["4.1.1", "4.1.1"]
+def test_compare_applies_the_release_to_every_configuration(box):
+    options = ("--kafka", "4.1.1", "--variant", "/duration=4s", "--seeds", "1-2", "--format", "json")
+    configurations = json.loads(box.run("compare", box.scenario, *options).stdout)["configurations"]
+    assert [each["engine_release"] for each in configurations] == ["4.1.1", "4.1.1"]
 
 
 def test_tune_stops(box):
@@ -135,9 +147,9 @@ def test_saved_runs_and_reproduction_lines_carry_the_kafka_home(box):
     box.scenario.write_text(json.dumps(FAILING))
     sweep = ("sweep", box.scenario, "--seeds", "1-2", "--jobs", "1", "--save", "a.runs", "--format", "json")
     swept = box.run(*sweep, "--kafka-home", kafka_home(box, "4.5.0-SNAPSHOT"))
-    assert box.run("merge", "a.runs", "--format", "json").stdout == swept.stdout
-    failure = json.loads(swept.stdout)["sides"][0]["failures"][0]
-    (run,) = json.loads(box.run(*shlex.split(failure["reproduce"])[1:], "--format", "json").stdout)["runs"]
+    assert reproducible(box.run("merge", "a.runs", "--format", "json").stdout) == reproducible(swept.stdout)
+    failure = json.loads(swept.stdout)["configurations"][0]["failures"][0]
+    (run,) = json.loads(box.run(*shlex.split(failure["command"])[1:], "--format", "json").stdout)["runs"]
     assert (run["digest"], run["engine_release"]) == (failure["digest"], "4.5.0-SNAPSHOT")
     other_jars = box.run(*sweep, "--kafka-home", kafka_home(box, "4.4.0"))
     assert other_jars.returncode == 74 and "another sweep" in other_jars.stderr
@@ -149,7 +161,8 @@ def test_a_report_names_the_program_that_ran(box):
     text = " ".join(box.run("run", box.scenario).stdout.split())
     assert program in text and "Apache Kafka" not in text
     swept = json.loads(box.run("sweep", box.scenario, "--seeds", "1", "--format", "json").stdout)
-    assert swept["sides"][0]["failures"][0]["reproduce"].startswith(f"KRAFTSIM_ENGINE_COMMAND={shlex.quote(program)} ")
+    failure = swept["configurations"][0]["failures"][0]
+    assert failure["command"].startswith(f"KRAFTSIM_ENGINE_COMMAND={shlex.quote(program)} ")
 
 
 def test_an_unused_program_causes_a_warning(box):

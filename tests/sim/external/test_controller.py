@@ -51,7 +51,7 @@ def logged(run: kraftsim.Run, text: str) -> list[kraftsim.engine.LogLine]:
 
 
 def entries(run: kraftsim.Run, kind: str) -> list[dict[str, Any]]:
-    return [entry for entry in run.narrative if entry["kind"] == kind]
+    return [entry for entry in run.timeline if entry["kind"] == kind]
 
 
 def assert_healthy(run: kraftsim.Run) -> None:
@@ -117,11 +117,11 @@ def test_only_the_crashed_broker_is_fenced_by_its_session(kafka_engine: Install,
         ],
     )
     assert_healthy(run)
-    (expired,) = (entry for entry in entries(run, "brokers_fenced") if entry["reasons"])
+    (expired,) = (entry for entry in entries(run, "brokers_fenced") if entry["timeouts"])
     assert expired["nodes"] == ["broker 1"]
-    assert expired["reasons"][0]["key"] == "broker.session.timeout.ms"
+    assert expired["timeouts"][0]["key"] == "broker.session.timeout.ms"
     assert 2.5 * SECOND <= expired["at_ns"] <= 3.5 * SECOND
-    assert ["broker 1"] in [entry["nodes"] for entry in entries(run, "brokers_back")]
+    assert ["broker 1"] in [entry["nodes"] for entry in entries(run, "brokers_unfenced")]
 
 
 @pytest.mark.parametrize("release", [RELEASES[0], RELEASES[-1]])
@@ -169,7 +169,7 @@ def test_a_batch_that_is_too_large_makes_the_controller_resign(kafka_engine: Ins
         workload=[{"administration": {"every": "2s", "throttle_bytes": 30000}}],
     )
     assert run.passed, run.detail
-    assert "RecordBatchTooLargeException" in entries(run, "gave_up")[0]["text"]
+    assert "RecordBatchTooLargeException" in entries(run, "leader_resigned")[0]["text"]
     assert len({line.node for line in logged(run, "Becoming the active controller")}) > 1
 
 

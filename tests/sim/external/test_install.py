@@ -39,7 +39,7 @@ def distribution(box, release):
 
 
 def test_install_list_and_remove(box):
-    first = box.run("engine", "install", "4.1", "3.9.2", "--json")
+    first = box.run("engine", "install", "4.1", "3.9.2", "--format", "json")
     assert [entry["release"] for entry in json.loads(first.stdout)["installed"]] == ["4.1.0", "3.9.2"]
     assert "fetching" in first.stderr and "building" in first.stderr
     assert box.installed() == ["3.9.2", "4.1.0"]
@@ -49,7 +49,7 @@ def test_install_list_and_remove(box):
     assert box.run("engine", "install", "4.1.0").returncode == 0
     assert len(box.calls("build")) == 2
 
-    assert json.loads(box.run("engine", "remove", "4.1", "4.4.0", "--json").stdout) == {"removed": ["4.1.0"]}
+    assert json.loads(box.run("engine", "remove", "4.1", "4.4.0", "--format", "json").stdout) == {"removed": ["4.1.0"]}
     assert box.installed() == ["3.9.2"]
 
 
@@ -189,7 +189,7 @@ def test_an_unusable_kafka_home_is_refused(box, release, spoil, message):
 @pytest.mark.engine
 def test_real_jars_give_the_same_run_from_the_cache_and_from_a_kafka_home(kafka_engine, tmp_path):
     kafka_engine("4.4.0")
-    listed = json.loads(kraftsim("engine", "list", "--json").stdout)["installed"]
+    listed = json.loads(kraftsim("engine", "list", "--format", "json").stdout)["installed"]
     (directory,) = (entry["directory"] for entry in listed if entry["release"] == "4.4.0")
     home = tmp_path / "kafka 4.4.0"
     shutil.copytree(Path(directory, "jars"), home / "libs")

@@ -190,7 +190,7 @@ def run(bug: str, seed: int, release: str | None = None, changes: Json | None = 
 
 
 def has_setup(bug: str, result: Run) -> bool:
-    remaining = (entry["text"] for entry in result.narrative)
+    remaining = (entry["text"] for entry in result.timeline)
     return all(any(re.search(pattern, text) for text in remaining) for pattern in CASES[bug].setup)
 
 
@@ -213,7 +213,7 @@ def first_hit(bug: str, release: str, changes: Json | None = None) -> Run:
 
 
 def hits(result: Json) -> dict[str, Json]:
-    return {hit["name"]: hit for hit in result.get("known_bugs", [])}
+    return {hit["name"]: hit for hit in result["known_bugs"]}
 
 
 def test_every_known_bug_has_a_case_and_documentation() -> None:
@@ -240,7 +240,7 @@ def test_the_native_engine_has_only_the_bug_of_the_protocol(bug: str) -> None:
     expected = (False, [bug]) if bug == "two_voter_deadlock" else (True, [])
     assert (result.passed, [hit.name for hit in result.known_bugs]) == expected
     assert result.passed or result.detail.endswith(f"(known Kafka bug {bug})")
-    assert result.to_dict()["runs"][0]["commit_latency_ns"]["count"] > 0
+    assert result.to_dict()["runs"][0]["latencies"]["commit_latency"]["count"] > 0
 
 
 @pytest.mark.parametrize("engine", ["native", pytest.param("kafka", marks=pytest.mark.engine)])
@@ -302,9 +302,9 @@ def test_the_stale_voter_set_occurs_for_every_seed(kafka_engine: Any) -> None:
     options = ("--grid", "/engine=kafka,kafka-raft", "--seeds", "1-2", "--jobs", "1", "--format", "json")
     done = kraftsim("sweep", scenario_of("stale_voter_set"), *options)
     assert done.returncode == 1, done.stderr
-    sides = json.loads(done.stdout)["sides"]
-    assert [hits(side)["stale_voter_set"]["violations"] for side in sides] == [2, 2]
-    assert all(side["markers"]["truncation"] and side["markers"]["voters_changed"] for side in sides)
+    configurations = json.loads(done.stdout)["configurations"]
+    assert [hits(each)["stale_voter_set"]["violations"] for each in configurations] == [2, 2]
+    assert all(each["markers"]["truncation"] and each["markers"]["voters_changed"] for each in configurations)
 
 
 @pytest.mark.nightly
@@ -358,7 +358,7 @@ def test_a_broker_cannot_register_with_a_removed_leader(kafka_engine: Any) -> No
 def test_a_halt_is_reported_with_its_exception(kafka_engine: Any) -> None:
     kafka_engine("4.4.0")
     result = first_hit("removed_voter_ack_halts", "4.4.0")
-    assert any(entry["text"].endswith("exits: IllegalArgumentException") for entry in result.narrative)
+    assert any(entry["text"].endswith("exits: IllegalArgumentException") for entry in result.timeline)
 
 
 @pytest.mark.nightly
@@ -373,8 +373,8 @@ def test_a_swarm_finds_and_shrinks_the_stale_voter_set(kafka_engine: Any, tmp_pa
     found = first_run(search, bool, 15)[0]
 
     small = tmp_path / "small.json"
-    assert kraftsim("shrink", found["scenario"], "--out", small, "--for", "2m").returncode == 1
-    before, after = (json.loads((tmp_path / path).read_text()) for path in (found["scenario"], small))
+    assert kraftsim("shrink", found["file"], "--out", small, "--for", "2m").returncode == 1
+    before, after = (json.loads((tmp_path / path).read_text()) for path in (found["file"], small))
     assert len(after["faults"]) < len(before["faults"])
     assert (after["engine"], after["kafka"]) == ("kafka", "4.4.0")
     replayed = kraftsim("replay", small)

@@ -28,7 +28,7 @@ def test_the_placements_after_a_change_of_voters_come_first(kafka_engine, tmp_pa
     kafka_engine("4.4.0")
     scenario = tmp_path / "add_voter.json"
     scenario.write_text(json.dumps(ADD_VOTER))
-    options = ("--engine", "kafka", "--faults", "crash", "--from", "1s", "--to", "1200ms", "--stop-at-first")
+    options = ("--engine", "kafka", "--faults", "crash", "--from", "1s", "--to", "1200ms", "--fail-fast")
 
     def first_placements(seed):
         shard = ("--seeds", str(seed), "--shard", "1/100", "--jobs", "1", "--out", tmp_path, "--format", "json")

@@ -1,7 +1,7 @@
 """The supervision of engine processes, with a mock engine. Every command is also checked for leftover processes."""
 
+import csv
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -89,7 +89,8 @@ def test_a_sweep_keeps_the_runs_that_finished(box):
     done = box.run(*sweep, MOCK_FAULT="run4:exit")
     assert done.returncode == ENGINE_ERROR
     assert "exited with status 7" in done.stderr
-    assert re.findall(r'"seed":(\d+),"verdict"', (box.root / "saved.runs").read_text()) == ["1", "2", "3"]
+    saved = csv.DictReader(box.run("merge", "saved.runs", "--table", "runs").stdout.splitlines())
+    assert [row["seed"] for row in saved] == ["1", "2", "3"]
     assert box.run(*sweep, MOCK_FAULT="run4:exit").returncode in VERDICTS, "only three runs remain"
 
 

@@ -42,7 +42,7 @@ def test_runs_and_sweeps_report_their_engine() -> None:
     assert "4.4.0" in [installation.release for installation in kraftsim.engine.installed()]
     run = pickle.loads(pickle.dumps(kraftsim.run(CRASH, engine="kafka", engine_log="info")))
     assert (run.passed, run.engine, run.engine_release) == (True, "kafka", "4.4.0")
-    assert "--engine kafka" in run.reproduce
+    assert "--engine kafka" in run.command
     assert any(line.at_ns > 500_000_000 and "Leader" in line.text for line in run.engine_log)
     sweep = kraftsim.sweep(CRASH, "1", grid={"/engine": ["native", "kafka"]}, jobs=1)
     assert repr(sweep).count("engine kafka, Kafka 4.4.0") == 1
@@ -84,7 +84,7 @@ def test_explain_finds_the_fault() -> None:
     explanation = kraftsim.explain(
         ONE_VOTER, engine="kafka-raft", reruns=4, jobs=1, progress=lambda *n: counts.append(n)
     )
-    assert "the active controller, pauses" in explanation.answer
+    assert "the active controller, pauses" in explanation.summary
     assert "--engine kafka-raft" in str(explanation)
     assert "Apache Kafka 4.4.0" in str(explanation)
     assert explanation.to_dict()["engine_release"] == "4.4.0"
@@ -123,11 +123,11 @@ def test_a_kafka_home_stays_with_its_results(kafka_engine: Callable[[str], None]
     home = next(kraftsim.engine.install("4.1.1").directory.rglob("kafka-raft-*.jar")).parent
     run = kraftsim.run(CRASH, engine="kafka-raft", kafka_home=home)
     assert run.engine_release == "4.1.1"
-    assert f"--kafka-home {shlex.quote(str(home))}" in run.reproduce
+    assert f"--kafka-home {shlex.quote(str(home))}" in run.command
     assert kraftsim.run(CRASH, engine="kafka-raft").engine_release == "4.4.0"
     scenario = pickle.loads(pickle.dumps(run.scenario))
     assert (scenario.kafka_home, kraftsim.run(scenario).digest) == (str(home), run.digest)
-    assert kraftsim.swarm("1", engine="kafka-raft", kafka_home=home, jobs=1).engine_release == "4.1.1"
+    assert kraftsim.swarm(seeds="1", engine="kafka-raft", kafka_home=home, jobs=1).engine_release == "4.1.1"
     with pytest.raises(kraftsim.ScenarioError, match="Kafka home directory"):
         scenario.with_({"/kafka": "4.4.0"})
     with pytest.raises(kraftsim.EngineError, match="expected one Kafka installation"):

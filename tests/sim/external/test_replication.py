@@ -134,7 +134,7 @@ def test_a_restarted_follower_fetches_before_it_can_register(engine, seed):
     downtime = random.Random(seed).randint(1000, 3000)
     scenario = cluster("1:2", [fault(2, "crash", 2, restart_after=f"{downtime}ms")], session_ms=9000)
     result = result_of(scenario, engine, seed)
-    assert any("cannot register" in entry["text"] for entry in result["story"])
+    assert any("cannot register" in entry["text"] for entry in result["timeline"])
     assert seconds(result, "writing") == pytest.approx(downtime / 1000, abs=0.4)
     assert seconds(result, "acks_all") == pytest.approx(downtime / 1000, abs=0.4)
 
@@ -145,7 +145,7 @@ def test_a_restarted_broker_refuses_connections_until_it_is_unfenced(engine, see
     downtime = random.Random(seed).randint(200, 800)
     faults = [fault(2, "crash", 1, restart_after=f"{downtime}ms"), fault(4.5, "pause", 1, **{"for": "8s"})]
     result = result_of(cluster("1:2", faults, session_ms=4000), engine, seed)
-    assert any("cannot register" in entry["text"] for entry in result["story"])
+    assert any("cannot register" in entry["text"] for entry in result["timeline"])
     assert 4 < seconds(result, "writing") < 6
 
 
@@ -164,7 +164,7 @@ def test_the_outage_of_a_partition_is_that_of_its_producers(engine):
 
 def test_a_new_replica_backs_off_if_its_leader_does_not_know_it_yet(engine):
     def completed(scenario):
-        (entry,) = (each for each in result_of(scenario, engine)["story"] if "completes after" in each["text"])
+        (entry,) = (each for each in result_of(scenario, engine)["timeline"] if "completes after" in each["text"])
         return float(re.search(r"completes after ([\d.]+) s", entry["text"])[1])
 
     scenario = cluster(
@@ -245,7 +245,7 @@ def test_most_seeds_with_elr_do_not_change_the_minimum_isr(kafka_engine):
 @pytest.mark.engine
 def test_a_swarm_is_repeatable_and_reports_its_inputs(kafka_engine):
     kafka_engine("4.4.0")
-    first, second = (kraftsim.swarm("1-4", engine="kafka-full", jobs=1, allow_known_bugs=True) for _ in range(2))
+    first, second = (kraftsim.swarm(seeds="1-4", engine="kafka-full", jobs=1, allow_known_bugs=True) for _ in range(2))
     assert [failure.detail for failure in first.failures if not failure.known_bug] == []
     assert first.digest == second.digest
     assert {"JoinGroup", "setting segment.jitter.ms"} <= set(first.unvaried_inputs)
@@ -281,7 +281,7 @@ def test_a_killed_command_leaves_no_topic_logs(kafka_engine, tmp_path):
 @pytest.mark.parametrize("release", ["4.1.1", "4.2.0", "4.3.1"])
 def test_other_releases_replicate(kafka_engine, release):
     kafka_engine(release)
-    swarm = kraftsim.swarm("1-6", engine="kafka-full", kafka=release, jobs=1, allow_known_bugs=True)
+    swarm = kraftsim.swarm(seeds="1-6", engine="kafka-full", kafka=release, jobs=1, allow_known_bugs=True)
     assert [failure.detail for failure in swarm.failures if not failure.known_bug] == []
     assert len(swarm.failures) < 6
 

@@ -3,6 +3,7 @@
 Kafka 4.4.0 fenced exactly one of three brokers after 14 of 24 pauses, and none after the others.
 """
 
+import json
 from collections import Counter
 
 import pytest
@@ -45,4 +46,5 @@ def test_a_request_that_is_queued_before_the_controller_resumes_violates_no_inva
             {"between": ["1s", "3s"], "stop": {"node": "broker:1"}},
         ],
     }
-    assert "violated" not in on_scenario("sweep", scenario, "--seeds", "1-12", "--quiet")
+    [swept] = json.loads(on_scenario("sweep", scenario, "--seeds", "1-12", "--format", "json"))["configurations"]
+    assert (swept["runs"], swept["failed"]) == (12, 0), swept["failures"]

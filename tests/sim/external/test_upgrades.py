@@ -35,7 +35,7 @@ def run_without_unexplained_violation(scenario, seed):
 
 
 def timeline(result):
-    return "\n".join(entry["text"] for entry in result["story"])
+    return "\n".join(entry["text"] for entry in result["timeline"])
 
 
 def releases(result):
@@ -142,7 +142,7 @@ def test_python_generates_the_same_upgrade_as_the_command(kafka_engine, tmp_path
     module = pytest.importorskip("kraftsim")
     kafka_engine("4.1.1")
     kafka_engine("4.4.0")
-    swarm = module.swarm("77001", engine="kafka", upgrade_from="4.1.1", allow_known_bugs=True, jobs=1)
+    swarm = module.swarm(seeds="77001", engine="kafka", upgrade_from="4.1.1", allow_known_bugs=True, jobs=1)
     options = ("--engine", "kafka", "--upgrade-from", "4.1.1", "--allow-known-bugs", "--out", tmp_path)
     done = kraftsim("swarm", "--seeds", "77001", *options, "--format", "json")
     assert swarm.digest == json.loads(done.stdout)["digest"]

@@ -21,10 +21,10 @@ class Outcome:
     result: dict
 
     def entries(self, kind: str) -> list[str]:
-        return [entry["text"] for entry in self.result["story"] if entry["kind"] == kind]
+        return [entry["text"] for entry in self.result["timeline"] if entry["kind"] == kind]
 
     def printed_remedy(self, name: str) -> str:
-        text = "\n".join([self.warnings, *(entry["text"] for entry in self.result["story"])])
+        text = "\n".join([self.warnings, *(entry["text"] for entry in self.result["timeline"])])
         found = re.search(rf"\[{name}\], only if \w.*", text)
         assert found, f"expected {name}, got: {text}"
         return found[0]
@@ -32,9 +32,9 @@ class Outcome:
     @property
     def has_controller(self) -> bool:
         """Whether an active controller can commit at the end."""
-        timeline, end = self.result["timeline"], self.result["ended_ns"]
-        over = all(span["to_ns"] is not None and span["to_ns"] < end for span in timeline["unavailable"])
-        return over and bool(timeline["controllers"]) and timeline["controllers"][-1]["to_ns"] is None
+        tables, end = self.result["tables"], self.result["ended_ns"]
+        over = all(span["to_ns"] is not None and span["to_ns"] < end for span in tables["unavailable"])
+        return over and bool(tables["controllers"]) and tables["controllers"][-1]["to_ns"] is None
 
 
 @pytest.fixture

@@ -24,4 +24,4 @@ def test_a_signal_at_the_instant_of_a_start_does_not_stop_only_the_controller():
         return order == ["n1", "-", "n101"]
 
     result = run(scenario, "--seed", str(first_seed(signals_between_the_starts, 200)), "--shuffle-ties")
-    assert result["verdict"] == "held", result["detail"]
+    assert result["verdict"] == "passed", result["detail"]

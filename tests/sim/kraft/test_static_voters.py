@@ -73,7 +73,7 @@ def test_a_broker_with_an_old_list_follows_an_unlisted_leader_only_from_3_9_on(s
     faults = [rewrite(1, "broker:1", TWO, delete_quorum_state=True)]
     outcome = first_run(
         lambda seed: simulate("--seed", str(seed), kafka=kafka, faults=faults),
-        lambda run: "controller 3" in {term["controller"] for term in run.result["timeline"]["controllers"]},
+        lambda run: "controller 3" in {term["controller"] for term in run.result["tables"]["controllers"]},
         seeds=30,
     )
     effects = [text.split(":")[0] for text in outcome.entries("incompatible_node")]

@@ -138,7 +138,7 @@ def test_pre_vote_protects_the_leader_only_if_the_other_voters_have_it(simulate,
         {"at": "15s", "cut": {"from": "controller:1", "to": "controller:3", "both": True, "for": "3s"}},
     ]
     outcome = simulate(kafka="4.1", duration="25s", cluster={"nodes": nodes}, faults=faults)
-    changes = [term for term in outcome.result["timeline"]["controllers"] if term["from_ns"] > 15e9]
+    changes = [term for term in outcome.result["tables"]["controllers"] if term["from_ns"] > 15e9]
     assert outcome.status == 0 and bool(changes) == deposes
 
 
@@ -206,4 +206,4 @@ def test_a_broker_can_be_unregistered_while_it_has_the_only_replica(simulate):
     outcome = simulate(
         kafka="3.9", duration="15s", cluster={"topics": [{"partitions": 3, "replication": 1}]}, workload=workload
     )
-    assert outcome.result["verdict"] == "held" and outcome.entries("partitions_unserved")
+    assert outcome.result["verdict"] == "passed" and outcome.entries("partitions_offline")

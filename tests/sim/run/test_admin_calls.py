@@ -27,9 +27,10 @@ def test_latency_without_faults_does_not_depend_on_the_seed(mode, brokers):
 def test_calls_avoid_an_isolated_broker_after_their_first_timeout(mode, seed):
     faults = [{"at": "5s", "partition": {"isolate": "broker:1"}}]
     scenario = {"coordination": mode, "duration": "150s", "workload": TOPICS, "faults": faults}
-    late = [row for row in table(scenario, "operations", "--seed", str(seed)) if int(row["asked_at_ns"]) > 70 * SECOND]
+    rows = table(scenario, "operations", "--seed", str(seed))
+    late = [row for row in rows if int(row["requested_at_ns"]) > 70 * SECOND]
     assert len(late) > 100
-    assert max(int(row["took_ns"]) for row in late) < SECOND
+    assert max(int(row["duration_ns"]) for row in late) < SECOND
 
 
 @both_modes
@@ -43,8 +44,9 @@ def test_calls_follow_a_stalled_one_to_its_broker(mode, seed):
     for broker in range(1, brokers + 1):
         faults = [{"at": "3s", "pause": {"node": f"broker:{broker}", "for": f"{length}s"}}]
         rows = table(scenario | {"faults": faults}, "operations", "--seed", str(seed))
-        during = [row for row in rows if 3 * SECOND < int(row["asked_at_ns"]) < (3 + length) * SECOND]
-        stalled.append(mean(int(row["asked_at_ns"]) + int(row["took_ns"]) > (3 + length) * SECOND for row in during))
+        during = [row for row in rows if 3 * SECOND < int(row["requested_at_ns"]) < (3 + length) * SECOND]
+        ends = [int(row["requested_at_ns"]) + int(row["duration_ns"]) for row in during]
+        stalled.append(mean(end > (3 + length) * SECOND for end in ends))
     assert max(stalled) == 1
     assert mode == "zookeeper" or sorted(stalled)[-2] < 0.2
 
@@ -65,8 +67,8 @@ def test_add_voter_is_not_retried_when_the_new_voter_is_down():
             "expect": [{"metric": "admin_changes_failed", "most": 0}],
         }
     )
-    assert result["verdict"] == "violated"
-    assert any("fails after 2 s (REQUEST_TIMED_OUT)" in entry["text"] for entry in result["story"])
+    assert result["verdict"] == "failed"
+    assert any("fails after 2 s (REQUEST_TIMED_OUT)" in entry["text"] for entry in result["timeline"])
 
 
 @pytest.mark.parametrize("requests", ["configs", "acls", "all"])
@@ -78,9 +80,9 @@ def test_configurations_and_acls_are_written_without_a_zookeeper_mode_controller
         "faults": [{"at": "5s", "crash": {"node": "active_controller"}}],
     }
     result = run(scenario)
-    assert result["unavailable_ns"]["controller"] > 10 * SECOND
-    assert result["operations"]["ok"] >= 145
-    assert result["unavailable_ns"]["write_gap"] < SECOND
+    assert result["metrics"]["unavailable_controller"] > 10 * SECOND
+    assert result["metrics"]["operations_ok"] >= 145
+    assert result["metrics"]["write_gap"] < SECOND
 
 
 def test_a_load_that_differs_between_the_modes_has_a_warning():
@@ -96,10 +98,10 @@ def test_a_load_that_differs_between_the_modes_has_a_warning():
 def compare_latency(scenario, variant_faults):
     options = ["--variant", f"other: /faults={json.dumps(variant_faults)}", "--seeds", "1-20"]
     options += ["--limit", "operation_latency=10%", "--format", "json"]
-    comparison = json.loads(on_scenario("compare", scenario, *options))["comparison"]
+    comparison = json.loads(on_scenario("compare", scenario, *options))
     findings = {row["metric"]: row["finding"] for row in comparison["findings"]}
     [limit] = comparison["limits"]
-    return findings["operations_failed"], findings["operation_latency"], limit["kept"]
+    return findings["operations_failed"], findings["operation_latency"], limit["passed"]
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -115,10 +117,10 @@ def test_quick_errors_neither_win_a_comparison_nor_pass_a_limit(seed):
     stop = [{"at": f"{2 * seed}s", "stop": {"node": f"broker:{draw.randint(1, brokers)}"}}]  # too few brokers remain
     failed, latency, within_limit = compare_latency(scenario, stop)
     assert failed == "worse"
-    assert latency in ("worse", "open")
+    assert latency in ("worse", "inconclusive")
     assert within_limit is not True
     failed, latency, within_limit = compare_latency(scenario | {"faults": stop}, [])
-    assert latency in ("better", "open")
+    assert latency in ("better", "inconclusive")
     assert within_limit is not False
 
 
@@ -127,14 +129,14 @@ def test_equal_failures_leave_latencies_comparable():
     load = [{"create_topics": {"every": "1s", "replication": 3}}]
     scenario = {"coordination": "zookeeper", "duration": "20s", "workload": load, "faults": stop}
     harmless = {"at": "19500ms", "pause": {"node": "zookeeper:1", "for": "1ms"}}
-    assert compare_latency(scenario, [*stop, harmless])[1:] == ("alike", True)
+    assert compare_latency(scenario, [*stop, harmless])[1:] == ("equivalent", True)
 
 
 @pytest.mark.parametrize("seed", range(1, 4))
 def test_an_invalid_request_is_no_outage(seed):
     result = run({"duration": "5m", "workload": [{"administration": {"every": "1s"}}]}, "--seed", str(seed))
-    assert result["operations"]["failed"] > 0
-    assert result["unavailable_ns"]["changes"] == 0
+    assert result["metrics"]["operations_failed"] > 0
+    assert result["metrics"]["unavailable_changes"] == 0
 
 
 def test_the_timeline_names_the_last_broker_that_forwards_to_a_lost_controller():

@@ -40,15 +40,15 @@ def test_a_crash_stalls_every_partition_with_a_replica_there_until_the_session_e
     assert partitions(result["outages"], condition="follower_unavailable") == 20
     session = 9 if mode == "kraft" else 18
     assert all(session * 0.6 < outage["longest_ns"] / SECOND < session + 3 for outage in result["outages"])
-    assert not partitions(result["outages"], open=True)
+    assert not partitions(result["outages"], lower_bound=True)
     assert not result["losses"]
 
 
 @both_modes
 def test_too_few_replicas_stay_unavailable(mode):
     result = availability(mode, [{"at": "5s", "stop": {"node": "broker:1"}}], replication=2)
-    assert partitions(result["outages"], open=True) == 20
-    assert partitions(result["outages"], open=True, condition="under_min_isr", replicas=2, min_isr=2) == 20
+    assert partitions(result["outages"], lower_bound=True) == 20
+    assert partitions(result["outages"], lower_bound=True, condition="under_min_isr", replicas=2, min_isr=2) == 20
 
 
 @both_modes
@@ -75,7 +75,7 @@ def test_electing_a_replica_that_fell_behind_loses_records(mode, unclean):
     ]
     result = availability(mode, faults, min_isr=1, config={"unclean.leader.election.enable": unclean})
     assert partitions(result["losses"], cause="unclean_election") == (30 if unclean else 0)
-    assert partitions(result["outages"], open=True) == (0 if unclean else 30)
+    assert partitions(result["outages"], lower_bound=True) == (0 if unclean else 30)
 
 
 def loaded_cluster(faults):
@@ -91,7 +91,9 @@ def loaded_cluster(faults):
 
 def test_a_leader_waits_for_a_recently_caught_up_follower_as_the_producers_see_it():
     result = run(loaded_cluster([{"at": "5s", "crash": {"node": "broker:3", "wipe": True, "restart_after": "12s"}}]))
-    (stall,) = (entry for entry in result["story"] if entry["kind"] == "writing_stood" and entry["at_ns"] > 19 * SECOND)
+    (stall,) = (
+        entry for entry in result["timeline"] if entry["kind"] == "producers_stalled" and entry["at_ns"] > 19 * SECOND
+    )
     late = [outage for outage in result["availability"]["outages"] if outage["from_ns"] > 19 * SECOND]
     assert partitions(late, condition="follower_unavailable") == 8
     assert max(outage["longest_ns"] for outage in late) == pytest.approx(stall["duration_ns"], abs=SECOND)
@@ -114,7 +116,7 @@ def test_partitions_without_clients_are_measured_by_default(mode):
         "faults": [{"at": "1s", "stop": {"node": "broker:3"}}],
     }
     result = run(scenario)["availability"]
-    assert partitions(result["outages"], open=True, condition="under_min_isr", min_isr=3) == 3
+    assert partitions(result["outages"], lower_bound=True, condition="under_min_isr", min_isr=3) == 3
     assert (result["producer_partitions"], result["partitions"]) == (3, 6)
 
 

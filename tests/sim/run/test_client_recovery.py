@@ -53,7 +53,7 @@ def test_a_client_finds_a_broker_outside_its_metadata_only_by_rebootstrapping(mo
             {"at": "60s", "crash": {"node": "broker:2"}},
         ],
     }
-    assert any(entry["open"] for entry in entries(run(scenario), "writing_stood")) != finds_it
+    assert any(entry["lower_bound"] for entry in entries(run(scenario), "producers_stalled")) != finds_it
 
 
 def test_rejected_writes_do_not_add_to_a_backlog():
@@ -67,7 +67,7 @@ def test_rejected_writes_do_not_add_to_a_backlog():
             {"at": "20s", "stop": {"node": "broker:2"}},
         ],
     }
-    [stall] = [entry for entry in entries(run(scenario), "writing_stood") if entry["at_ns"] < 25 * SECOND][-1:]
+    [stall] = [entry for entry in entries(run(scenario), "producers_stalled") if entry["at_ns"] < 25 * SECOND][-1:]
     assert stall["duration_ns"] < 60 * SECOND
 
 

@@ -37,9 +37,9 @@ def first(result: dict, kind: str) -> float:
         ({"metric": "ActiveBrokerCount", "equals": 2}, "0s", "brokers_fenced"),
         ({"node": "broker:1", "state": "fenced"}, "0s", "brokers_fenced"),
         ({"node": "broker:1", "state": "out_of_sync"}, "0s", "brokers_fenced"),
-        ({"node": "broker:1", "state": "unfenced"}, "6s", "brokers_back"),
+        ({"node": "broker:1", "state": "unfenced"}, "6s", "brokers_unfenced"),
         ({"node": "brokers", "state": "in_sync"}, "6s", "isr_expanded"),
-        ({"node": "broker:1", "state": "running"}, "6s", "fault_over"),
+        ({"node": "broker:1", "state": "running"}, "6s", "fault_ended"),
         ({"node": "broker:1", "state": "down"}, "0s", "fault"),
     ],
 )
@@ -75,7 +75,7 @@ def test_for_and_delay():
 def test_a_fault_that_is_not_injected_makes_expectations_inconclusive(extra, text):
     expect = [{"metric": "unavailable_controller", "max": {"below": "1s"}}]
     result = run(after_crash({"metric": "UnderReplicatedPartitions", "above": 100} | extra) | {"expect": expect})
-    assert text in entries(result, "never_struck")[0]["text"]
+    assert text in entries(result, "fault_not_injected")[0]["text"]
     assert result["verdict"] == "inconclusive"
 
 
@@ -98,7 +98,7 @@ def test_a_materialised_run_has_the_same_events_without_the_condition(tmp_path):
     assert all("when" not in fault for fault in json.loads(fixed.read_text())["faults"])
 
     def events(path: object) -> list[tuple[int, str]]:
-        story = json.loads(kraftsim("run", str(path), "--format", "json"))["runs"][0]["story"]
+        story = json.loads(kraftsim("run", str(path), "--format", "json"))["runs"][0]["timeline"]
         return [(entry["at_ns"], entry["text"]) for entry in story if entry["kind"] != "condition"]
 
     assert events(fixed) == events(original)

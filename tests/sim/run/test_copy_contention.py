@@ -47,7 +47,7 @@ def test_a_reassignment_at_the_limit_of_the_hardware_hides_the_impact_unless_it_
     rows = {row["area"]: row["text"] for row in result["impact"]}
     assert rows["producers"].startswith("unknown") and rows["partitions"].startswith("unknown")
     throttled = run(reassignment(limit, throttle="10MB/s"))
-    assert not contention(throttled) and throttled["verdict"] == "held"
+    assert not contention(throttled) and throttled["verdict"] == "passed"
 
 
 def test_a_restarted_broker_contends_if_it_saturates_its_interface():

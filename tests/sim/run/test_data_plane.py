@@ -25,7 +25,8 @@ def scenario(*clients: dict, faults=(), brokers=None, topic=None, **more) -> dic
 
 def measured(of: dict) -> dict[str, float]:
     """The longest outages in seconds, and the numbers of records, over three seeds."""
-    metrics = json.loads(on_scenario("sweep", of, "--seeds", "1-3", "--format", "json"))["sides"][0]["metrics"]
+    [configuration] = json.loads(on_scenario("sweep", of, "--seeds", "1-3", "--format", "json"))["configurations"]
+    metrics = configuration["metrics"]
     outages = {what: (metrics[f"unavailable_{what}_longest"]["max"] or 0) / 1e9 for what in ("writing", "reading")}
     return outages | {what: metrics[f"records_{what}"]["max"] or 0 for what in ("lost", "failed")}
 
@@ -137,5 +138,5 @@ REPLICATION_CUT = {"at": "1s", "partition": {"groups": [["broker:1"], ["broker:2
     ],
 )
 def test_the_narrative_has_the_key_behind_an_outage(mode, key, changes):
-    story = run(scenario({"producers": 1}, coordination=mode, **changes))["story"]
-    assert key in {reason.get("key") for entry in story for reason in entry.get("reasons", [])}
+    timeline = run(scenario({"producers": 1}, coordination=mode, **changes))["timeline"]
+    assert key in {timeout["key"] for entry in timeline for timeout in entry["timeouts"]}

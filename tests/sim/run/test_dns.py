@@ -15,7 +15,7 @@ def scenario(faults, dns=None, supervision=None, **more):
 
 
 def entries(result, kind):
-    return [entry for entry in result["story"] if entry["kind"] == kind]
+    return [entry for entry in result["timeline"] if entry["kind"] == kind]
 
 
 def cold_start(negative_ttl):
@@ -32,7 +32,7 @@ def test_a_quorum_forms_once_the_cached_failure_expires(negative_ttl, resolves_a
     (outage,) = entries(result, "controller_lost")
     assert resolves_at < (outage["at_ns"] + outage["duration_ns"]) / SECOND < resolves_at + 5
     assert "networkaddress.cache.negative.ttl" in outage["text"]
-    assert "cannot resolve controllers 1 to 3" in entries(result, "name_failure")[0]["text"]
+    assert "cannot resolve controllers 1 to 3" in entries(result, "dns_failure")[0]["text"]
 
 
 @both_modes
@@ -40,7 +40,7 @@ def test_established_connections_do_not_need_dns(mode):
     clients = [{"clients": {"producers": 1}}]
     failure = [{"at": "5s", "dns_failure": {"node": "*", "for": "30s"}}]
     result = run(scenario(failure, coordination=mode, workload=clients, duration="40s"))
-    assert {entry["kind"] for entry in result["story"]} == {"fault", "fault_over"}
+    assert {entry["kind"] for entry in result["timeline"]} == {"fault", "fault_ended"}
 
 
 def restart_of_only_controller(ttl, new_address=True, **crash):
@@ -56,7 +56,7 @@ def restart_of_only_controller(ttl, new_address=True, **crash):
 
 @pytest.mark.parametrize("ttl", [12, 25])
 def test_peers_dial_the_old_address_until_their_cache_expires(ttl):
-    (entry,) = entries(restart_of_only_controller(f"{ttl}s", restart_after="2s"), "name_failure")
+    (entry,) = entries(restart_of_only_controller(f"{ttl}s", restart_after="2s"), "dns_failure")
     assert "cannot connect to controller 1" in entry["text"]
     assert "networkaddress.cache.ttl" in entry["text"]
     connection_setup_timeout = 30  # its upper limit, after several failed attempts
@@ -64,5 +64,5 @@ def test_peers_dial_the_old_address_until_their_cache_expires(ttl):
 
 
 def test_a_fixed_address_and_a_restart_in_the_same_pod_need_no_lookup():
-    assert not entries(restart_of_only_controller("25s", new_address=False, restart_after="2s"), "name_failure")
-    assert not entries(restart_of_only_controller("25s"), "name_failure")
+    assert not entries(restart_of_only_controller("25s", new_address=False, restart_after="2s"), "dns_failure")
+    assert not entries(restart_of_only_controller("25s"), "dns_failure")

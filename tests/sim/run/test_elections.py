@@ -64,12 +64,12 @@ def test_a_leader_that_removes_itself_from_two_voters_outlasts_a_network_partiti
         "faults": [{"at": "1s", "cut": {"from": "controller:1", "to": "controller:2", "both": True, "for": "5s"}}],
     }
     result = run(scenario, "--seed", str(seed))
-    assert result["verdict"] == "held"
-    assert result["timeline"]["controllers"][-1]["to_ns"] is None
+    assert result["verdict"] == "passed"
+    assert result["tables"]["controllers"][-1]["to_ns"] is None
 
 
 def test_the_check_quorum_timeout_is_not_shown_as_the_value_of_the_fetch_timeout():
     fault = {"at": "1s", "partition": {"isolate": "active_controller"}}
     scenario = {"duration": "15s", "cluster": {"uptime": "0s"}, "faults": [fault]}
-    texts = " ".join(entry["text"] for seed in "1234" for entry in run(scenario, "--seed", seed)["story"])
+    texts = " ".join(entry["text"] for seed in "1234" for entry in run(scenario, "--seed", seed)["timeline"])
     assert "check-quorum timeout: 3 s" in texts and "fetch.timeout.ms: 3 s" not in texts

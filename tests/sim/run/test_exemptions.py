@@ -24,7 +24,7 @@ def test_an_enabled_unclean_election_is_data_loss(mode, role):
         ],
     }
     result = run(scenario)
-    assert result["verdict"] == "held", result["detail"]
+    assert result["verdict"] == "passed", result["detail"]
     assert entries(result, "records_lost")
     assert result["simulated_ns"] > 130e9
 
@@ -39,4 +39,4 @@ def test_a_stalled_migration_does_not_hide_the_deletion_of_topics():
     result = run(scenario)
     assert result["verdict"] == "inconclusive"
     assert result["detail"].count("then ZookeeperCatchesUp") == 1
-    assert "then TopicsOutliveTheMove: 5 topics" in result["detail"]
+    assert "then MigrationKeepsTopics: 5 topics" in result["detail"]

@@ -68,23 +68,23 @@ def test_a_fault_that_ends_leaves_no_trace(mode, seed):
     scenario["expect"] = [{"metric": "voters_behind", "most": 0}] if mode == "kraft" else []
     run = kraftsim.run(kraftsim.Scenario(**scenario), seed=seed)
     [result] = run.to_dict()["runs"]
-    assert result["verdict"] == "held", result["detail"]
-    # A process that is down, a broker that is not registered and a client that waits are open entries.
-    assert [entry["text"] for entry in result["story"] if entry["open"]] == []
-    assert [row for row in result["timeline"]["processes"] if row["to_ns"] is None] == []
-    assert [row for row in run.timeline["fencings"].to_dicts() if not row["to_ns"]] == []
+    assert result["verdict"] == "passed", result["detail"]
+    # A process that is down, a broker that is not registered and a client that waits are lower bounds.
+    assert [entry["text"] for entry in result["timeline"] if entry["lower_bound"]] == []
+    assert [row for row in result["tables"]["processes"] if row["to_ns"] is None] == []
+    assert [row for row in run.tables["fencings"].to_dicts() if not row["to_ns"]] == []
     under_replicated = [
         row["value"]
-        for row in run.timeline["jmx"].to_dicts()
+        for row in run.tables["jmx"].to_dicts()
         if row["at_ns"] == SETTLED_S * SECOND and row["metric"].endswith("UnderReplicatedPartitions")
     ]
     assert under_replicated == [0] * scenario["cluster"]["brokers"]["count"]
 
-    operations = run.timeline["operations"].to_dicts()
-    before = [row for row in operations if row["asked_at_ns"] < FAULTS_BEGIN_S * SECOND]
-    after = [row for row in operations if SETTLED_S < row["asked_at_ns"] / SECOND < DURATION_S - 1]
+    operations = run.tables["operations"].to_dicts()
+    before = [row for row in operations if row["requested_at_ns"] < FAULTS_BEGIN_S * SECOND]
+    after = [row for row in operations if SETTLED_S < row["requested_at_ns"] / SECOND < DURATION_S - 1]
     assert len(after) >= len(before) > 0
-    assert [row for row in after if row["error"] or not row["took_ns"]] == []
-    normal = max(row["took_ns"] for row in before)
-    assert median(row["took_ns"] for row in after) <= 1.25 * normal
-    assert max(row["took_ns"] for row in after) < normal + SECOND / 10
+    assert [row for row in after if row["error"] or not row["duration_ns"]] == []
+    normal = max(row["duration_ns"] for row in before)
+    assert median(row["duration_ns"] for row in after) <= 1.25 * normal
+    assert max(row["duration_ns"] for row in after) < normal + SECOND / 10

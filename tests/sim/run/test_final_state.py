@@ -10,7 +10,7 @@ ELR = "eligible.leader.replicas.version"
 
 
 def features(result):
-    return {row["feature"]: row["level"] for row in result["timeline"]["final_features"]}
+    return {row["feature"]: row["level"] for row in result["tables"]["final_features"]}
 
 
 @pytest.mark.parametrize("seed", range(1000, 1060))
@@ -21,11 +21,11 @@ def test_every_output_agrees_on_a_degraded_end(seed):
     is_short = any(
         len(row["isr"]) < len(row["replicas"]) or not row["leader"] for row in table(scenario, "final_partitions")
     )
-    if is_short or any(row["state"] != "running" for row in result["timeline"]["final_nodes"]):
+    if is_short or any(row["state"] != "running" for row in result["tables"]["final_nodes"]):
         assert items
     statuses = {row["area"]: row["status"] for row in result["impact"]}
     assert (statuses.get("final_state") == "affected") == bool(items) == bool(result["metrics"]["degraded_at_end"])
-    assert (result["expect"][0]["held"] is False) == bool(items)
+    assert (result["expect"][0]["passed"] is False) == bool(items)
     text = " ".join(on_scenario("run", scenario).split())
     assert all(f"waits for {item['waits_for']}" in text for item in items.values())
 
@@ -35,20 +35,20 @@ def test_a_recovered_cluster_is_healthy(mode):
     scenario = cluster(mode, [fault(2, "crash", "broker:1", restart_after="30s")]) | {
         "expect": [{"verdict": "healthy"}]
     }
-    assert run(scenario)["verdict"] == "held"
+    assert run(scenario)["verdict"] == "passed"
 
 
 def test_a_voter_that_rejoins_is_an_event():
     controllers = {"kraft_version": 1, "config": {"controller.quorum.auto.join.enable": True}}
     result = run(cluster(actions=[action(5, "remove_voter", controller=1)], controllers=controllers))
     assert "controller 1 adds itself to the voter set" in timeline(result)
-    assert sum(row["voter"] for row in result["timeline"]["final_nodes"]) == 3
+    assert sum(row["voter"] for row in result["tables"]["final_nodes"]) == 3
 
 
 def test_a_request_that_keeps_timing_out_is_named_with_its_setting():
     slow = {"from": "coordinators", "to": "broker:1", "latency": "3s"}
     items = degraded(run(cluster(faults=[{"at": "2s", "bad_link": slow}])))
-    assert any("controller.quorum.request.timeout.ms" in item["settings"] for item in items.values())
+    assert any("controller.quorum.request.timeout.ms" in (item["settings"] or "") for item in items.values())
 
 
 def upgrade(key, *actions):

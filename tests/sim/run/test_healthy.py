@@ -29,7 +29,7 @@ def outcome(scenario: Json) -> str:
 
 @pytest.mark.parametrize(("kind", "keys"), HARMLESS_SO_FAR)
 @pytest.mark.parametrize(
-    ("end", "expected"), [({}, "fault_in_effect"), ({"for": "1h"}, "fault_in_effect"), ({"for": "5s"}, "held")]
+    ("end", "expected"), [({}, "fault_in_effect"), ({"for": "1h"}, "fault_in_effect"), ({"for": "5s"}, "passed")]
 )
 def test_a_fault_must_have_ended(kind: str, keys: Json, end: Json, expected: str) -> None:
     assert outcome(cluster(faults=[{"at": "5s", kind: keys | end}], seconds=40)) == expected
@@ -41,8 +41,8 @@ def test_a_fault_must_have_ended(kind: str, keys: Json, end: Json, expected: str
         ({}, "fault_in_effect"),
         ({"times": 9}, "fault_in_effect"),
         ({"until": "1h"}, "fault_in_effect"),
-        ({"times": 2}, "held"),
-        ({"until": "20s"}, "held"),
+        ({"times": 2}, "passed"),
+        ({"until": "20s"}, "passed"),
     ],
 )
 def test_a_repeated_fault_must_have_had_its_last_occurrence(end: Json, expected: str) -> None:
@@ -53,18 +53,19 @@ def test_a_repeated_fault_must_have_had_its_last_occurrence(end: Json, expected:
 def test_a_fault_of_a_retired_broker_does_not_count() -> None:
     slow = fault(1, "slow_cpu", "broker:4", percent=200, **{"for": "1h"})
     assert outcome(cluster(faults=[slow], brokers=4)) == "fault_in_effect"
-    assert outcome(cluster(faults=[slow], actions=[action(5, "retire_broker", broker=4)], brokers=4)) == "held"
+    assert outcome(cluster(faults=[slow], actions=[action(5, "retire_broker", broker=4)], brokers=4)) == "passed"
 
 
 def test_the_liveness_check_ends_the_faults() -> None:
-    assert outcome(cluster(faults=[fault(5, "dns_failure", "*")], seconds=40) | {"liveness": {"core": "all"}}) == "held"
+    scenario = cluster(faults=[fault(5, "dns_failure", "*")], seconds=40)
+    assert outcome(scenario | {"liveness": {"core": "all"}}) == "passed"
 
 
 @pytest.mark.parametrize("mode", MODES)
 def test_an_action_must_have_succeeded(mode: str) -> None:
     retire = [action(5, "retire_broker", broker=1)]
     assert outcome(cluster(mode, actions=retire, brokers=3)) == "action_not_done"
-    assert outcome(cluster(mode, actions=retire, brokers=4)) == "held"
+    assert outcome(cluster(mode, actions=retire, brokers=4)) == "passed"
 
 
 def test_an_action_whose_condition_is_never_met_does_not_pass() -> None:
@@ -81,6 +82,6 @@ def test_the_summary_names_a_refused_action() -> None:
 
 def test_a_restart_must_have_hit_a_node() -> None:
     outage = fault(1, "crash", "coordinators", restart_after="10s")
-    for at, expected in ((5, "action_not_done"), (30, "held")):
+    for at, expected in ((5, "action_not_done"), (30, "passed")):
         restart = fault(at, "restart", "active_controller", restart_after="1s")
         assert outcome(cluster(faults=[outage, restart])) == expected

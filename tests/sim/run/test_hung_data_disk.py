@@ -22,7 +22,7 @@ def cluster(faults: list[dict], mode: str = "kraft", **members) -> dict:
 
 
 def kinds(result: dict) -> set[str]:
-    return {entry["kind"] for entry in result["story"]}
+    return {entry["kind"] for entry in result["timeline"]}
 
 
 def gaps(result: dict) -> dict[str, str]:
@@ -36,7 +36,7 @@ def impact(result: dict, area: str) -> dict:
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 def test_appends_block_on_a_broker_that_still_leads(mode):
     result = run(cluster([STALL], mode))
-    assert result["verdict"] == "held"
+    assert result["verdict"] == "passed"
     [blocked] = entries(result, "appends_blocked")
     assert (blocked["at_ns"], blocked["duration_ns"]) == pytest.approx((15 * SECOND, 60 * SECOND), abs=1000)
     assert "full after 10 s (recovery.page_cache" in blocked["text"]
@@ -50,15 +50,15 @@ def test_appends_block_on_a_broker_that_still_leads(mode):
     assert all(44 * SECOND < entry["at_ns"] < 61 * SECOND for entry in shrunk)
     assert sum(entry["count"] for entry in entries(result, "isr_expanded")) >= 16
 
-    waits = entries(result, "writing_stood")
+    waits = entries(result, "producers_stalled")
     assert max(entry["duration_ns"] for entry in waits) > 59 * SECOND
-    assert not any(entry["open"] for entry in waits)
+    assert not any(entry["lower_bound"] for entry in waits)
 
 
 def test_a_short_stall_is_absorbed():
     result = run(cluster([{"at": "5s", "stall_disk": {"node": "broker:2", "for": "9s"}}], duration="30s"))
     assert "they would block within 10 s" in entries(result, "writes_cached")[0]["text"]
-    assert "writing_stood" not in [entry["kind"] for entry in result["story"]]
+    assert "producers_stalled" not in [entry["kind"] for entry in result["timeline"]]
     assert impact(result, "producers")["status"] == "not_simulated"
     assert list(gaps(result)) == ["file_system_stall"]
 
@@ -74,7 +74,7 @@ def test_ext4_blocks_appends_at_its_next_commit(mode, recovery):
         [blocked] = entries(result, "appends_blocked")
         assert blocked["at_ns"] + blocked["duration_ns"] == 17 * SECOND
         assert "recovery.file_system: ext4" in blocked["text"] and not gaps(result)
-        longest = max(entry["duration_ns"] for entry in entries(result, "writing_stood"))
+        longest = max(entry["duration_ns"] for entry in entries(result, "producers_stalled"))
         assert longest == pytest.approx(blocked["duration_ns"], abs=0.6 * SECOND)
         delays.append(blocked["at_ns"] / SECOND - 5)
     assert 0 < min(delays) < 1.5 and 3.5 < max(delays) <= 5

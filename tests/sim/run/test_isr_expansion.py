@@ -20,5 +20,5 @@ def test_writes_resume_when_the_controller_rejects_the_proposed_replica(seed):
         {"at": "15s", "start": {"node": "broker:2"}},
         {"at": "20s", "crash": {"node": "broker:2"}},
     ]
-    last = entries(run(scenario, "--seed", str(seed)), "writing_stood")[-1]
+    last = entries(run(scenario, "--seed", str(seed)), "producers_stalled")[-1]
     assert reachable_at < (last["at_ns"] + last["duration_ns"]) / 1e9 < reachable_at + 5

@@ -22,7 +22,7 @@ def generate(rng, mode):
 
 def finding(scenario, metric, *options):
     output = on_scenario("compare", scenario, "--metric", metric, "--seeds", "1-20", "--format", "json", *options)
-    [row] = json.loads(output)["comparison"]["findings"]
+    [row] = json.loads(output)["findings"]
     return row["finding"]
 
 
@@ -41,7 +41,7 @@ def test_a_healthy_cluster_has_no_overdue_propagation(mode, release, seed):
     scenario = generate(random.Random(seed), mode) | {"kafka": release}
     scenario["workload"][0]["create_topics"] |= {"keep": 3, "until": f"{12 + seed}s"}
     scenario["expect"] = [{"metric": "metadata_propagation", "max": {"below": "1s"}}]
-    assert run(scenario, "--seed", str(seed))["verdict"] == "held"
+    assert run(scenario, "--seed", str(seed))["verdict"] == "passed"
 
 
 @both_modes
@@ -50,11 +50,11 @@ def test_a_limit_does_not_pass_while_an_operation_waits_for_a_recent_fault(mode,
     rng = random.Random(seed)
     scenario = generate(rng, mode) | {"expect": [{"metric": "operation_latency", "max": {"below": "1s"}}]}
     scenario["workload"][0]["create_topics"] |= {"every": "100ms", "keep": 10}
-    assert run(scenario)["verdict"] == "held"
+    assert run(scenario)["verdict"] == "passed"
     nodes = ("coordinators", "brokers")[seed % 2]
     scenario["faults"] = [{"at": f"{15000 - rng.randint(110, 150)}ms", "pause": {"node": nodes, "for": "1m"}}]
-    assert run(scenario | {"duration": "16s"})["verdict"] == "violated"
-    assert [limit["held"] for limit in run(scenario)["expect"]] == [None]
+    assert run(scenario | {"duration": "16s"})["verdict"] == "failed"
+    assert [limit["passed"] for limit in run(scenario)["expect"]] == [None]
 
 
 @seeds

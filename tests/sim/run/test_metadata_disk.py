@@ -53,7 +53,7 @@ def test_peak_usage_can_be_bounded_by_an_expectation():
             "verdict"
         ]
 
-    assert (verdict(10_000), verdict(100_000)) == ("violated", "held")
+    assert (verdict(10_000), verdict(100_000)) == ("failed", "passed")
 
 
 def test_the_forecast_agrees_with_a_run_that_fills_the_disk():
@@ -69,8 +69,8 @@ def test_a_node_exits_when_its_disk_is_full_and_cannot_run_again():
     assert "controller 2 is full (disk.size: 100 kB)" in full["text"]
     exits = entries(result, "process_ended")
     assert [entry["at_ns"] // (15 * 10**9) for entry in exits] == [0, 1]
-    assert result["story"][exits[0]["cause"]] == full
-    assert (result["verdict"], disk_row(result)["status"]) == ("held", "affected")
+    assert result["timeline"][exits[0]["cause"]] == full
+    assert (result["verdict"], disk_row(result)["status"]) == ("passed", "affected")
 
 
 def test_files_stay_until_their_segment_can_be_deleted():

@@ -63,8 +63,8 @@ def test_a_stopping_broker_waits_for_zookeeper_before_3_0(release, is_killed):
         ]
     )
     result = run(scenario | {"coordination": "zookeeper", "kafka": release})
-    assert result["timeline"]["controllers"][0]["controller"] != "broker 1"
-    assert any("is killed after failing to shut down" in entry["text"] for entry in result["story"]) == is_killed
+    assert result["tables"]["controllers"][0]["controller"] != "broker 1"
+    assert any("is killed after failing to shut down" in entry["text"] for entry in result["timeline"]) == is_killed
 
 
 def test_a_connection_attempt_has_no_timeout_of_its_own_before_2_7():

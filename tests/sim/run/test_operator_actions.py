@@ -25,7 +25,7 @@ def partitions(scenario):
 
 
 def nodes(result):
-    return {row["node"]: row for row in result["timeline"]["final_nodes"]}
+    return {row["node"]: row for row in result["tables"]["final_nodes"]}
 
 
 @both_modes
@@ -177,7 +177,7 @@ def test_a_blocked_port_leaves_the_brokers_own_requests_alone(mode):
 def test_a_waiting_action_does_not_delay_the_recovery(mode):
     never = {"add_broker": {"when": {"state": "down", "node": "broker:1", "timeout": "60s", "on_timeout": "inject"}}}
     scenario = cluster(mode, [fault(1, "pause", "broker:1", **{"for": "1s"})], [never])
-    assert run(scenario | {"expect": [{"verdict": "live", "within": "10s"}]})["verdict"] == "held"
+    assert run(scenario | {"expect": [{"verdict": "live", "within": "10s"}]})["verdict"] == "passed"
 
 
 def test_empty_servers_lose_the_data_only_as_a_majority():
@@ -197,7 +197,7 @@ def test_empty_servers_lose_the_data_only_as_a_majority():
 )
 def test_a_failed_action_can_fail_the_run(mode, actions, error):
     result = run(cluster(mode, actions=actions) | {"expect": [{"metric": "admin_changes_failed", "most": 0}]})
-    assert result["verdict"] == "violated" and error in timeline(result)
+    assert result["verdict"] == "failed" and error in timeline(result)
 
 
 def test_a_reassignment_does_not_complete_before_it_is_requested():

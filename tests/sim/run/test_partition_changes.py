@@ -24,7 +24,7 @@ def case(mode, faults=(), size="1GB", clients=True, seconds=120, **reassign):
 
 def outcome(scenario, *options):
     result = run(scenario, *options)
-    assert result["verdict"] == "held", result["detail"]
+    assert result["verdict"] == "passed", result["detail"]
     [entry] = entries(result, "reassignment")
     return entry
 
@@ -34,7 +34,7 @@ def test_a_throttle_determines_the_duration(mode, clients):
     scenario = case(mode, size="1200MB", clients=clients, throttle="10MB/s") | {"recovery": {"produce_rate": "1MB/s"}}
     entry = outcome(scenario)
     needed = entry["total"] * 100 / 10
-    assert not entry["open"] and needed <= entry["duration_ns"] / SECOND <= 1.1 * needed + 2
+    assert not entry["lower_bound"] and needed <= entry["duration_ns"] / SECOND <= 1.1 * needed + 2
     del scenario["workload"][0]["reassign"]["throttle"]
     assert outcome(scenario)["duration_ns"] / SECOND < needed / 2
 
@@ -44,7 +44,7 @@ def test_the_source_has_nothing_left_to_move_afterwards(mode):
     scenario["workload"].append({"reassign": {"at": "30s", "from": 1, "to": 4}})
     result = run(scenario)
     first, second = entries(result, "reassignment")
-    assert first["total"] > 0 and not first["open"] and second["total"] == 0
+    assert first["total"] > 0 and not first["lower_bound"] and second["total"] == 0
     assert "the time that a reassignment needs to copy" in str(result["not_modelled"])
 
 
@@ -54,7 +54,7 @@ def test_a_reassignment_waits_for_a_dead_destination_and_continues_when_it_retur
     row = report(scenario)[0]["reassignment"]
     assert row["status"] == "affected" and "it waits for broker 4, which is not running" in row["text"]
     crash["crash"]["restart_after"] = "30s"
-    assert not outcome(scenario)["open"]
+    assert not outcome(scenario)["lower_bound"]
 
 
 def test_an_unfinished_copy_names_its_limit(mode):
@@ -68,7 +68,7 @@ def test_a_reassignment_survives_a_controller_failover_without_losing_records(mo
     scenario = case(mode, [fault], throttle="50MB/s", seconds=150)
     entry = outcome(scenario, "--seed", str(seed))
     # ZooKeeper mode rejects the request if the failed controller is the destination.
-    assert not entry["open"] or "INVALID_REPLICA_ASSIGNMENT" in entry["text"]
+    assert not entry["lower_bound"] or "INVALID_REPLICA_ASSIGNMENT" in entry["text"]
     assert report(scenario, "--seed", str(seed))[0]["data_loss"]["status"] == "ok"
 
 

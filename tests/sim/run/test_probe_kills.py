@@ -23,7 +23,7 @@ def slow_start(supervision: dict, **more) -> dict:
 
 
 def down_times(result: dict) -> list[tuple[int, int]]:
-    rows = [row for row in result["timeline"]["processes"] if (row["node"], row["state"]) == ("broker 1", "down")]
+    rows = [row for row in result["tables"]["processes"] if (row["node"], row["state"]) == ("broker 1", "down")]
     return [(round(row["from_ns"] / SECOND), round((row["to_ns"] or 0) / SECOND)) for row in rows]
 
 
@@ -55,4 +55,4 @@ def test_a_probe_has_its_own_grace_period(grace, killed_at):
 )
 def test_kraft_brokers_bind_their_port_early_before_3_5(release, mode, check, is_killed):
     result = run(slow_start({"liveness_probe": {"check": check}}, kafka=release, coordination=mode))
-    assert any(entry["kind"] == "crash_loop" for entry in result["story"]) == is_killed
+    assert any(entry["kind"] == "crash_loop" for entry in result["timeline"]) == is_killed

@@ -15,7 +15,7 @@ FEWER_VOTERS = "1@a:9093,2@b:9093"
 
 
 def texts(result: Json) -> str:
-    return "\n".join(entry["text"] for entry in result["story"])
+    return "\n".join(entry["text"] for entry in result["timeline"])
 
 
 def stuck_shutdown(mode: str, fault: Json, supervision: Json | None) -> Json:
@@ -29,7 +29,7 @@ def stuck_shutdown(mode: str, fault: Json, supervision: Json | None) -> Json:
 
 
 def killed_at(result: Json) -> set[float]:
-    return {entry["at_ns"] / SECOND for entry in result["story"] if "is killed after failing" in entry["text"]}
+    return {entry["at_ns"] / SECOND for entry in result["timeline"] if "is killed after failing" in entry["text"]}
 
 
 @pytest.mark.parametrize("mode", ["kraft", "combined", "zookeeper"])

@@ -37,7 +37,7 @@ def start(entry: dict) -> float:
 
 
 def kinds(result: dict) -> set[str]:
-    return {entry["kind"] for entry in result["story"]}
+    return {entry["kind"] for entry in result["timeline"]}
 
 
 def gaps(result: dict) -> dict[str, str]:
@@ -65,7 +65,7 @@ def test_a_broker_returns_only_when_it_has_recovered_its_logs(mode, config, cons
     [recovery] = entries(result, "log_loading")
     assert seconds(recovery) == pytest.approx(expected, abs=0.01)
     assert "broker 3 recovers 30 logs" in recovery["text"] and limit in recovery["text"]
-    assert start(entries(result, "brokers_back")[0]) == pytest.approx(35 + expected, abs=0.5)
+    assert start(entries(result, "brokers_unfenced")[0]) == pytest.approx(35 + expected, abs=0.5)
     assert not gaps(result)
 
 
@@ -99,7 +99,7 @@ def test_the_controller_of_a_combined_node_votes_during_log_recovery():
     scenario = cluster([CRASH, {"at": "40s", "crash": {"node": "controller:1"}}], recovery_rate="20MB/s")
     scenario["cluster"]["combined"] = True
     result = run(scenario | {"duration": "70s"})
-    assert entries(result, "log_loading")[0]["open"]
+    assert entries(result, "log_loading")[0]["lower_bound"]
     assert "unavailable_controller_longest" not in result["lower_bounds"]
 
 
@@ -115,7 +115,7 @@ def test_spinning_disks_recover_for_longer_than_a_probe_waits():
         }
     )
     [recovery] = entries(result, "log_loading")
-    assert recovery["open"] and "broker 1 recovers 3,000 logs (300 GB)" in recovery["text"]
+    assert recovery["lower_bound"] and "broker 1 recovers 3,000 logs (300 GB)" in recovery["text"]
     assert "it needs 57 min 30 s" in recovery["text"]
     assert result["lower_bounds"]["log_recovery"] == recovery["duration_ns"]
     assert "broker 1 was loading logs until the end" in impact(result, "brokers")
@@ -125,7 +125,7 @@ def test_spinning_disks_recover_for_longer_than_a_probe_waits():
 def test_an_empty_broker_joins_no_isr_before_it_has_copied_its_data(clients):
     """3 GB at 103 MB/s, of which new records take 3 MB/s."""
     result = run(cluster([WIPE], disk_bandwidth="103MB/s", page_cache="10GB") | {"workload": clients})
-    assert result["verdict"] == "held"
+    assert result["verdict"] == "passed"
     [catch_up] = entries(result, "catch_up")
     assert seconds(catch_up) == pytest.approx(30, abs=0.6)
     assert "limited by its disk (103 MB/s)" in catch_up["text"]
@@ -169,7 +169,7 @@ def test_a_follower_that_is_slower_than_the_producers_stays_out():
     slow = {"at": "5s", "slow_disk": {"node": "broker:3", "bandwidth": "2MB/s", "for": "200s"}}
     result = run(cluster([WIPE, slow]))
     [catch_up] = entries(result, "catch_up")
-    assert catch_up["open"] and "cannot catch up: producers write 3 MB/s to them" in catch_up["text"]
+    assert catch_up["lower_bound"] and "cannot catch up: producers write 3 MB/s to them" in catch_up["text"]
     assert "its disk (2 MB/s)" in catch_up["text"]
     assert "isr_expanded" not in kinds(result)
     assert result["lower_bounds"]["catch_up"] == catch_up["duration_ns"]
@@ -204,7 +204,7 @@ def hasty_roll(mode: str, second_stop: str, **topics) -> dict:
 @pytest.mark.parametrize("mode", MODES)
 def test_stopping_the_last_in_sync_replica_during_a_catch_up_is_named_as_the_cause(mode):
     result = run(hasty_roll(mode, "318s"))
-    assert result["verdict"] == "held"
+    assert result["verdict"] == "passed"
     cause = "8 partitions go offline because broker 2 was the last in-sync replica, while broker 3 is still catching up"
     assert cause in entries(result, "left_during_recovery")[0]["text"]
     assert cause in impact(result, "partitions")
@@ -214,7 +214,7 @@ def test_a_roll_that_waits_for_the_catch_up_takes_no_partition_offline():
     """Each link carries 167 kB/s for 303 s of downtime, and has 1,040 kB/s to spare besides TCP/IP headers."""
     result = run(hasty_roll("kraft", "365s"))
     assert seconds(entries(result, "catch_up")[0]) == pytest.approx(48.6, abs=1)
-    assert not {"left_during_recovery", "partitions_unserved"} & kinds(result)
+    assert not {"left_during_recovery", "partitions_offline"} & kinds(result)
 
 
 def test_falling_below_min_isr_during_a_log_recovery_is_named_as_the_cause():
@@ -239,7 +239,7 @@ def test_only_a_follower_that_was_recently_in_sync_holds_the_high_watermark(down
     """Kafka waits for an eligible follower that was caught up within replica.lag.time.max.ms."""
     wipe = {"at": "5s", "crash": {"node": "broker:3", "wipe": True, "restart_after": downtime}}
     scenario = cluster([wipe], fetcher_rate="40MB/s") | {"workload": [{"clients": {"producers": 1, "every": "500ms"}}]}
-    later = [entry for entry in entries(run(scenario), "writing_stood") if start(entry) > 16]
+    later = [entry for entry in entries(run(scenario), "producers_stalled") if start(entry) > 16]
     assert bool(later) == stalls
     for entry in later:
         assert start(entry) + seconds(entry) == pytest.approx(35, abs=1.5)
@@ -249,7 +249,7 @@ def test_only_a_follower_that_was_recently_in_sync_holds_the_high_watermark(down
 def test_a_migration_waits_for_each_catch_up():
     scenario = cluster([], "migration", fetcher_rate="3MB/s") | {"duration": "400s"}
     result = run(scenario)
-    assert result["verdict"] == "held"
+    assert result["verdict"] == "passed"
     assert "incomplete" not in impact(result, "migration")
     assert len(entries(result, "catch_up")) == 6
     assert "left_during_recovery" not in kinds(result)
@@ -258,8 +258,8 @@ def test_a_migration_waits_for_each_catch_up():
 def test_the_liveness_bound_allows_for_log_recovery():
     scenario = cluster([CRASH], recovery_rate="5MB/s") | {"duration": "40s", "liveness": {"core": "all"}}
     result = run(scenario)
-    assert result["verdict"] == "held"
-    assert result["liveness"]["took_ns"] == pytest.approx(295 * SECOND, abs=SECOND)
+    assert result["verdict"] == "passed"
+    assert result["liveness"]["duration_ns"] == pytest.approx(295 * SECOND, abs=SECOND)
 
 
 def test_a_produce_rate_that_cannot_be_replicated_is_reported():

@@ -34,7 +34,7 @@ def order_of(result: dict) -> list[str]:
 def test_every_node_restarts_once_and_only_after_the_previous_one_serves(coordination):
     result = run(rolling(node="*") | {"expect": NO_OUTAGE}, "--coordination", coordination)
     roll = roll_of(result)
-    assert (result["verdict"], roll["outcome"], roll["done"]) == ("held", "completed", 6)
+    assert (result["verdict"], roll["outcome"], roll["done"]) == ("passed", "completed", 6)
     assert len(set(order_of(result))) == 6
     for earlier, later in itertools.pairwise(roll["steps"]):
         assert earlier["started_ns"] <= earlier["serving_ns"] <= later["stopped_ns"]
@@ -75,11 +75,11 @@ def test_the_gate_prevents_the_outage_of_a_roll_that_outruns_catch_up():
         return run(scenario | {"duration": "400s", "workload": [{"clients": {"producers": 1, "rate": "60MB/s"}}]})
 
     hasty, careful = with_gate("port"), with_gate("in_sync")
-    outage = max(entries(hasty, "partitions_unserved"), key=lambda entry: entry["duration_ns"])
+    outage = max(entries(hasty, "partitions_offline"), key=lambda entry: entry["duration_ns"])
     assert outage["duration_ns"] > 40 * SECOND
-    assert "(rolling restart, " in hasty["story"][outage["cause"]]["text"]
+    assert "(rolling restart, " in hasty["timeline"][outage["cause"]]["text"]
     assert roll_of(careful)["outcome"] == "completed"
-    assert all(entry["duration_ns"] < SECOND for entry in careful["story"] if entry["kind"] == "partitions_unserved")
+    assert all(entry["duration_ns"] < SECOND for entry in careful["timeline"] if entry["kind"] == "partitions_offline")
 
 
 def test_a_broker_that_is_down_blocks_the_roll_even_before_it_leaves_the_isr():
@@ -96,7 +96,7 @@ def test_a_broker_that_is_down_blocks_the_roll_even_before_it_leaves_the_isr():
     assert result["verdict"] == "inconclusive"
     assert "the rolling restart gave up before restarting broker 1" in result["summary"]
     (outcome,) = entries(result, "rolling_restart_incomplete")
-    assert "broker 3 is killed" in result["story"][outcome["cause"]]["text"]
+    assert "broker 3 is killed" in result["timeline"][outcome["cause"]]["text"]
 
 
 def test_down_nodes_can_be_restarted_first_but_not_without_power():
@@ -161,15 +161,15 @@ def test_the_duration_of_an_unfinished_roll_is_a_lower_bound():
         return run(rolling(wait="20s") | {"duration": duration, "expect": [expect]})["verdict"]
 
     quick = {"metric": "rolling_restart_duration", "max": {"below": "200s"}}
-    assert (verdict("150s", quick), verdict("30s", quick)) == ("held", "inconclusive")
-    assert verdict("30s", {"metric": "rolling_restarts_incomplete", "most": 0}) == "violated"
+    assert (verdict("150s", quick), verdict("30s", quick)) == ("passed", "inconclusive")
+    assert verdict("30s", {"metric": "rolling_restarts_incomplete", "most": 0}) == "failed"
 
 
 def test_a_roll_during_a_migration_restarts_both_quorums():
     scenario = rolling(node="*") | {"coordination": "migration", "migration": {"last_step": "migrating_brokers"}}
     scenario["faults"][0] |= {"at": "20s", "when": {"migration": "DUAL_WRITE"}}
     result = run(scenario | {"duration": "300s"})
-    assert (result["verdict"], roll_of(result)["outcome"], roll_of(result)["done"]) == ("held", "completed", 9)
+    assert (result["verdict"], roll_of(result)["outcome"], roll_of(result)["done"]) == ("passed", "completed", 9)
 
 
 def test_explain_names_the_restart_behind_an_outage():

@@ -15,7 +15,7 @@ from scenario_cli import kraftsim, on_scenario, run, samples, table
 
 SKIP = {"skip_settled": True}
 # The difference that is too small to matter: a write interval, a histogram bucket, or a few writes.
-RESOLUTION_BY_UNIT = {"ns": 5e8, "partition ns": 3e8, "count": 0}
+RESOLUTION_BY_UNIT = {"ns": 5e8, "partition ns": 3e8, "count": 0, "bytes": 0, "ppm": 0}
 RESOLUTION_BY_PREFIX = {
     "unavailable_controller": 1e8,
     "unavailable_acks_all_longest": 1e8,
@@ -25,7 +25,7 @@ RESOLUTION_BY_PREFIX = {
     "end_to_end_latency": 2e5,
 }
 WRITES_RESOLVED = 5
-OUTAGES = ("controller", "changes", "partitions", "acks_all", "writing", "reading")
+OUTAGES = ("controller", "metadata_writes", "partitions", "acks_all", "produce", "consume")
 RECORDS_PER_WRITE = {None: 1, "100kB/s": 33, "2MB/s": 667}  # to one of three partitions
 
 
@@ -94,13 +94,13 @@ def distributions(scenario, seeds):
     with tempfile.TemporaryDirectory() as folder:
         saved = f"{folder}/saved.runs"
         options = ("--seeds", f"1-{seeds}", "--jobs", "1", "--format", "json", "--samples", "--quiet", "--save", saved)
-        [side] = json.loads(on_scenario("sweep", scenario, *options))["sides"]
+        [configuration] = json.loads(on_scenario("sweep", scenario, *options))["configurations"]
         rows = csv.DictReader(kraftsim("merge", saved, "--table", "unavailable").splitlines())
-    outages = Counter((row["what"], int(row["seed"])) for row in rows)
+    outages = Counter((row["type"], int(row["seed"])) for row in rows)
     assert {what for what, _ in outages} <= set(OUTAGES)
     return {
         name: (metric["unit"], sorted(statistics.median(each or [0]) for each in metric["samples"]))
-        for name, metric in side["metrics"].items()
+        for name, metric in configuration["metrics"].items()
     } | {f"outages of {what}": ("count", sorted(outages[what, seed + 1] for seed in range(seeds))) for what in OUTAGES}
 
 
@@ -138,8 +138,8 @@ def test_assess_keeps_its_verdicts(mode):
     def assessed(skips):
         scenario = cluster(mode, replication=2, min_isr=2) | {"skip_settled": skips}
         options = ("--seeds", "1", "--no-suggestions", "--format", "json", "--quiet")
-        [report] = json.loads(on_scenario("assess", scenario, *options))["modes"]
-        trials = [trial for row in report["rows"] for trial in row["trials"]]
+        [report] = json.loads(on_scenario("assess", scenario, *options))["configurations"]
+        trials = [trial for row in report["failures"] for trial in row["trials"]]
         severities = {trial["case"]: trial["severity"] for trial in trials}
         return (report["verdict"], severities), {trial["digest"] for trial in trials}
 
@@ -154,7 +154,7 @@ def values(scenario, *metrics):
 @pytest.mark.parametrize("mode", MODES)
 def test_a_day_with_a_node_down_costs_minutes(mode):
     result = run(cluster(mode, [fault(3600, "crash", "broker:1", restart_after="10h")], seconds=86400) | SKIP)
-    assert result["verdict"] == "held" and result["skipped_ns"] > 85_000e9 and not result["timeline"]["degraded"]
+    assert result["verdict"] == "passed" and result["skipped_ns"] > 85_000e9 and not result["tables"]["degraded"]
 
 
 @pytest.mark.parametrize("mode", MODES)
@@ -228,27 +228,27 @@ def with_limit(metric, **limit):
 def test_a_maximum_over_simulated_time_is_a_lower_bound(metric):
     result = run(with_limit(metric, max={"below": "1s"}))
     assert result["verdict"] == "inconclusive" and metric in result["lower_bounds"]
-    assert run(with_limit(metric, max={"below": "1us"}))["verdict"] == "violated"
+    assert run(with_limit(metric, max={"below": "1us"}))["verdict"] == "failed"
     for quantile in ("p50", "p99"):
         result = run(with_limit(metric, **{quantile: {"below": "1s"}}))
-        assert result["verdict"] == "held" and result["skipped_ns"] > 3000e9
+        assert result["verdict"] == "passed" and result["skipped_ns"] > 3000e9
+
+
+def swept_latencies(scenario):
+    [configuration] = json.loads(on_scenario("sweep", scenario, "--seeds", "1-2", "--format", "json"))["configurations"]
+    return [configuration["metrics"][metric] for metric in ("produce_latency", "commit_latency")]
 
 
 def test_reports_show_the_maximum_as_a_lower_bound():
     scenario = with_limit("produce_latency", p50={"below": "1s"})
     assert re.search(r"produce latency: p50 \d.*max at least", on_scenario("run", scenario))
-    [side] = json.loads(on_scenario("sweep", scenario, "--seeds", "1-2", "--format", "json"))["sides"]
-    for metric in ("produce_latency", "commit_latency"):
-        bounds = side["metrics"][metric]["at_least"]
-        assert bounds["max"] == side["metrics"][metric]["max"] and bounds["p50"] is None
+    for latency in swept_latencies(scenario):
+        assert latency["max_at_least"] == latency["max"] and latency["p50_at_least"] is None
 
 
 def test_a_mean_is_not_a_lower_bound():
     scenario = with_limit("produce_latency", p50={"below": "1s"})
-    [side] = json.loads(on_scenario("sweep", scenario, "--seeds", "1-2", "--format", "json"))["sides"]
-    assert [side["metrics"][metric]["at_least"]["mean"] for metric in ("produce_latency", "commit_latency")] == [
-        None
-    ] * 2
+    assert [latency["mean_at_least"] for latency in swept_latencies(scenario)] == [None, None]
 
 
 def test_records_without_keys_avoid_an_offline_partition():
@@ -326,7 +326,7 @@ def test_heartbeats_keep_their_schedule(mode):
     for at in (600, 601, 603):
         isolation = {"at": f"{at}s", "partition": {"isolate": "broker:1", "for": "30s"}}
         scenario = cluster(mode, [fault(5, "stop", "broker:1", restart_after="5s"), isolation], seconds=at + 30)
-        whole, skipping = (
-            sorted(run[-1] for run in samples(each, 24, "fenced_after")[0]) for each in (scenario, scenario | SKIP)
-        )
-        assert (skipping[0], skipping[-1]) == pytest.approx((whole[0], whole[-1]), abs=5e8)
+        if mode == "zookeeper":  # sessions expire at a tick, whose phase is arbitrary
+            scenario["cluster"]["zookeeper"] = {"config": {"tickTime": 100, "maxSessionTimeout": 40000}}
+        whole, skipping = (samples(each, 6, "fenced_after")[0] for each in (scenario, scenario | SKIP))
+        assert [run[-1] for run in skipping] == pytest.approx([run[-1] for run in whole], abs=3e8)

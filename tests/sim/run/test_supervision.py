@@ -25,7 +25,7 @@ def scenario(supervision: dict | None, faults: list[dict], duration: str = "60s"
 
 
 def times(result: dict, kind: str) -> list[float]:
-    return [entry["at_ns"] / SECOND for entry in result["story"] if entry["kind"] == kind]
+    return [entry["at_ns"] / SECOND for entry in result["timeline"] if entry["kind"] == kind]
 
 
 def only(result: dict, kind: str) -> dict:
@@ -61,7 +61,7 @@ def down_times(result: dict, node: str) -> list[tuple[float, float | None]]:
     """When the node was not running; None stands for the end of the run."""
     return [
         (row["from_ns"] / SECOND, None if row["to_ns"] is None else row["to_ns"] / SECOND)
-        for row in result["timeline"]["processes"]
+        for row in result["tables"]["processes"]
         if row["node"] == node and row["state"] == "down"
     ]
 
@@ -75,7 +75,7 @@ SLOW_START = {"process_start": "4s"}
 def test_a_start_takes_the_time_of_the_jvm(mode):
     result = run(scenario(None, [crash(1, restart_after="2s")], "8s", recovery=SLOW_START, coordination=mode))
     assert down_times(result, "broker 1") == [(1, 7)]
-    assert "JVM start-up takes 4 s" in only(result, "fault_over")["text"]
+    assert "JVM start-up takes 4 s" in only(result, "fault_ended")["text"]
 
 
 @pytest.mark.parametrize(
@@ -98,7 +98,7 @@ def test_a_fault_during_the_start_strikes_both_nodes_of_a_combined_process(fault
 def test_the_liveness_bound_includes_the_start():
     faults = [crash(1, "*")]
     result = run(scenario(None, faults, "2s", recovery={"process_start": "10m"}, liveness={"core": "all"}))
-    assert result["verdict"] == "held"
+    assert result["verdict"] == "passed"
 
 
 # ---- restarts ----
@@ -119,7 +119,7 @@ def test_back_off(settings, delays):
     loop = only(run(scenario(settings, UNREADABLE_DISK, f"{duration}s", cluster={"topics": []})), "crash_loop")
     assert loop["at_ns"] == (2 + delays[0]) * SECOND
     assert loop["count"] == len(delays)
-    assert loop["open"]
+    assert loop["lower_bound"]
     assert "KAFKA_STORAGE_ERROR" in loop["text"]
 
 
@@ -138,7 +138,7 @@ def test_systemd_gives_up_at_the_start_limit_even_if_the_disk_is_repaired():
     assert "systemd gives up after 5 starts within 10 s (start_limit)" in loop["text"]
     assert down_times(result, "controller 1") == [(2, None)]
     unlimited = run(scenario({"manager": "systemd", "start_limit": 0}, faults, "8s"))
-    assert not only(unlimited, "crash_loop")["open"]
+    assert not only(unlimited, "crash_loop")["lower_bound"]
 
 
 @pytest.mark.parametrize("during_back_off", [False, True])
@@ -175,7 +175,7 @@ def test_a_zookeeper_mode_broker_loops_until_its_old_session_expires():
     result = run(scenario({"manager": "docker"}, [crash(1)], "30s", recovery=SLOW_START, coordination="zookeeper"))
     loop = only(result, "crash_loop")
     assert "NODEEXISTS (zookeeper.session.timeout.ms)" in loop["text"]
-    assert not loop["open"]
+    assert not loop["lower_bound"]
 
 
 # ---- a broker that cannot register ----
@@ -190,11 +190,11 @@ def test_without_supervision_the_first_pod_stays_down():
 def test_a_crash_loop_is_one_entry_with_its_cause():
     result = run(first_pod_waits_alone({"new_address": False}, "155s", "180s"))
     loop = only(result, "crash_loop")
-    assert (loop["count"], loop["open"], loop["nodes"]) == (2, False, ["controller 1", "broker 1"])
+    assert (loop["count"], loop["lower_bound"], loop["nodes"]) == (2, False, ["controller 1", "broker 1"])
     assert REGISTRATION_TIMEOUT in loop["text"]
     assert REGISTRATION_TIMEOUT in impact(result)["restarts"]
     assert not times(result, "process_ended")
-    assert not any(entry["open"] for entry in entries(result, "partitions_unserved"))
+    assert not any(entry["lower_bound"] for entry in entries(result, "partitions_offline"))
 
 
 # ---- probes ----
@@ -206,9 +206,9 @@ NO_PROBE_KILLS = {"expect": [{"metric": "probe_kills", "most": 0}]}
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 def test_a_liveness_probe_turns_log_recovery_into_a_loop(mode):
     result = run(log_recovery({"liveness_probe": FORTY_SECONDS}, mode) | NO_PROBE_KILLS)
-    assert result["verdict"] == "violated"
+    assert result["verdict"] == "failed"
     loop = only(result, "crash_loop")
-    assert (loop["at_ns"], loop["count"], loop["open"]) == (62 * SECOND, 3, True)
+    assert (loop["at_ns"], loop["count"], loop["lower_bound"]) == (62 * SECOND, 3, True)
     assert "it allows 40 s" in loop["text"]
     assert "s of log recovery" in loop["text"]
     assert len(entries(result, "log_loading")) == 1
@@ -224,8 +224,8 @@ def test_a_liveness_probe_turns_log_recovery_into_a_loop(mode):
 )
 def test_a_patient_probe_lets_the_recovery_finish(probes):
     result = run(log_recovery(probes) | NO_PROBE_KILLS | {"duration": "100s"})
-    assert result["verdict"] == "held"
-    assert times(result, "brokers_back")
+    assert result["verdict"] == "passed"
+    assert times(result, "brokers_unfenced")
 
 
 @pytest.mark.parametrize(
@@ -237,7 +237,7 @@ def test_only_a_request_check_notices_a_pause(check, timeout, killed):
     probes = {"liveness_probe": probe, "startup_probe": {"period": "1s", "failure_threshold": 60}}
     result = run(scenario(probes | {"grace": "2s"}, faults, "12s"))
     assert bool(times(result, "probe_failed")) == killed
-    assert bool(times(result, "fault_over")) != killed
+    assert bool(times(result, "fault_ended")) != killed
     if killed:
         assert times(result, "supervisor_restart") == [pytest.approx(times(result, "probe_failed")[0] + 2)]
 
@@ -247,7 +247,7 @@ def test_the_controller_listener_is_open_without_a_quorum(listener, killed):
     probes = {"liveness_probe": {"listener": listener, "period": "2s"}}
     restarts = {"expect": [{"metric": "supervisor_restarts", "most": 0}]}
     result = run(first_pod_waits_alone(probes, duration="25s") | restarts)
-    assert result["verdict"] == ("violated" if killed else "held")
+    assert result["verdict"] == ("failed" if killed else "passed")
 
 
 # ---- other commands ----
@@ -259,8 +259,8 @@ def test_explain_names_the_probe():
     explanation = json.loads(
         on_scenario("explain", short, "--event", "crash_loop", "--reruns", "4", "--format", "json")
     )
-    needed = [tried["text"] for tried in explanation["tried"] if tried["verdict"] == "needed"]
-    assert any("supervision.liveness_probe" in text for text in needed)
+    necessary = [each["text"] for each in explanation["candidates"] if each["finding"] == "necessary"]
+    assert any("supervision.liveness_probe" in text for text in necessary)
 
 
 def test_a_materialised_run_is_the_same_run(tmp_path):
@@ -270,7 +270,7 @@ def test_a_materialised_run_is_the_same_run(tmp_path):
     path.write_text(on_scenario("materialise", original))
     replayed = json.loads(kraftsim("run", str(path), "--format", "json"))["runs"][0]
     assert times(replayed, "probe_failed")
-    assert replayed["story"] == run(original)["story"]
+    assert replayed["timeline"] == run(original)["timeline"]
     assert replayed["digest"] == run(original)["digest"]
 
 

@@ -117,7 +117,7 @@ def test_the_preferred_leader_check_has_a_random_phase_without_a_long_warm_up(mo
         "cluster": {"topics": TOPICS},
         "faults": [{"at": "0s", "restart": {"node": "broker:1", "restart_after": "1s"}}],
     }
-    rows = sweep_table(scenario, range(1, 61), "story")
+    rows = sweep_table(scenario, range(1, 61), "timeline")
     # A new controller starts the period again.
     failed_over = {row["seed"] for row in rows if row["kind"] == "controller"}
     elections = [row for row in rows if row["kind"] == "preferred_election" and row["seed"] not in failed_over]
@@ -131,7 +131,7 @@ def test_a_new_cluster_checks_preferred_leaders_one_interval_after_its_start():
         "cluster": {"uptime": "0s", "topics": TOPICS},
         "faults": [{"at": "0s", "restart": {"node": "broker:1", "restart_after": "1s"}}],
     }
-    elections = [row for row in sweep_table(scenario, range(1, 6), "story") if row["kind"] == "preferred_election"]
+    elections = [row for row in sweep_table(scenario, range(1, 6), "timeline") if row["kind"] == "preferred_election"]
     assert len(elections) == 5 and min(seconds(elections, "at_ns")) > 285
 
 

@@ -23,11 +23,11 @@ def test_a_fetch_timeout_below_the_idle_wait_breaks_an_assumption_of_liveness() 
     result = run(with_restarted_broker(short))
     assert result["verdict"] == "inconclusive"
     assert "controller.quorum.fetch.timeout.ms (210ms) does not exceed the 500ms" in str(result)
-    assert run(with_restarted_broker(short | {"metadata.max.idle.interval.ms": 50}))["verdict"] == "held"
+    assert run(with_restarted_broker(short | {"metadata.max.idle.interval.ms": 50}))["verdict"] == "passed"
 
 
 def test_a_stable_quorum_that_misses_its_bound_is_still_a_violation() -> None:
-    assert run(with_restarted_broker({}) | {"liveness": {"bound": "500ms"}})["verdict"] == "violated"
+    assert run(with_restarted_broker({}) | {"liveness": {"bound": "500ms"}})["verdict"] == "failed"
 
 
 @pytest.mark.parametrize(

@@ -79,11 +79,11 @@ def test_an_unknown_value_passes_no_expectation_over_a_sweep(tmp_path, scenario,
 @pytest.mark.parametrize(
     ("scenario", "metric", "verdict"),
     [
-        (SLOW_CPU, "unavailable_reading_longest", "held"),
-        (SLOW_CPU, "unavailable_acks_all_longest", "held"),
-        (LOSSY_LINK, "unavailable_acks_all_longest", "violated"),
-        (ALWAYS_SLOW_DISK, "unavailable_writing_longest", "violated"),
-        (ALWAYS_LOSSY_LINK, "unavailable_acks_all_longest", "violated"),
+        (SLOW_CPU, "unavailable_reading_longest", "passed"),
+        (SLOW_CPU, "unavailable_acks_all_longest", "passed"),
+        (LOSSY_LINK, "unavailable_acks_all_longest", "failed"),
+        (ALWAYS_SLOW_DISK, "unavailable_writing_longest", "failed"),
+        (ALWAYS_LOSSY_LINK, "unavailable_acks_all_longest", "failed"),
     ],
 )
 def test_a_slow_broker_or_a_lossy_link_decides_a_limit(scenario, metric, verdict):
@@ -94,13 +94,13 @@ def test_a_slow_broker_or_a_lossy_link_decides_a_limit(scenario, metric, verdict
 def test_a_slow_minority_leaves_the_controller_known_to_be_available(mode):
     fault = {"slow_disk": {"node": "minority", "fsync": "60s", "for": "20s"}}
     expect = [never_more_than("unavailable_controller"), never_more_than("failovers")]
-    assert run(with_fault(fault, coordination=mode, expect=expect))["verdict"] == "held"
+    assert run(with_fault(fault, coordination=mode, expect=expect))["verdict"] == "passed"
 
 
 def test_a_count_of_fencings_does_not_pass_while_a_broker_is_still_starting():
     crash = {"crash": {"node": "broker:2", "machine": True, "restart_after": "5s"}}
     scenario = with_fault(crash, workload=[], expect=[{"metric": "brokers_fenced", "most": 0}])
-    assert run(scenario, "--seed", "1121")["verdict"] == "violated"
+    assert run(scenario, "--seed", "1121")["verdict"] == "failed"
     assert run(scenario | {"duration": "12s"}, "--seed", "1121")["reason"] == "lower_bound"
 
 
@@ -137,8 +137,8 @@ def test_a_count_of_fencings_that_a_longer_run_exceeds_does_not_pass(mode, seed)
     rng = random.Random(seed)
     scenario = with_fault(network_fault(rng), coordination=mode, workload=[])
     scenario["expect"] = [{"metric": "brokers_fenced", "most": 0}]
-    assert run(scenario | {"duration": "120s"})["verdict"] == "violated"
-    assert run(scenario | {"duration": f"{rng.randint(6, 12)}s"})["verdict"] != "held"
+    assert run(scenario | {"duration": "120s"})["verdict"] == "failed"
+    assert run(scenario | {"duration": f"{rng.randint(6, 12)}s"})["verdict"] != "passed"
 
 
 @pytest.mark.parametrize(

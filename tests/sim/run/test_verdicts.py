@@ -33,8 +33,8 @@ def test_an_open_outage_is_a_lower_bound(mode, faults, metric):
     assert undecided["verdict"] == "inconclusive"
     assert undecided["expect"][0]["lower_bound"] is True
     assert undecided["lower_bounds"][metric] == pytest.approx(50 * SECOND, abs=SECOND)
-    assert run(scenario | {"expect": below(metric, "40s")})["verdict"] == "violated"
-    assert run(scenario | {"expect": [{"metric": metric, "max": {"above": "40s"}}]})["verdict"] == "held"
+    assert run(scenario | {"expect": below(metric, "40s")})["verdict"] == "failed"
+    assert run(scenario | {"expect": [{"metric": metric, "max": {"above": "40s"}}]})["verdict"] == "passed"
     assert run(scenario | {"expect": [{"metric": metric, "max": {"above": "55s"}}]})["verdict"] == "inconclusive"
 
 
@@ -50,7 +50,7 @@ def test_the_report_marks_a_lower_bound():
 
 def test_an_outage_that_ended_is_exact():
     result = run(THREE_ZONES | {"expect": below("unavailable_writing_longest", "60s")})
-    assert result["verdict"] == "held"
+    assert result["verdict"] == "passed"
     assert "unavailable_writing_longest" not in result["lower_bounds"]
 
 
@@ -68,7 +68,7 @@ def test_a_shutdown_that_has_not_finished_is_a_lower_bound():
         {"at": "10s", "crash": {"node": "coordinators"}},
         {"at": "20s", "stop": {"node": "broker:2"}},
     ]
-    assert run(small_cluster(faults) | {"expect": below("shutdown", "30s")})["verdict"] == "violated"
+    assert run(small_cluster(faults) | {"expect": below("shutdown", "30s")})["verdict"] == "failed"
 
 
 def test_each_wave_of_an_outage_has_its_own_count_and_duration():
@@ -76,7 +76,7 @@ def test_each_wave_of_an_outage_has_its_own_count_and_duration():
     short_session = ("--set", "/cluster/controllers/config/broker.session.timeout.ms=2500")
 
     def waves(seed):
-        return entries(run(scenario, "--seed", str(seed), *short_session), "partitions_unserved")
+        return entries(run(scenario, "--seed", str(seed), *short_session), "partitions_offline")
 
     # The second wave needs a failover, and the times below are those of one without a split vote.
     first, second = first_run(waves, lambda found: len(found) > 1 and found[1]["at_ns"] < 15 * SECOND, 30)
@@ -94,7 +94,7 @@ def test_topics_created_during_an_outage_count_in_its_total():
         {"at": "20s", "crash": {"node": ["broker:2", "broker:3"], "restart_after": "5s"}},
     ]
     scenario = small_cluster(faults) | {"workload": [{"create_topics": {"every": "1s"}}]}
-    runs = [entries(run(scenario, "--seed", str(seed)), "partitions_unserved") for seed in range(1, 9)]
+    runs = [entries(run(scenario, "--seed", str(seed)), "partitions_offline") for seed in range(1, 9)]
     assert any(waves[-1]["total"] > waves[0]["total"] for waves in runs)
     assert all(wave["count"] <= wave["total"] for waves in runs for wave in waves)
 
@@ -165,7 +165,7 @@ def test_a_count_that_is_about_to_grow_is_a_lower_bound(mode, fault, metric):
     scenario = small_cluster([{"at": "55s"} | fault]) | {"coordination": mode, "expect": at_most(metric, 0)}
     scenario["workload"] = [{"clients": {"producers": 1, "acks": 1}}]
     assert run(scenario)["verdict"] == "inconclusive"
-    assert run(scenario | {"duration": "100s"})["verdict"] == "violated"
+    assert run(scenario | {"duration": "100s"})["verdict"] == "failed"
 
 
 def test_zookeeper_lag_that_persists_is_a_lower_bound():
@@ -220,23 +220,25 @@ def test_a_metadata_outage_that_no_request_has_met_yet_is_a_lower_bound():
 def test_fencing_that_is_never_committed_is_not_reported():
     isolate = {"partition": {"groups": [["controller:1"], ["controller:2"], ["controller:3"], ["*"]]}}
     result = run(small_cluster([{"at": "10s"} | isolate]) | {"kafka": "3.5"})
-    assert result["timeline"]["fencings"] == []
+    assert result["tables"]["fencings"] == []
 
 
 def test_healthy_voters_are_not_behind_after_the_copy():
     scenario = small_cluster([]) | {"coordination": "migration", "expect": at_most("voters_behind", 0)}
     scenario["workload"].append({"create_topics": {"every": "500ms", "replication": 3}})
-    assert [run(scenario | {"duration": f"{seconds}s"})["verdict"] for seconds in (25, 30, 35)] == ["held"] * 3
+    assert [run(scenario | {"duration": f"{seconds}s"})["verdict"] for seconds in (25, 30, 35)] == ["passed"] * 3
 
 
 def test_brokers_without_a_session_do_not_prolong_a_zookeeper_failover():
     fault = {"at": "10s", "partition": {"groups": [["coordinators"], ["brokers"]], "for": "35s"}}
     result = run(small_cluster([fault]) | {"coordination": "zookeeper", "expect": below("brokers_served", "40s")})
-    assert result["verdict"] == "held"
+    assert result["verdict"] == "passed"
 
 
 def test_a_permanent_slow_link_counts_as_during_faults():
     fault = {"at": "10s", "bad_link": {"from": "coordinators", "to": "coordinators", "latency": "100ms"}}
-    commits = run({"faults": [fault]})["commit_latency_by_time_ns"]
-    assert commits["during"]["count"] > 0
-    assert commits["after"]["count"] == 0
+    metrics = run({"faults": [fault]})["metrics"]
+    assert {name for name in metrics if name.startswith("commit_latency_")} == {
+        "commit_latency_before",
+        "commit_latency_during",
+    }

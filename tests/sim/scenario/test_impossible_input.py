@@ -18,7 +18,7 @@ def errors(scenario: Json) -> list[str]:
     text = json.dumps({"version": 1, "description": "test", "duration": "60s"} | scenario)
     command = [BIN, "check", "-", "--format", "json"]
     done = subprocess.run(command, input=text, capture_output=True, check=False, text=True)
-    return [each["message"] for each in json.loads(done.stdout)] if done.returncode != 0 else []
+    return [each["message"] for each in json.loads(done.stdout)["diagnostics"]] if done.returncode != 0 else []
 
 
 def alert(metric: str, **rule: object) -> Json:
@@ -117,6 +117,8 @@ def test_a_bare_session_timeout_applies_to_controllers_and_brokers(release: str,
     scenario = {"version": 1, "description": "test", "duration": "2s", "kafka": release}
     text = json.dumps(scenario | {"cluster": {"controllers": stated, "brokers": stated}})
     arguments = [BIN, command, "-", option, f"{SESSION}=6000", *([] if command == "run" else ["--seeds", "1-2"])]
+    if options == ("compare", "--set"):
+        arguments += ["--variant", "/cluster/controllers/count=5"]
     done = subprocess.run(arguments, input=text, capture_output=True, check=False, text=True)
     assert done.returncode in (0, 4), done.stderr
     assert "warning" not in done.stderr

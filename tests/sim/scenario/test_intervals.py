@@ -160,6 +160,6 @@ FLAPS = LINK | {"down": "1ns", "up": "1ns"}
     ],
 )
 def test_the_limit_depends_on_the_number_of_repetitions(tmp_path: Path, keys: dict, pointer: str | None) -> None:
-    problems = json.loads(attempt(tmp_path, BASE | keys, "check").stdout)
+    problems = json.loads(attempt(tmp_path, BASE | keys, "check").stdout)["diagnostics"]
     errors = [(each["pointer"], "too often" in each["message"]) for each in problems if each["severity"] == "error"]
     assert errors == ([(pointer, True)] if pointer else [])

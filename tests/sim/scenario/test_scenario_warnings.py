@@ -24,16 +24,18 @@ def test_released_scenarios_profiles_and_corpus_are_accepted(tmp_path, release, 
         archive.extractall(tmp_path)
     paths = sorted((tmp_path / release).rglob("*.json"))
     assert len(paths) == files
-    found = json.loads(kraftsim("check", *map(str, paths), "--format", "json"))
+    found = json.loads(kraftsim("check", *map(str, paths), "--format", "json"))["diagnostics"]
     assert [each for each in found if each["severity"] != "warning"] == []
     retired = {each["pointer"] for each in found if "retired" in each["message"]}
     assert retired == ({"/service/client.response", "/service/controller.partition"} if release == "4140eda" else set())
 
 
-def test_a_deprecated_metric_name_is_evaluated():
+def test_a_former_metric_name_is_upgraded_without_a_warning():
     scenario = {"faults": [CRASH], "expect": [{"metric": "unavailable_commits", "max": {"below": "1ms"}}]}
-    assert "deprecated name of 'unavailable_controller'" in warnings(scenario)["/expect/0/metric"]
-    assert run(scenario)["verdict"] == "violated"
+    assert warnings(scenario) == {}
+    result = run(scenario)
+    assert result["verdict"] == "failed"
+    assert result["expect"][0]["observed_ns"] == result["metrics"]["unavailable_controller"]
 
 
 @pytest.mark.parametrize("acks", [0, 1])

@@ -101,7 +101,7 @@ def test_schema_and_reader_agree(tmp_path):
     for number, (path, value) in enumerate(CHANGES):
         files.append(tmp_path / f"{number}.json")
         files[-1].write_text(json.dumps(changed(path, value)))
-    mistakes = json.loads(kraftsim("check", *files, "--format", "json").stdout)
+    mistakes = json.loads(kraftsim("check", *files, "--format", "json").stdout)["diagnostics"]
     refused = {mistake["path"] for mistake in mistakes if mistake["severity"] == "error"}
     disagree = [change for file, change in zip(files, CHANGES)
                 if validator.is_valid(json.loads(file.read_text())) != (str(file) not in refused)]

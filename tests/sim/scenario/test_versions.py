@@ -93,8 +93,8 @@ SHOWN_ELSEWHERE = {("KIP-601", "socket.connection.setup.timeout.ms"), ("KIP-601"
 
 def mean(shown: Shown, settings: dict[str, int | str]) -> float:
     values = [word for pointer, value in settings.items() for word in ("--set", f"{pointer}={value}")]
-    side = kraftsim("sweep", f"scenarios/{shown.scenario}.json", "--seeds", shown.seeds, "--quiet", *values)["sides"][0]
-    metric = side["metrics"][shown.metric]
+    result = kraftsim("sweep", f"scenarios/{shown.scenario}.json", "--seeds", shown.seeds, "--quiet", *values)
+    metric = result["configurations"][0]["metrics"][shown.metric]
     return metric["mean"] / (1e9 if metric["unit"] == "ns" else 1)
 
 

@@ -70,6 +70,6 @@ def test_a_supervised_broker_is_in_a_crash_loop_in_every_mode(mode: str, seed: i
     result = scenario_cli.run(scenario, "--seed", str(seed))
     (loop,) = scenario_cli.entries(result, "crash_loop")
     assert loop["nodes"] == ["broker 2"]
-    assert not loop["open"]
-    assert scenario_cli.entries(result, "partitions_unserved")
-    assert "data_disk_errors" not in [gap["mechanism"] for gap in result.get("not_modelled", [])]
+    assert not loop["lower_bound"]
+    assert scenario_cli.entries(result, "partitions_offline")
+    assert "data_disk_errors" not in [gap["mechanism"] for gap in result["not_modelled"]]

@@ -35,7 +35,7 @@ def test_deletions_wait_until_the_broker_returns(seed: int) -> None:
     (wait,) = entries(result, "deletion_waiting")
     assert wait["nodes"] == [broker.replace(":", " ")]
     assert length - 1.5 < wait["duration_ns"] / 1e9 < length + 2
-    assert result["story"][wait["cause"]]["kind"] in ("fault", "brokers_fenced")
+    assert result["timeline"][wait["cause"]]["kind"] in ("fault", "brokers_fenced")
 
 
 def test_the_impact_names_a_wait_that_does_not_end() -> None:
@@ -49,17 +49,17 @@ def test_the_impact_names_a_wait_that_does_not_end() -> None:
 def test_a_migration_ends_the_wait() -> None:
     scenario = churn(fault(3, "pause", "broker:1", **{"for": "12s"})) | {"coordination": "migration"}
     result = run(scenario | {"migration": {"controllers": "1s", "brokers": "1s"}, "duration": "3m"})
-    assert not any(wait["open"] for wait in entries(result, "deletion_waiting"))
+    assert not any(wait["lower_bound"] for wait in entries(result, "deletion_waiting"))
 
 
 def test_partitions_that_are_marked_for_deletion_are_not_unavailable() -> None:
     result = run(churn(fault(10.5, "stop", other_than_controller(1)), replication=1))
-    assert entries(result, "deletion_waiting")[0]["open"]
+    assert entries(result, "deletion_waiting")[0]["lower_bound"]
     # Each of the broker's partitions is unavailable only until its topic is deleted, four creations later.
-    assert all(outage["duration_ns"] < 10e9 for outage in entries(result, "partitions_unserved"))
+    assert all(outage["duration_ns"] < 10e9 for outage in entries(result, "partitions_offline"))
 
 
 @pytest.mark.parametrize(("mode", "faults"), [("zookeeper", []), ("kraft", [fault(10, "crash", "broker:1")])])
 def test_no_wait_is_reported_without_a_failed_replica_or_in_kraft_mode(mode: str, faults: list[Json]) -> None:
     result = run(churn(*faults) | {"coordination": mode})
-    assert [entry for entry in result["story"] if entry["kind"] == "deletion_waiting"] == []
+    assert [entry for entry in result["timeline"] if entry["kind"] == "deletion_waiting"] == []

@@ -38,8 +38,8 @@ def restarted_after_3_s(supervision):
 
 def test_a_broker_exits_if_its_previous_session_still_owns_its_registration():
     result = restarted_after_3_s("none")
-    assert [reason["error"] for entry in result["story"] for reason in entry["reasons"]].count("NODEEXISTS") == 1
-    down = result["timeline"]["processes"][-1]
+    assert [each["error"] for entry in result["timeline"] for each in entry["timeouts"]].count("NODEEXISTS") == 1
+    down = result["tables"]["processes"][-1]
     assert (down["node"], down["to_ns"]) == ("broker 2", None)
     assert 13 < down["from_ns"] / SECOND < 17
 
@@ -47,18 +47,18 @@ def test_a_broker_exits_if_its_previous_session_still_owns_its_registration():
 @pytest.mark.parametrize("manager", ["kubernetes", "systemd", "docker"])
 def test_a_supervisor_restarts_that_broker_until_the_session_has_expired(manager):
     result = restarted_after_3_s(manager)
-    [expired], [back] = entries(result, "sessions_expired"), entries(result, "brokers_back")
+    [expired], [back] = entries(result, "sessions_expired"), entries(result, "brokers_unfenced")
     assert expired["at_ns"] < back["at_ns"] < 60 * SECOND
 
 
 def test_an_idle_cluster_is_live():
     scenario = small_cluster([{"at": "5s", "pause": {"node": "zookeeper:1", "for": "100ms"}}])
-    assert zookeeper(scenario | {"expect": [{"verdict": "live", "within": "10s"}]})["verdict"] == "held"
+    assert zookeeper(scenario | {"expect": [{"verdict": "live", "within": "10s"}]})["verdict"] == "passed"
 
 
 def test_an_idle_cluster_without_a_quorum_is_not_live():
     scenario = small_cluster([{"at": "5s", "crash": {"node": ["zookeeper:1", "zookeeper:2"]}}])
-    assert zookeeper(scenario | {"expect": [{"verdict": "live", "within": "10s"}]})["verdict"] == "violated"
+    assert zookeeper(scenario | {"expect": [{"verdict": "live", "within": "10s"}]})["verdict"] == "failed"
 
 
 @pytest.mark.parametrize(("sync_limit", "elections"), [(2, 1), (5, 0)])
@@ -71,7 +71,7 @@ def test_a_leader_drops_followers_that_do_not_acknowledge_within_sync_limit(sync
         }
     )
     assert len(result["ensemble_failovers"]) == elections
-    assert any("(syncLimit: 4 s)" in entry["text"] for entry in result["story"]) == bool(elections)
+    assert any("(syncLimit: 4 s)" in entry["text"] for entry in result["timeline"]) == bool(elections)
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_a_server_exits_if_its_own_name_does_not_resolve(config, exits):
         {"at": "6s", "dns_failure": {"node": "coordinators", "for": "12s"}},
     ]
     result = zookeeper({"cluster": {"zookeeper": {"config": config}}, "faults": faults})
-    down = [row for row in result["timeline"]["processes"] if row["to_ns"] is None]
+    down = [row for row in result["tables"]["processes"] if row["to_ns"] is None]
     assert [row["from_ns"] for row in down] == [13 * SECOND] * exits
 
 
@@ -94,5 +94,5 @@ def test_the_connection_timeout_applies_to_restarts_but_not_to_the_start_of_the_
         "faults": [{"at": "5s", "stop": {"node": "broker:1", "restart_after": "20s"}}],
     }
     result = zookeeper(scenario)
-    assert result["verdict"] == "held"
-    assert [row["node"] for row in result["timeline"]["processes"] if row["to_ns"] is None] == ["broker 1"]
+    assert result["verdict"] == "passed"
+    assert [row["node"] for row in result["tables"]["processes"] if row["to_ns"] is None] == ["broker 1"]
