@@ -271,7 +271,8 @@ class ScenarioTest(pytest.Item):
         kraftsim.check(sweep)
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        if not isinstance(excinfo.value, (kraftsim.CheckFailed, kraftsim.EngineError, kraftsim.ScenarioError)):
+        ours = kraftsim.CheckFailed, kraftsim.EngineError, kraftsim.ScenarioError, kraftsim.KraftsimWarning
+        if not isinstance(excinfo.value, ours):
             return super().repr_failure(excinfo, style)
         # The story alone, since no line of Python is to blame; pytest's summary gets its first line.
         told = super().repr_failure(excinfo, "value")
@@ -371,7 +372,7 @@ def _shard(shard: str) -> tuple[int, int]:
 
 
 def _text(seeds: Sequence[int]) -> str:
-    return _core.seed_list(stretches(seeds)) if seeds else "none"
+    return ",".join(f"{first}-{last}" if last > first else str(first) for first, last in stretches(seeds)) or "none"
 
 
 def _processors() -> int:

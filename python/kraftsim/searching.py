@@ -133,7 +133,7 @@ class Searched(Result):
 
     def _scenario_path(self, name: str) -> str:
         """For a scenario that is in no file, but whose relative paths start from the folder of the given one."""
-        return os.path.join(os.path.dirname(json.loads(self._header).get("path", "")), name)
+        return os.path.join(os.path.dirname(json.loads(self._header).get("path") or ""), name)
 
     def _missing_text(self) -> str:
         return ""

@@ -104,7 +104,8 @@ class Table(Mapping[str, Column]):
         return f"<table {self.name}[{self.rows}]: {' '.join(self)}>"
 
     def _cell(self, column: Column, row: int) -> str:
-        bounds = self.get(at_least_name(column.name))
+        is_parameter = column.name.startswith(_core.parameter_column(""))
+        bounds = None if is_parameter else self.get(at_least_name(column.name))
         if bounds is not None and bounds[row] is not None:
             return f"> {_shown(bounds[row], column.unit)}"
         return _shown(column[row], column.unit)
