@@ -45,7 +45,7 @@ def test_runs_and_sweeps_report_their_engine() -> None:
     assert "--engine kafka" in run.command
     assert any(line.at_ns > 500_000_000 and "Leader" in line.text for line in run.engine_log)
     sweep = kraftsim.sweep(CRASH, "1", grid={"/engine": ["native", "kafka"]}, jobs=1)
-    assert repr(sweep).count("engine kafka, Kafka 4.4.0") == 1
+    assert repr(sweep).count("kafka (Apache Kafka 4.4.0)") == 1
     native, kafka = sweep.runs.to_dicts()
     assert (native["engine_release"], kafka["engine_release"]) == ("", "4.4.0")
     assert native["digest"] != kafka["digest"] == run.digest
