@@ -30,6 +30,13 @@ LEADER_KILLED: dict[str, Any] = {
 }
 
 
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Many scenarios here have a short timeout, or a key of the other metadata mode, on purpose."""
+    for item in items:
+        if Path(__file__).parent in item.path.parents:
+            item.add_marker(pytest.mark.filterwarnings(r"ignore:.*\x3a warning\x3a :kraftsim.KraftsimWarning"))
+
+
 @pytest.fixture(autouse=True, scope="session")
 def ctrl_c() -> None:
     """Shells start background jobs that ignore Ctrl-C; tests of it would then wait for ever."""

@@ -35,7 +35,7 @@ def test_a_side_has_one_colour_in_all_plots() -> None:
 
 def test_a_plot_warns_of_a_setting_without_effect() -> None:
     sweep = kraftsim.sweep(BOTH, "1", grid={COUNT: numpy.array([3, 5])})
-    assert sweep.grid == {COUNT: [3, 5]} and list(sweep.runs["count"]) == [3, 3, 5, 5]
+    assert sweep.grid == {COUNT: [3, 5]} and list(sweep.runs["param_count"]) == [3, 3, 5, 5]
     with pytest.warns(UserWarning, match="'3, ZooKeeper' and '5, ZooKeeper' have identical runs") as caught:
         sweep.plot("controller_failover")
     assert len(caught) == 1
@@ -60,24 +60,19 @@ def test_both_spellings_of_a_node(coordination: str, name: str, target: str) -> 
 
 def test_durations_of_a_simulation() -> None:
     simulation = kraftsim.Simulation(SMALL)
-    with pytest.warns(UserWarning, match='means 10 ns; write "10s"'):
-        simulation.run_until(10)
-    assert simulation.time_ns == 10
-    with pytest.warns(UserWarning, match='most=5. means 5 ns; write "5s"'):
-        simulation.run_until(lambda _: False, most=5)
-    ends: list[tuple[Any, int]] = [(1e3, 1000), ("2ms", 2_000_000), (timedelta(seconds=0.5), 500_000_000)]
+    assert not simulation.run_until(lambda _: False, timeout=0.001) and simulation.time_ns <= 1_000_000
+    ends: list[tuple[Any, int]] = [("2ms", 2_000_000), (timedelta(seconds=0.5), 500_000_000), (1.5, 1_500_000_000)]
+    ends.append((2, 2_000_000_000))
     for end, expected in ends:
         simulation.run_until(end)
         assert simulation.time_ns == expected
-    with pytest.raises(ValueError, match="end: expected a duration .* number of nanoseconds, got 10.5"):
-        simulation.run_until(10.5)
     with pytest.raises(TypeError, match="end: expected a duration"):
         simulation.run_until([1])  # type: ignore[arg-type]
 
 
 def test_durations_whose_numbers_are_seconds() -> None:
     times: list[Any] = [1.5, "1500ms", timedelta(seconds=1.5)]
-    assert len({str(kraftsim.explain(SMALL, at=at, lucks=1)) for at in times}) == 1
+    assert len({str(kraftsim.explain(SMALL, at=at, reruns=1)) for at in times}) == 1
     run = kraftsim.run(SMALL)
     assert {run.plot(start, "4s").get_xlim() for start in times} == {(1.5, 4)}
 
@@ -105,10 +100,10 @@ def test_with_appends_and_accepts_numpy() -> None:
 
 
 def test_declared_tables_and_arrays() -> None:
-    timeline = kraftsim.run(SMALL, trace=True).timeline
-    assert set(kraftsim.Timeline.__annotations__) == set(timeline)
-    assert timeline.runs["events"].__array__().tolist() == list(timeline.runs["events"])
-    assert numpy.asarray(timeline.runs["verdict"]).tolist() == ["held"]
+    tables = kraftsim.run(SMALL, trace=True).tables
+    assert set(kraftsim.Tables.__annotations__) == {*kraftsim._core.run_table_names(), "trace"} <= set(tables)
+    assert tables.runs["events"].__array__().tolist() == list(tables.runs["events"])
+    assert numpy.asarray(tables.runs["verdict"]).tolist() == ["passed"]
 
 
 @pytest.mark.parametrize("duration", [timedelta(milliseconds=2500), numpy.timedelta64(2500, "ms")])
@@ -127,11 +122,11 @@ def test_a_timedelta_is_a_duration_in_scenarios_and_faults(duration) -> None:
 def test_a_short_numpy_timedelta_is_not_mistaken_for_a_bare_number() -> None:
     simulation = kraftsim.Simulation(SMALL)
     assert simulation.run_until(numpy.timedelta64(5, "ms")) and simulation.time_ns == 5_000_000
-    assert not simulation.run_until(lambda _: False, most=numpy.timedelta64(5, "ms"))
+    assert not simulation.run_until(lambda _: False, timeout=numpy.timedelta64(5, "ms"))
 
 
 def test_a_grid_accepts_whole_floats_from_numpy() -> None:
-    assert list(kraftsim.sweep(SMALL, "1", grid={COUNT: numpy.linspace(3, 5, 2)}).runs["count"]) == [3, 5]
+    assert list(kraftsim.sweep(SMALL, "1", grid={COUNT: numpy.linspace(3, 5, 2)}).runs["param_count"]) == [3, 5]
 
 
 @pytest.mark.parametrize(
@@ -145,16 +140,13 @@ def test_a_grid_accepts_whole_floats_from_numpy() -> None:
         (lambda: kraftsim.run(SMALL, "3"), TypeError, "expected an integer"),
         (lambda: kraftsim.run(SMALL, coordination=["kraft"]), TypeError, "coordination: expected"),
         (lambda: kraftsim.compare(SMALL, {}), ValueError, "empty mapping"),
-        (lambda: kraftsim.compare(BOTH, find=-1), ValueError, "non-negative fraction"),
+        (lambda: kraftsim.compare(BOTH, effect_size=0), ValueError, "effect_size: expected a percentage from 0.1%"),
+        (lambda: kraftsim.compare(BOTH, effect_size=-1), ValueError, "effect_size: expected a fraction"),
     ],
 )
 def test_an_invalid_argument_is_explained(call, error, text) -> None:
     with pytest.raises(error, match=text):
         call()
-
-
-def test_compare_accepts_a_threshold_of_zero() -> None:
-    assert kraftsim.compare(SMALL, SMALL, "1-2", find=0)["controller_failover"].mean == 0
 
 
 def test_a_name_has_the_real_id_and_a_target_the_position() -> None:

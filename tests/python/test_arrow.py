@@ -52,7 +52,7 @@ def values(schema: Schema, array: Array) -> list:
         offsets = read(1, ctypes.c_int64, array.length + 1)
         return [ctypes.string_at(array.buffers[2] + start, end - start).decode()
                 for start, end in zip(offsets, offsets[1:])]
-    found = read(1, {b"l": ctypes.c_int64, b"L": ctypes.c_uint64}[schema.format], array.length)
+    found = read(1, {b"l": ctypes.c_int64, b"L": ctypes.c_uint64, b"g": ctypes.c_double}[schema.format], array.length)
     if not array.buffers[0]:
         assert array.null_count == 0
         return found
@@ -70,7 +70,7 @@ def sweep() -> kraftsim.Sweep:
 
 
 def test_a_table_is_a_stream_of_one_batch(sweep):
-    for table in sweep.timeline.values():
+    for table in sweep.tables.values():
         capsule = table.__arrow_c_stream__()
         stream = inside(capsule, b"arrow_array_stream", Stream)
         schema, array, end = Schema(), Array(), Array()
@@ -85,7 +85,7 @@ def test_a_table_is_a_stream_of_one_batch(sweep):
 
 
 def test_numbers_are_not_copied(sweep):
-    column = sweep.timeline.commits["commit_latency"]
+    column = sweep.tables.commits["commit_latency"]
     kept = column.__arrow_c_array__()
     array = inside(kept[1], b"arrow_array", Array)
     assert array.buffers[1] == np.asarray(column).ctypes.data

@@ -12,6 +12,7 @@ from typing import Any
 
 import kraftsim
 import pytest
+from json_results import without
 
 QUICK: dict[str, Any] = {"seeds": [1], "only": "crash", "jobs": 1}
 EXAMPLE = Path(__file__).resolve().parents[2] / "docs/examples/strimzi.yaml"
@@ -26,7 +27,8 @@ def test_every_format_equals_that_of_the_command(found: kraftsim.Assessment, com
     arguments = [command, "assess", EXAMPLE, "--seeds", "1", "--only", "crash", "--jobs", "1"]
     files = ["--html", tmp_path / "a.html", "--junit", tmp_path / "a.xml"]
     assert subprocess.run([*arguments, *files], capture_output=True, text=True).stdout == str(found)
-    assert subprocess.run([*arguments, "--format", "json"], capture_output=True, text=True).stdout == found.to_json()
+    printed = subprocess.run([*arguments, "--format", "json"], capture_output=True, text=True).stdout
+    assert without(printed) == without(found)
     found.save(html=tmp_path / "b.html", junit=tmp_path / "b.xml", json=tmp_path / "b.json")
     assert (tmp_path / "a.html").read_text() == (tmp_path / "b.html").read_text() == found.to_html()
     assert (tmp_path / "a.xml").read_text() == (tmp_path / "b.xml").read_text() == found.to_junit()
@@ -34,21 +36,22 @@ def test_every_format_equals_that_of_the_command(found: kraftsim.Assessment, com
 
 
 def test_rows_are_typed_and_ranked(found: kraftsim.Assessment) -> None:
-    assert (found.verdict, found.passed) == ("fail", False)
-    worst = found.rows[0]
-    assert (worst.kinds, worst.severity, worst.worst.partitions_lasting) == (("crash",), "lasting_outage", 4)
-    assert "min.insync.replicas" in worst.causes[0]
+    assert (found.verdict, found.passed) == ("failed", False)
+    worst = found.failures[0]
+    assert ([fault.kind for fault in worst.faults], worst.severity) == (["crash"], "lasting_outage")
+    assert worst.worst.until_failure_ends.partitions == 4
+    assert "min.insync.replicas" in worst.causes[0].text
     frame = found.to_pandas()
-    assert list(frame["id"]) == [row.id for row in found.rows]
-    assert frame["partitions_lasting"][0] == 4
+    assert list(frame["id"]) == [row.id for row in found.failures]
+    assert frame["worst.until_failure_ends.partitions"][0] == 4
     assert found._repr_html_().startswith("<iframe srcdoc=")
-    assert pickle.loads(pickle.dumps(found)).rows == found.rows
+    assert pickle.loads(pickle.dumps(found)).failures == found.failures
 
 
 def test_a_suggestion_can_be_applied(found: kraftsim.Assessment) -> None:
-    fix = next(one for one in found.suggestions if one.passes)
-    before, after = fix.improved[found.rows[0].id]
-    assert before.partitions_lasting > after.partitions_lasting == 0
+    fix = next(one for one in found.suggestions if one.verdict == "passed")
+    [effect] = [one for one in fix.improved if one.failure == found.failures[0].id]
+    assert effect.before.until_failure_ends.partitions > effect.after.until_failure_ends.partitions == 0
     assert kraftsim.assess(EXAMPLE, settings=fix.settings, suggestions=False, **QUICK).passed
 
 
@@ -58,8 +61,8 @@ def test_a_scenario_keeps_its_changes_and_reports_progress(leader_killed: dict[s
     found = kraftsim.assess(
         scenario, coordination="zookeeper", suggestions=False, progress=lambda *both: calls.append(both), **QUICK
     )
-    assert found.verdict == "fail" and {row.coordination for row in found.rows} == {"zookeeper"}
-    assert calls[-1] == (found.to_dict()["modes"][0]["runs"],) * 2
+    assert found.verdict == "failed" and {row.coordination for row in found.failures} == {"zookeeper"}
+    assert calls[-1] == (found.to_dict()["configurations"][0]["runs"],) * 2
 
 
 def test_an_input_is_not_replaced(found: kraftsim.Assessment, tmp_path: Path) -> None:
@@ -85,7 +88,7 @@ def test_ctrl_c_keeps_the_partial_result(leader_killed: dict[str, Any]) -> None:
         ({"seeds": range(10**9)}, "seeds"),
         ({"only": "flood"}, "got 'flood'"),
         ({"only": []}, "at least one"),
-        ({"max_partition_outage": 0}, "greater than 0"),
+        ({"limits": {"unavailable_acks_all_longest": "soon"}}, "soon"),
         ({"fail_on_pairs": True}, "depth=2"),
         ({"coordination": "raft"}, "coordination"),
         ({"anonymise": True}, "scenario"),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import functools
 import json
 import pickle
 import subprocess
@@ -51,20 +52,20 @@ def compared() -> kraftsim.Comparison:
 def test_other_entries_do_not_hide_a_slower_one(command: Path, tmp_path: Path, compared: kraftsim.Comparison) -> None:
     options = ("compare", "--variant", f"{LATENCY}=6ms", "--limit", "produce_latency=10%")
     assert "exceeded for clients:orders\n" in output(command, tmp_path, SCENARIO, *options, code=1)
-    result = json.loads(output(command, tmp_path, SCENARIO, *options, "--format", "json", code=1))["comparison"]
+    result = json.loads(output(command, tmp_path, SCENARIO, *options, "--format", "json", code=1))
     assert [limit["entries"] for limit in result["limits"]] == [["orders"]]
-    expected = [("orders", "worse"), ("batch1", "alike"), ("batch2", "alike")]
+    expected = [("orders", "worse"), ("batch1", "equivalent"), ("batch2", "equivalent")]
     for findings in (result["findings"], compared.findings.to_dicts()):
         assert [(row["entry"], row["finding"]) for row in findings if row["metric"] == "produce_latency"] == expected
 
 
 def test_python_names_the_entry(compared: kraftsim.Comparison) -> None:
     restored = pickle.loads(pickle.dumps(compared))
-    assert (restored.verdict, restored.within("produce_latency", 0.1)) == ("violated", False)
+    assert (restored.verdict, restored.within("produce_latency", 0.1)) == ("failed", False)
     difference = restored["produce_latency"]
     assert (difference.entry, difference.mean) == ("orders", pytest.approx(10e6, rel=0.1))
-    assert "exceeded for clients:orders" in str(restored)
-    assert "orders" in list(restored.differences["entry"]) and set(NAMES) <= set(restored.quantiles["entry"])
+    assert "exceeded, clients:orders" in str(restored)
+    assert set(NAMES) <= set(restored.findings["entry"]) & set(restored.quantiles["entry"])
 
 
 def test_a_longer_outage_of_another_entry_hides_nothing(command: Path, tmp_path: Path) -> None:
@@ -86,11 +87,13 @@ def test_a_sweep_has_the_quantiles_of_each_entry(command: Path, tmp_path: Path, 
     options = ("sweep", "--metric", "produce_latency")
     text = output(command, tmp_path, SCENARIO, *options, "--save", "a.runs")
     assert all(f"produce_latency of clients:{name}" in text for name in NAMES)
-    [side] = json.loads(output(command, tmp_path, SCENARIO, *options, "--save", "a.runs", "--format", "json"))["sides"]
-    metric = side["metrics"]["produce_latency"]
+    result = json.loads(output(command, tmp_path, SCENARIO, *options, "--save", "a.runs", "--format", "json"))
+    [configuration] = result["configurations"]
+    metric = configuration["metrics"]["produce_latency"]
     medians = {name: each["p50"] for name, each in metric["entries"].items()}
     assert medians["orders"] < 20e6 < medians["batch1"] <= metric["p50"]
-    assert medians == {name: compared.a.interval("produce_latency", entry=name).value for name in NAMES}
-    assert metric["p50"] == compared.a.interval("produce_latency").value
+    baseline = functools.partial(compared.interval, "produce_latency", configuration="baseline")
+    assert medians == {name: baseline(entry=name).value for name in NAMES}
+    assert metric["p50"] == baseline().value
     with pytest.raises(ValueError, match="entry: expected 'orders'"):
-        compared.a.interval("produce_latency", entry="order")
+        baseline(entry="order")

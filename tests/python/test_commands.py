@@ -11,6 +11,7 @@ from typing import Any
 import kraftsim
 import pytest
 from interrupts import interrupt_until_partial_result
+from json_results import without
 
 Cli = Callable[..., str]
 SMALL: dict[str, Any] = {
@@ -44,7 +45,8 @@ def cli(command: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cli:
 
 
 def test_diff(cli: Cli) -> None:
-    assert kraftsim.diff("small.json") == (True, None, cli("diff", "small.json"))
+    same = kraftsim.diff("small.json")
+    assert (same.same, same.first_difference, same.text) == (True, None, cli("diff", "small.json"))
     found = kraftsim.diff("small.json", seed=3, against_seed=4)
     assert not found.same and f"after {found.first_difference} identical entr" in found.text
     assert found.text == cli("diff", "small.json", "--seed", "3", "--against-seed", "4")
@@ -53,11 +55,12 @@ def test_diff(cli: Cli) -> None:
 def test_replay_and_its_trace(cli: Cli) -> None:
     saved = {"seed": "9", "shuffle_ties": True, "digest": "0123456789abcdef"}
     Path("saved.json").write_text(json.dumps(SMALL | {"replay": saved}))
-    run, outcome, digest_changed = kraftsim.replay("saved.json")
-    assert cli("replay", "saved.json").startswith(f"saved.json: seed 9, digest {run.digest}: {outcome}\n")
-    assert digest_changed and run.digest != kraftsim.run("saved.json", 9).digest
-    explained = json.loads(cli("explain", "saved.json", "--lucks", "1", "--format", "json"))
-    assert kraftsim.explain("saved.json", lucks=1).to_dict() | {"scenario": None} == explained | {"scenario": None}
+    replayed = kraftsim.replay("saved.json")
+    run = replayed.run
+    assert cli("replay", "saved.json").startswith(f"saved.json: seed 9, digest {run.digest}: {replayed.outcome}\n")
+    assert replayed.digest_changed and run.digest != kraftsim.run("saved.json", 9).digest
+    explained = json.loads(cli("explain", "saved.json", "--reruns", "1", "--format", "json"))
+    assert without(kraftsim.explain("saved.json", reruns=1)) == without(explained)
     options = ["run", "saved.json", "--seed", "9", "--shuffle-ties", "--format"]
     assert run.to_perfetto() == cli(*options, "perfetto")
     assert run.to_openmetrics() == cli(*options, "openmetrics")
@@ -67,7 +70,7 @@ def test_explain_sweep(cli: Cli) -> None:
     options = ["explain", "sweep", "small.json", "--seeds", "1-8"]
     assert str(kraftsim.explain_sweep("small.json", "1-8")) == cli(*options)
     found = kraftsim.explain_sweep("small.json", range(1, 9), metric="elected")
-    assert found.to_dict() == json.loads(cli(*options, "--metric", "elected", "--format", "json"))
+    assert without(found) == without(cli(*options, "--metric", "elected", "--format", "json"))
     with pytest.raises(ValueError, match="at least one seed"):
         kraftsim.explain_sweep("small.json", [])
 
@@ -125,19 +128,18 @@ def test_plan_migration_without_runs(cli: Cli) -> None:
 @pytest.mark.long
 def test_plan_migration_with_runs(cli: Cli) -> None:
     Path("zk.json").write_text(json.dumps(SMALL | {"coordination": "zookeeper"}))
-    plan = kraftsim.plan_migration("zk.json", seeds=[3, 1], restart=2).to_dict()
-    assert plan == json.loads(
-        cli("plan", "migration", "zk.json", "--seeds", "1,3", "--restart", "2s", "--format", "json")
-    )
-    assert plan != kraftsim.plan_migration("zk.json", seeds=None).to_dict()
+    plan = without(kraftsim.plan_migration("zk.json", seeds=[3, 1], restart=2))
+    assert plan == without(cli("plan", "migration", "zk.json", "--seeds", "1,3", "--restart", "2s", "--format", "json"))
+    assert plan != without(kraftsim.plan_migration("zk.json", seeds=None))
 
 
 @pytest.mark.nightly
 def test_tune(cli: Cli) -> None:
     Path("quiet.json").write_text(json.dumps(PAUSING))
     tuning = kraftsim.tune("quiet.json", "60/hour")
-    expected = json.loads(cli("tune", "quiet.json", "--false-failovers", "60/hour", "--format", "json"))
-    assert tuning.to_dict() == expected and tuning.settings == expected["fresh"]["settings"]
+    expected = without(cli("tune", "quiet.json", "--false-failovers", "60/hour", "--format", "json"))
+    assert without(tuning) == expected
+    assert [f"{pointer}={value}" for pointer, value in tuning.settings.items()] == expected["validation"]["settings"]
 
 
 def test_tune_checks_its_arguments_and_can_be_interrupted() -> None:
@@ -149,12 +151,12 @@ def test_tune_checks_its_arguments_and_can_be_interrupted() -> None:
     assert tuning.to_dict()["interrupted"] and tuning.settings is None
 
 
-def test_a_comparison_has_a_line_for_each_design() -> None:
+def test_a_comparison_has_a_line_for_each_configuration() -> None:
     scenario = kraftsim.load(SMALL)
     comparison = kraftsim.compare(scenario, {"five": scenario.with_({"/cluster/controllers/count": 5})}, "1-3")
     lines = {line.get_label(): line for line in comparison.plot().lines}
-    for name, sweep in comparison.designs.items():
-        expected = sorted(value / 1e9 for value in sweep.samples("unavailable_controller"))
+    for name in comparison.configurations:
+        expected = sorted(value / 1e9 for value in comparison.samples("unavailable_controller", configuration=name))
         assert list(lines[name].get_xydata()[1:-1, 0]) == expected  # type: ignore[index, call-overload]
-    assert lines["a"].get_color() != lines["five"].get_color()
-    assert '"design":"five"' in comparison.show().page
+    assert lines["baseline"].get_color() != lines["five"].get_color()
+    assert '"configuration":"five"' in comparison.show().page

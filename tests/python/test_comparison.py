@@ -36,8 +36,8 @@ def test_looks_err_together_as_often_as_one_may():
 def test_designs_by_name():
     scenario = kraftsim.load("election_leader_killed")
     three = kraftsim.compare(scenario, {"five": scenario.with_({COUNT: 5}), "the same": scenario}, "1-6", coordination="kraft")
-    assert [*three.designs] == ["a", "five", "the same"]
-    assert {*three.findings["design"]} == {"five", "the same"}
+    assert [*three.configurations] == ["baseline", "five", "the same"]
+    assert {*three.findings["configuration"]} == {"five", "the same"}
     same = three["controller_failover", "the same"]
     assert same.pairs == 6 and (same.mean, same.low, same.high) == (0, 0, 0)
     assert three["controller_failover"].mean != 0
@@ -49,7 +49,7 @@ def test_outcomes_and_limits():
         "/faults": [{"at": "5s", "pause": {"node": "coordinator:leader", "for": "3s"}}]})
     patient = paused.with_({"/cluster/controllers/config/controller.quorum.fetch.timeout.ms": 6000})
     two = kraftsim.compare(paused, {"patient": patient}, "1-20", coordination="kraft")
-    assert [*two.outcomes["design"]] == ["a", "patient"]
+    assert [*two.outcomes["configuration"]] == ["baseline", "patient"]
     assert [*two.outcomes["failovers"]] == [20, 0] and [*two.outcomes["none"]] == [0, 20]
     assert two.within("unavailable_controller", 5.0) is True
     assert two.within("unavailable_controller", 0.1) is False  # it waits for the whole pause
@@ -64,14 +64,15 @@ def test_failovers_without_a_fault_make_no_design_quick():
     killed = kraftsim.load("election_leader_killed")
     hasty = killed.with_({"/cluster/controllers/config/controller.quorum.fetch.timeout.ms": 300})
     two = kraftsim.compare(killed, {"hasty": hasty}, "1-5", coordination="kraft")
-    of_fault = [value for fault, value in zip(two.b.failovers["fault"], two.b.failovers["controller_failover"])
-                if fault and not fault.startswith("end of: ")]
-    assert two.b.failovers.rows > len(of_fault) == 5
-    first = two.a.samples("controller_failover")
+    rows = [(row["fault"], row["controller_failover"]) for row in two.failovers.to_dicts()
+            if row["configuration"] == "hasty"]
+    of_fault = [value for fault, value in rows if fault and not fault.startswith("end of: ")]
+    assert len(rows) > len(of_fault) == 5
+    first = two.samples("controller_failover", configuration="baseline")
     assert two["controller_failover"].mean == pytest.approx(sum(of_fault) / len(of_fault) - sum(first) / len(first))
 
 
 def test_it_runs_until_enough_is_known():
-    comparison = kraftsim.compare("election_leader_killed", find=0.5)
-    assert comparison.enough and comparison.looks[-1][0] in (50, 100, 200)
-    assert {*comparison.findings["finding"]} <= {"better", "worse", "alike"}
+    comparison = kraftsim.compare("election_leader_killed", effect_size=0.5)
+    assert comparison.has_power and comparison.interim_analyses[-1].seeds in (50, 100, 200)
+    assert {*comparison.findings["finding"]} <= {"better", "worse", "equivalent"}

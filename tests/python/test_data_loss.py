@@ -44,7 +44,7 @@ def losses_in(page):
 )
 def test_a_pass_names_its_data_loss(tmp_path, scenario, loss, suffix):
     result = run(scenario)
-    assert (result["verdict"], result["data_loss"]) == ("held", loss)
+    assert (result["verdict"], result["data_loss"]) == ("passed", loss)
     assert f"KRaft: passed{suffix}\n" in on_scenario("run", scenario)
 
     page = tmp_path / "sweep.html"

@@ -15,9 +15,11 @@ from interrupts import interrupt_until_partial_result
 
 import kraftsim
 from kraftsim import precision
+from kraftsim.precision import Interval
 
 GRID = {"/cluster/controllers/count": [3, 5],
         "/cluster/controllers/config/controller.quorum.fetch.timeout.ms": [1000, 2000]}
+COLUMNS = ["param_count", "param_controller.quorum.fetch.timeout.ms", "coordination", "seed"]
 
 
 @pytest.fixture(scope="module")
@@ -40,9 +42,9 @@ def same(a: kraftsim.Sweep, b: kraftsim.Sweep) -> bool:
 
 
 def test_tables_say_to_which_point_a_row_belongs(whole):
-    assert list(whole.runs)[:4] == ["count", "controller.quorum.fetch.timeout.ms", "coordination", "seed"]
-    assert list(whole.runs["count"]) == [3] * 12 + [5] * 12
-    assert list(whole.failovers["controller.quorum.fetch.timeout.ms"])[::6] == [1000, 2000, 1000, 2000]
+    assert list(whole.runs)[:4] == COLUMNS
+    assert list(whole.runs["param_count"]) == [3] * 12 + [5] * 12
+    assert list(whole.failovers[COLUMNS[1]])[::6] == [1000, 2000, 1000, 2000]
     slow = whole.interval("controller_failover", count=3, **{"controller.quorum.fetch.timeout.ms": 2000})
     fast = whole.interval("controller_failover", count=3, **{"controller.quorum.fetch.timeout.ms": 1000})
     assert fast.low <= fast.value <= fast.high and fast.value < slow.low <= slow.value <= slow.high
@@ -56,7 +58,7 @@ def test_a_row_can_be_run_again(whole):
 
 def test_names_that_are_taken_are_written_out(scenario):
     sweep = kraftsim.sweep(scenario, "1", grid={"/cluster/controllers/count": [3], "/cluster/brokers/count": [1, 2]})
-    assert list(sweep.runs)[:2] == ["/cluster/controllers/count", "/cluster/brokers/count"]
+    assert list(sweep.runs)[:2] == ["param_/cluster/controllers/count", "param_/cluster/brokers/count"]
     with pytest.raises(ValueError, match="expected a list of values"):
         kraftsim.sweep(scenario, "1", grid={"/duration": "5s"})
 
@@ -65,10 +67,9 @@ def test_shards_give_the_whole(scenario, whole):
     shards = [kraftsim.sweep(scenario, "1-6", grid=GRID, shard=(number, 5)) for number in (3, 1, 5, 2, 4)]
     assert same(pickle.loads(pickle.dumps(kraftsim.merge(shards))), whole)
     part = kraftsim.merge(shards[1:])
-    assert part.missing and "seeds" in part.missing_text() and " of 24 runs" in repr(part)
+    assert part.missing and " of 24 runs" in repr(part)
     assert same(kraftsim.sweep(scenario, "1-6", grid=GRID, resume=part), whole)
-    with pytest.raises(ValueError, match="contain the same run"):
-        kraftsim.merge([shards[0], shards[0]])
+    assert same(kraftsim.merge([*shards, shards[0]]), whole)  # a repeated run counts once
     with pytest.raises(ValueError, match="expected parts of one sweep"):
         kraftsim.merge([shards[0], kraftsim.sweep(scenario, "1-5", grid=GRID)])
 
@@ -137,42 +138,42 @@ def test_the_command_has_the_same_digest(scenario, whole, command, tmp_path):
 
 def test_until_it_is_known_well_enough(scenario):
     sweep = kraftsim.sweep(scenario, until={"controller_failover": 0.02})
-    assert sweep.reached and len(sweep) < 10000
+    assert sweep.precision_reached and len(sweep) < 10000
     assert sweep.interval("controller_failover").within(0.02)
     assert sweep.digest == kraftsim.sweep(scenario, f"1-{len(sweep)}").digest
     with pytest.warns(UserWarning, match="not reached after 10 seeds: controller_failover p99"):
-        assert kraftsim.sweep(scenario, "1-10", until={"controller_failover p99": 0.01}).reached is False
+        assert kraftsim.sweep(scenario, "1-10", until={"controller_failover p99": 0.01}).precision_reached is False
     with pytest.raises(ValueError, match="expected a metric.*controller_failover 99"):
         kraftsim.sweep(scenario, until={"controller_failover 99": 0.01})
 
 
 def test_bounds_of_a_quantile_are_those_of_the_binomial_distribution():
     runs = [[(value, False)] for value in range(1, 101)]
-    assert precision.observed_interval(runs, 0.5) == (50, 40, 61)  # as in any table of order statistics
-    assert precision.observed_interval(runs, 0.99) == (99, 97, None)
-    assert precision.observed_interval(runs[:5], 0.5) == (3, None, None)
+    assert precision.observed_interval(runs, 0.5) == Interval(50, 40, 61)  # as in tables of order statistics
+    assert precision.observed_interval(runs, 0.99) == Interval(99, 97, None)
+    assert precision.observed_interval(runs[:5], 0.5) == Interval(3, None, None)
     alike = [[(value, False)] * 10 for value in range(1, 101)]  # ten times the samples, and no more is known
-    assert precision.observed_interval(alike, 0.5) == (50, 41, 61)  # and one run less, since that had to be estimated
+    assert precision.observed_interval(alike, 0.5) == Interval(50, 41, 61)  # the estimate costs one run
     assert 0.8 < kraftsim._core.runs_for_precision(runs, 0.5, 0.22, 0.05) / 100 < 1.2
 
 
 def test_xarray(whole):
     pytest.importorskip("xarray")
     data = whole.to_xarray()
-    assert data["controller_failover"].dims == ("count", "controller.quorum.fetch.timeout.ms", "coordination", "seed")
-    assert data["controller_failover"].sel(count=5, seed=2, coordination="kraft").shape == (2,)
-    assert (data["verdict"] == "held").all()
+    assert data["controller_failover"].dims == tuple(COLUMNS)
+    assert data["controller_failover"].sel(param_count=5, seed=2, coordination="kraft").shape == (2,)
+    assert (data["verdict"] == "passed").all()
 
 
 def test_compare(leader_killed):
     two = kraftsim.compare(leader_killed, seeds="1-5")
     failover = two["controller_failover"]
     assert failover.pairs == 5 and failover.low <= failover.mean <= failover.high
-    assert "controller_failover" in list(two.differences["metric"])
+    assert "unavailable_controller" in list(two.findings["metric"])
     four = kraftsim.compare(leader_killed, leader_killed, "1-2")
-    assert [*four.designs] == ["KRaft", "ZooKeeper", "KRaft, b", "ZooKeeper, b"]
-    with pytest.raises(ValueError, match="the baseline's"):
-        kraftsim.compare(leader_killed, {"a": leader_killed, "b": leader_killed})
+    assert [*four.configurations] == ["KRaft", "ZooKeeper", "KRaft, variant", "ZooKeeper, variant"]
+    with pytest.raises(ValueError, match="baseline"):
+        kraftsim.compare(leader_killed, {"baseline": leader_killed, "b": leader_killed}, "1", coordination="kraft")
 
 
 @pytest.mark.parametrize(("settings", "grid", "arguments"), [
@@ -199,5 +200,5 @@ def test_a_grid_may_vary_a_part_of_a_setting(scenario):
 
 
 def test_swarm():
-    swarm = kraftsim.swarm("1-40")
-    assert len(swarm) == 40 and not swarm.failures and swarm == kraftsim.swarm(range(1, 41), jobs=1)
+    swarm = kraftsim.swarm(seeds="1-40")
+    assert len(swarm) == 40 and not swarm.failures and swarm == kraftsim.swarm(seeds=range(1, 41), jobs=1)

@@ -27,7 +27,7 @@ CALLS: dict[str, Callable[..., object]] = {
     "run": lambda **options: kraftsim.run(SMALL, **options),
     "sweep": lambda **options: kraftsim.sweep(SMALL, "1-2", jobs=1, **options),
     "compare": lambda **options: kraftsim.compare(SMALL, SMALL, "1-2", jobs=1, **options),
-    "swarm": lambda **options: kraftsim.swarm("1-2", jobs=1, **options),
+    "swarm": lambda **options: kraftsim.swarm(seeds="1-2", jobs=1, **options),
     "shrink": lambda **options: kraftsim.shrink(SMALL, **options),
     "materialise": lambda **options: kraftsim.materialise(SMALL, **options),
     "replay": lambda **options: kraftsim.replay(SMALL, **options),
@@ -114,7 +114,7 @@ def test_a_sweep_keeps_its_finished_runs(distributed: bool, mock_engine: Callabl
     assert list(partial.runs["digest"]) == list(native.runs["digest"])
     assert list(partial.runs["engine_release"]) == [""] * 3
     assert partial.missing == [({"/engine": "kafka"}, [range(1, 4)])]
-    assert "engine_release" not in native.runs
+    assert [one.engine for one in native.configurations] == ["native"]
 
 
 @pytest.mark.parametrize("name", ["run", "sweep", "explain", "Simulation"])

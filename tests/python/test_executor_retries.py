@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import kraftsim
 import pytest
-from kraftsim import plan, sweep_work
+from kraftsim import plan
 
 SCENARIO = {"version": 1, "description": "d", "duration": "2s", "coordination": "kraft"}
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning:(tornado|distributed)")  # among Debian's packages
@@ -20,18 +20,18 @@ def dask():
     with distributed.LocalCluster(host="127.0.0.1", protocol="tcp://", **options) as cluster:
         with distributed.Client(cluster) as client, pytest.MonkeyPatch.context() as patch:
             # Current Dask identifies any argument by its content. Debian 12's needs this method to do so.
-            patch.setattr(plan.Plan, "__dask_tokenize__", lambda one: (one.scenario.text, one.stretches), raising=False)
+            patch.setattr(plan.Plan, "__dask_tokenize__", lambda one: (one.base.text, one.seeds), raising=False)
             yield client.get_executor()
 
 
 def before_each_unit(monkeypatch, action):
-    engine_for = sweep_work.engine_for
+    run_here = plan.run_here
 
     def patched(*arguments):
         action()
-        return engine_for(*arguments)
+        return run_here(*arguments)
 
-    monkeypatch.setattr(sweep_work, "engine_for", patched)
+    monkeypatch.setattr(plan, "run_here", patched)
 
 
 def test_dask_runs_a_failed_unit_again(dask, monkeypatch):
@@ -62,10 +62,11 @@ def test_equal_sweeps_on_one_dask_client_share_no_task(dask, monkeypatch):
     "search",
     [
         lambda executor: kraftsim.sweep(SCENARIO, "1", executor=executor),
-        lambda executor: kraftsim.swarm("1", executor=executor),
+        lambda executor: kraftsim.compare(SCENARIO, SCENARIO, "1", executor=executor),
+        lambda executor: kraftsim.swarm(seeds="1", executor=executor),
         lambda executor: kraftsim.explore(SCENARIO, faults=["crash"], executor=executor),
     ],
-    ids=["sweep", "swarm", "explore"],
+    ids=["sweep", "compare", "swarm", "explore"],
 )
 def test_no_two_submissions_are_equal(search):
     calls = []

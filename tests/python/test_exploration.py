@@ -45,10 +45,10 @@ def deadlock(options):
 
 @pytest.mark.long
 def test_the_printed_command_gives_the_same_result(deadlock, command, tmp_path):
-    _, *arguments = deadlock.to_dict()["reproduce"].split()
+    _, *arguments = deadlock.to_dict()["command"].split()
     done = subprocess.run([command, *arguments, "--format", "json"], cwd=tmp_path, capture_output=True, check=False)
     theirs = json.loads(done.stdout)
-    assert done.returncode == 1 and deadlock.verdict == "violated" and deadlock.complete
+    assert done.returncode == 1 and deadlock.verdict == "failed" and deadlock.complete
     assert (theirs["digest"], theirs["placements"]) == (deadlock.digest, deadlock.placements)
 
 
@@ -106,7 +106,7 @@ def test_a_property_is_evaluated_on_each_placement():
 
 
 def test_an_exhausted_budget_does_not_pass_a_check():
-    found = kraftsim.explore(QUORUM, depth=2, seconds=0.2)
+    found = kraftsim.explore(QUORUM, depth=2, time_limit=0.2)
     assert found.verdict == "inconclusive"
     with pytest.raises(AssertionError, match="time budget"):
         kraftsim.check(found)
@@ -143,6 +143,6 @@ def test_the_scenario_of_a_swarm_failure_does_not_name_the_given_file(tmp_path):
     given = tmp_path / "given.json"
     limit = {"metric": "unavailable_controller_longest", "max": {"below": "1ms"}}
     given.write_text(json.dumps(QUORUM | {"duration": "20s", "expect": [limit]}))
-    failure = kraftsim.swarm("1-20", scenario=given, faults=["crash"]).failures[0]
+    failure = kraftsim.swarm(given, "1-20", faults=["crash"]).failures[0]
     assert failure.scenario.path == str(tmp_path / f"<swarm seed {failure.seed}>")
     assert kraftsim.replay(failure.scenario).run.digest == failure.digest

@@ -72,7 +72,7 @@ def test_the_bound_of_long_outages_allows_for_single_failures_that_come_near():
 def test_a_limit_is_decided_only_by_the_whole_interval(pauses):
     writes = pauses.estimate("unavailable_acks_all")
     assert agrees(writes, 30 * 3e9, 0.15)
-    for most, verdict in ((writes.low - 1, "violated"), (writes.value, "inconclusive"), (writes.high + 1, "held")):
+    for most, verdict in ((writes.low - 1, "failed"), (writes.value, "inconclusive"), (writes.high + 1, "passed")):
         limits = {"unavailable_acks_all": f"{most:.0f}ns"}
         assert kraftsim.forecast(scenario(PAUSES), episodes=60, limits=limits, resume=pauses).verdict == verdict
 
@@ -108,7 +108,7 @@ def test_elections_after_the_pause_of_a_follower_are_sampled():
 def test_an_example_is_an_ordinary_scenario(pauses):
     example = next(iter(pauses.examples.values()))
     run = kraftsim.run(example, seed=int(example["replay"]["seed"])).to_dict()["runs"][0]
-    assert run["availability"]["outages"] and not run["timeline"]["degraded"]
+    assert run["availability"]["outages"] and not run["tables"]["degraded"]
 
 
 def test_a_variant_has_the_same_episodes_on_its_further_nodes():

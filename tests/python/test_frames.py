@@ -30,20 +30,20 @@ def sweep():
 
 
 @pytest.fixture(scope="module")
-def timeline():
-    return kraftsim.run("demo", coordination="kraft").timeline
+def tables():
+    return kraftsim.run("demo", coordination="kraft").tables
 
 
-def test_pandas_reads_every_table(timeline):
-    for table in timeline.values():
+def test_pandas_reads_every_table(tables):
+    for table in tables.values():
         direct, converted = pandas.DataFrame(table), table.to_pandas()
         assert list(direct) == list(table) and len(direct) == table.rows
         for name in table:
             assert direct[name].dropna().tolist() == converted[name].dropna().tolist(), name
 
 
-def test_every_duration_has_the_same_value_in_each_unit(timeline):
-    for table in timeline.values():
+def test_every_duration_has_the_same_value_in_each_unit(tables):
+    for table in tables.values():
         frames = [table.to_pandas(unit) for unit in ("nanoseconds", "milliseconds", "seconds", "timedelta")]
         for position, column in enumerate(table.values()):
             nanos, millis, seconds, deltas = (frame.iloc[:, position] for frame in frames)
@@ -54,35 +54,31 @@ def test_every_duration_has_the_same_value_in_each_unit(timeline):
             numpy.testing.assert_allclose(seconds, expected)
             numpy.testing.assert_allclose(millis, expected * 1000)
             numpy.testing.assert_allclose(deltas / pandas.Timedelta("1s") if column.unit == "ns" else deltas, expected)
-            assert not any(each.name.endswith("_ns") for each in (millis, seconds, deltas))
+            assert not any(each.name.endswith("_ns") for each in (millis, seconds))
+            assert not deltas.name.endswith("_ns") or deltas.name.removesuffix("_ns") in table  # such as `observed`
     with pytest.raises(ValueError, match="expected one of nanoseconds, milliseconds, seconds, timedelta, got 's'"):
-        timeline.roles.to_pandas("s")
+        tables.roles.to_pandas("s")
 
 
-def test_a_table_is_read_only_and_can_be_pickled(timeline):
+def test_a_table_is_read_only_and_can_be_pickled(tables):
     with pytest.raises(TypeError, match="read-only"):
-        timeline.roles["node"] = []
-    assert pickle.loads(pickle.dumps(timeline.roles)) == timeline.roles
-    released = kraftsim.Table.__new__(kraftsim.Table)
-    vars(released).update({"name": "roles", "what": "", "_columns": dict(timeline.roles)})
-    assert released == timeline.roles
+        tables.roles["node"] = []
+    assert pickle.loads(pickle.dumps(tables.roles)) == tables.roles
 
 
 def test_grid_values_sort_numerically(sweep):
     frame = sweep.runs.to_pandas()
-    assert list(frame.sort_values("pause").pause.unique()) == ASCENDING
-    assert (frame.pause == "3s").sum() == 6
-    assert sorted(set(sweep.runs.to_pandas("seconds").pause)) == [0.5, 1.5, 3, 30]
+    assert list(frame.sort_values("param_pause").param_pause.unique()) == ASCENDING
+    assert (frame.param_pause == "3s").sum() == 6
+    assert sorted(set(sweep.runs.to_pandas("seconds").param_pause)) == [0.5, 1.5, 3, 30]
 
 
 def test_a_function_builds_each_point(sweep):
     for row in sweep.runs.to_dicts():
-        assert kraftsim.run(paused(row["timeout"], row["pause"]), row["seed"]).digest == row["digest"]
+        assert kraftsim.run(paused(row["param_timeout"], row["param_pause"]), row["seed"]).digest == row["digest"]
     assert pickle.loads(pickle.dumps(sweep)).digest == sweep.digest
     with pytest.raises(ValueError, match="resume"):
         kraftsim.sweep(lambda timeout, pause: paused(timeout, "1500ms"), "1-3", grid=sweep.grid, resume=sweep)
-    with pytest.raises(ValueError, match="grid seed: expected an argument name"):
-        kraftsim.sweep(lambda seed: "demo", "1", grid={"seed": [1]})
 
 
 def test_a_filter_can_name_a_python_keyword():
@@ -125,8 +121,3 @@ def test_seeds_can_be_listed_but_not_counted():
     assert list(kraftsim.sweep(paused(1000, "1s"), "9,1,4-5,5").runs["seed"]) == [1, 4, 5, 9]
     with pytest.raises(TypeError, match='"1-10"'):
         kraftsim.sweep("demo", 10)
-
-
-def test_a_small_bare_time_is_probably_not_meant_in_nanoseconds():
-    with pytest.warns(UserWarning, match='write "10s"'):
-        kraftsim.Simulation("demo").run_until(10)

@@ -18,10 +18,11 @@ from typing import Any
 
 import kraftsim
 import pytest
+from json_results import without
 
 FIRST_SEED = int(os.environ.get("KRAFTSIM_PROPERTY_FIRST_SEED", "1"))
 SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("KRAFTSIM_PROPERTY_SEEDS", "20")))
-VERDICTS = {0: "held", 1: "violated", 4: "inconclusive"}
+VERDICTS = {0: "passed", 1: "failed", 4: "inconclusive"}
 VALUES: dict[str, list[Any]] = {
     "/warm_up": ["1s", "2500ms", {"uniform": ["0s", "3s"]}],
     "/duration": ["5s", "8s", "13s"],
@@ -114,7 +115,7 @@ class Case:
         return self.ask("merge", *self.draw.sample(files, shards))
 
     def call_divided(self, function: Callable[..., Any], *arguments: Any, **keywords: Any) -> Any:
-        """Calls `sweep` or `swarm` on threads, on an executor, in shards, or in two steps."""
+        """Calls a search on threads, on an executor, in shards, or in two steps."""
         way = self.draw.choice(["threads", "executor", "shards", "resumed"])
         print(way, arguments, keywords)
         if way == "threads":
@@ -127,12 +128,10 @@ class Case:
         return function(*arguments, **keywords, jobs=1, resume=function(*arguments, **keywords, shard=(2, 2), jobs=1))
 
 
-def assert_same_sides(sweeps: list[kraftsim.Sweep], sides: list[dict[str, Any]]) -> None:
-    assert sum(sum(sweep.runs["events"]) for sweep in sweeps) == sum(side["events"] for side in sides)
-    assert [one for sweep in sweeps for one in sweep._summaries.side_digests] == [side["digest"] for side in sides]
-    assert [one.held for sweep in sweeps for one in sweep.expectations] == [
-        one["held"] for side in sides for one in side["expect"]
-    ]
+def assert_same(ours: kraftsim.Result, theirs: dict[str, Any], verdict: str, *ignored: str) -> None:
+    """The command and the scenario's hash depend on how the settings were typed."""
+    assert without(ours, "command", "hash", *ignored) == without(theirs, "command", "hash", *ignored)
+    assert ours.verdict == verdict
 
 
 def check_run(case: Case) -> None:
@@ -143,7 +142,7 @@ def check_run(case: Case) -> None:
     ]
     sweep = kraftsim.sweep(case.scenario, [case.first], coordination=case.coordination, jobs=1)
     assert list(sweep.runs["digest"]) == [run.digest for run in ours]
-    assert sweep.different_roles == list(dict.fromkeys(one["text"] for one in theirs.get("different_roles", [])))
+    assert sweep.different_roles == list(dict.fromkeys(one["text"] for one in theirs["different_roles"]))
 
 
 def check_sweep(case: Case) -> None:
@@ -154,8 +153,7 @@ def check_sweep(case: Case) -> None:
     shards = case.draw.choice([0, 0, 2])
     theirs, verdict = case.ask_in_shards(shards, *options) if shards else case.ask(*options)
     ours = case.call_divided(kraftsim.sweep, case.scenario, seeds, grid=grid, coordination=case.coordination)
-    assert_same_sides([ours], theirs["sides"])
-    assert (ours.caveats, ours.verdict) == (theirs["caveats"], verdict)
+    assert_same(ours, theirs, verdict)
 
 
 def check_compare(case: Case) -> None:
@@ -171,19 +169,9 @@ def check_compare(case: Case) -> None:
     ]
     theirs, verdict = case.ask(*options, *(f"--limit={one}" for one in limits), *(f"--metric={one}" for one in metrics))
     others = {name: case.scenario.with_(values) for name, values in variants.items()} or None
-    keywords = {"limits": limits} if limits else {}
-    ours = kraftsim.compare(
-        case.scenario, others, seeds, coordination=case.coordination, metrics=metrics, jobs=1, **keywords
-    )
-    assert_same_sides(list(ours.designs.values()), theirs["sides"])
-    found = theirs["comparison"]
-    same = ("metric", "finding", "pairs", "pairs_wanted", "baseline_open", "design_open")
-    assert [[row[key] for key in same] for row in ours.findings.to_dicts()] == [
-        [row[key] for key in same] for row in found["findings"]
-    ]
-    assert (ours.notes, ours.enough) == (found["notes"], found["enough"])
-    assert [(one.limit, one.passed) for one in ours.limits] == [(one["limit"], one["kept"]) for one in found["limits"]]
-    assert (ours.caveats, ours.verdict) == (theirs["caveats"], verdict)
+    keywords = {"coordination": case.coordination, "metrics": metrics, "limits": limits}
+    ours = case.call_divided(kraftsim.compare, case.scenario, others, seeds, **keywords)
+    assert_same(ours, theirs, verdict, *["metrics", "missing_metrics"] * bool(metrics))  # Python keeps every metric
 
 
 def check_swarm(case: Case) -> None:
@@ -201,22 +189,15 @@ def check_swarm(case: Case) -> None:
         ]
         keywords = {"scenario": case.scenario, "coordination": case.coordination}
         keywords |= {"overlap": overlap, "faults": faults, "settle": "3s"}
-    for flag in ("stop_at_first", "allow_known_bugs", *["keep_faults"] * ("scenario" in keywords)):
+    for flag in ("fail_fast", "allow_known_bugs", *["keep_faults"] * ("scenario" in keywords)):
         if draw.random() < 0.4:
             options.append("--" + flag.replace("_", "-"))
             keywords[flag] = True
     options = ["swarm", *options, "--seeds", seeds, "--jobs=1", "--no-shrink", "--out", case.folder / "out"]
     shards = draw.choice([0, 0, 2, 3])
     theirs, verdict = case.ask_in_shards(shards, *options) if shards else case.ask(*options)
-    ours = case.call_divided(kraftsim.swarm, seeds, **keywords)
-
-    def comparable(result: dict[str, Any]) -> dict[str, Any]:
-        """Only the command writes files. Its reproduction command has the settings as they were typed."""
-        failures = [one | {"scenario": None, "reproduce": None} for one in result["failures"]]
-        return result | {"wall_ns": 0, "failures": failures}
-
-    assert comparable(ours.to_dict()) == comparable(theirs)
-    assert (ours.caveats, ours.verdict) == (theirs.get("caveats", []), verdict)
+    ours = case.call_divided(kraftsim.swarm, seeds=seeds, **keywords)
+    assert_same(ours, theirs, verdict, "file")  # only the command writes files
 
 
 CHECKS = [check_run, check_sweep, check_compare, check_swarm, check_sweep, check_compare, check_swarm]

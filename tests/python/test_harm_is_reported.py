@@ -48,7 +48,7 @@ def write(folder, scenario):
 
 
 def harms_of(run):
-    values = run.timeline.runs
+    values = run.tables.runs
     affected = [row["area"] for row in run.impact if row["status"] == "affected"]
     return [names for area in affected for names in HARM.get(area, ()) if values[names[0]][0]]
 
@@ -98,9 +98,8 @@ def test_no_effect_means_that_no_metric_differs(tmp_path):
         if "no effect" not in " ".join(cli(*options).split()):
             continue
         without_effect += 1
-        baseline, variant = (
-            side["metrics"] for side in json.loads(cli(*options, "--format", "json", "--samples"))["sides"]
-        )
+        result = json.loads(cli(*options, "--format", "json", "--samples"))
+        baseline, variant = (configuration["metrics"] for configuration in result["configurations"])
         assert not [name for name in baseline if baseline[name] != variant[name]], f"seed {seed}"
     assert without_effect > 0
 
@@ -122,4 +121,4 @@ def test_no_upper_limit_passes_while_its_subject_is_unknown(seed):
     ]
     results = kraftsim.run(scenario | {"expect": limits}, seed).to_dict()["runs"][0]["expect"]
     assert len(results) == len(limits)
-    assert not [result["text"] for result in results if result["held"]]
+    assert not [result["text"] for result in results if result["passed"]]

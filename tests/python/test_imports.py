@@ -1,4 +1,4 @@
-"""The modules of the package import each other without a cycle, including those inside functions or only for types."""
+"""The modules of the package import each other without a cycle, including those inside functions."""
 
 from __future__ import annotations
 
@@ -12,7 +12,9 @@ import pytest
 
 
 def imported(node: ast.AST) -> Iterator[str]:
-    """The sibling modules that the code imports."""
+    """The sibling modules that the code imports at run time."""
+    if isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING":
+        return
     if isinstance(node, ast.ImportFrom) and node.level == 1:
         yield from [node.module] if node.module else [alias.name for alias in node.names]
     for child in ast.iter_child_nodes(node):

@@ -5,6 +5,7 @@ import datetime
 import incident_logs
 import kraftsim
 import pytest
+from json_results import without
 
 
 @pytest.fixture(scope="module")
@@ -14,13 +15,13 @@ def logs(tmp_path_factory):
 
 def test_the_result_is_that_of_the_command(logs):
     found = kraftsim.incident(logs)
-    assert found.to_dict() == incident_logs.read(logs)
+    assert without(found) == without(incident_logs.read(logs))
     assert str(found) == incident_logs.command(logs).stdout
     assert kraftsim.incident(sorted(logs.glob("node-*"))).faults == found.faults
     [fault] = found.faults
     assert (fault.type, fault.node_id, round((fault.until - fault.at).total_seconds())) == ("pause", 2, 12)
-    assert found.leaders == [
-        kraftsim.LeaderChange(datetime.datetime(2026, 12, 27, 0, 9, 1, 395_000, datetime.UTC), 4, 1)
+    assert [(leader.at, leader.epoch, leader.node_id) for leader in found.leaders] == [
+        (datetime.datetime(2026, 12, 27, 0, 9, 1, 395_000, datetime.UTC), 4, 1)
     ]
     assert list(found.to_pandas()["kind"][:2]) == ["fault", "controller"]
     assert found.reproduced is None

@@ -28,7 +28,7 @@ def test_an_incident_ends_as_it_did(name):
 
 def test_a_broker_stays_unregistered():
     def last_change(seed):
-        kinds = [entry["kind"] for entry in kraftsim.run("incident_unregistered_broker_2023", seed=seed).story]
-        return [kind for kind in kinds if kind in ("brokers_fenced", "brokers_back")][-1:]
+        kinds = [entry["kind"] for entry in kraftsim.run("incident_unregistered_broker_2023", seed=seed).timeline]
+        return [kind for kind in kinds if kind in ("brokers_fenced", "brokers_unfenced")][-1:]
 
     first_run(last_change, lambda kinds: kinds == ["brokers_fenced"], 150)  # the network has been well for 50 s

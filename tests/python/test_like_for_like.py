@@ -31,7 +31,7 @@ def test_every_format_names_the_roles(command: Path, tmp_path: Path, verb: str, 
     text = " ".join(output(command, verb, scenario, "--seeds", "1-2", "--html", page).split())
     assert ("Not like for like" in text, sentence in text, sentence in page.read_text()) == (differs,) * 3
     result = json.loads(output(command, verb, scenario, "--seeds", "1-2", "--format", "json"))
-    found = result.get("comparison", result)["different_roles"]
+    found = result["different_roles"]
     assert [(one["baseline"]["broker"], one["variant"]["broker"]) for one in found] == [(0, 2)] * differs
     if verb == "sweep":
         assert kraftsim.sweep(scenario, "1-2").different_roles == [sentence] * differs
@@ -76,12 +76,12 @@ def test_python_says_that_it_runs_only_one_mode() -> None:
 
 def test_combined_nodes_differ_from_dedicated_ones() -> None:
     comparison = kraftsim.compare("demo", "demo_like_for_like", "1-2", coordination="kraft")
-    assert comparison.different_roles == [DEMO.format("baseline", "b")]
+    assert comparison.different_roles == [DEMO.format("baseline", "variant")]
 
 
 def test_the_same_broker_differs_where_it_is_the_zookeeper_controller() -> None:
     demo = kraftsim.load("demo")
-    controller = kraftsim.run(demo, coordination="zookeeper").timeline.controllers["controller"][0]
+    controller = kraftsim.run(demo, coordination="zookeeper").tables.controllers["controller"][0]
     for broker in range(1, 6):
         sweep = kraftsim.sweep(demo.with_({"/faults/0/crash/node": f"broker:{broker}"}), [1])
         assert len(sweep.different_roles) == (controller == f"broker {broker}")
@@ -91,7 +91,7 @@ def test_the_help_the_tutorial_and_the_demo_use_one_scenario(command: Path, repo
     texts = [
         "kraftsim " + output("env", "KRAFTSIM_BIN=echo", repository / "tools/demo"),
         output(command, "help"),
-        output(command, "help", "--json"),
+        output(command, "help", "--format", "json"),
         (repository / "docs/tutorial.md").read_text(),
     ]
     for text in texts:
@@ -115,8 +115,8 @@ def test_the_first_screen_of_the_demo_is_its_result(command: Path) -> None:
 def test_the_headline_is_like_for_like(command: Path, repository: Path) -> None:
     arguments = output("env", "KRAFTSIM_BIN=echo", repository / "tools/demo").split()
     demo = json.loads(output(command, *arguments[:2], "--seeds", "1-20", "--format", "json"))
-    assert demo["comparison"]["different_roles"] == []
-    assert [side["coordination"] for side in demo["sides"]] == ["kraft", "zookeeper"]
+    assert demo["different_roles"] == []
+    assert [side["coordination"] for side in demo["configurations"]] == ["kraft", "zookeeper"]
     results = (repository / "README.md").read_text().split("\n## ")[0]
     assert re.search("median +KRaft +ZooKeeper", results)
     rows = re.findall(r"^(.+?) +([\d.]+) s +([\d.]+) s$", results, re.MULTILINE)
@@ -126,10 +126,11 @@ def test_the_headline_is_like_for_like(command: Path, repository: Path) -> None:
     }
     assert [label for label, *_ in rows] == list(metrics)
     for label, *stated in rows:
-        medians = [side["metrics"][metrics[label]]["p50"] / 1e9 for side in demo["sides"]]
+        medians = [side["metrics"][metrics[label]]["p50"] / 1e9 for side in demo["configurations"]]
         assert [float(seconds) for seconds in stated] == pytest.approx(medians, rel=0.04), label
     same_timeout = kraftsim.load("demo_like_for_like").with_(
         {"/cluster/brokers/config/zookeeper.session.timeout.ms": 9000}
     )
-    median = kraftsim.compare(same_timeout, seeds="1-20").b.interval("unavailable_partitions_longest").value
+    comparison = kraftsim.compare(same_timeout, seeds="1-20")
+    median = comparison.interval("unavailable_partitions_longest", coordination="zookeeper").value
     assert median == pytest.approx(10.5e9, abs=1e9)

@@ -36,7 +36,7 @@ def test_built_in_scenarios_have_names(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     demo = kraftsim.load("demo")
     assert (demo.name, demo.path) == ("demo", "demo")
-    assert "kraftsim run demo " in kraftsim.run(demo, coordination="kraft").reproduce
+    assert "kraftsim run demo " in kraftsim.run(demo, coordination="kraft").command
     with pytest.raises(kraftsim.ScenarioError) as caught:
         kraftsim.load("scenarios/dmo.json")
     assert caught.value.errors[0].suggestion == "demo"

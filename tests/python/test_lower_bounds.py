@@ -51,11 +51,11 @@ def test_a_sweep_marks_it_in_every_format(cli: Cli, tmp_path: Path) -> None:
     text = cli("sweep", "--seeds", "1-2", "--html", "page.html").stdout
     assert re.search(rf"^{WRITING}( +> 3[78]\.\d+ s){{4}} +2 runs$", text, re.MULTILINE)
     assert re.search(r"^unavailable_partitions_longest( +[\d.]+ s){4} +2 runs$", text, re.MULTILINE)
-    metrics = json.loads(cli("sweep", "--seeds", "1-2", "--format", "json").stdout)["sides"][0]["metrics"]
-    assert metrics[WRITING]["open"] == 2 and metrics[WRITING]["at_least"]["max"] == metrics[WRITING]["max"]
-    assert metrics["unavailable_partitions_longest"]["open"] == 0
+    metrics = json.loads(cli("sweep", "--seeds", "1-2", "--format", "json").stdout)["configurations"][0]["metrics"]
+    assert metrics[WRITING]["lower_bounds"] == 2 and metrics[WRITING]["max_at_least"] == metrics[WRITING]["max"]
+    assert metrics["unavailable_partitions_longest"]["lower_bounds"] == 0
     [row] = csv.DictReader(cli("sweep", "--seeds", "1-2", "--format", "csv", "--metric", WRITING).stdout.splitlines())
-    assert (row["status"], row["open"], row["max_at_least"]) == ("lower bound", "2", str(metrics[WRITING]["max"]))
+    assert (row["lower_bounds"], row["max_at_least"]) == ("2", str(metrics[WRITING]["max"]))
     for page in ((tmp_path / "page.html").read_text(), kraftsim.sweep(SCENARIO, "1-2").to_html()):
         assert page_data(page)["sides"][0]["open"][WRITING] == [True, True]
 
@@ -90,7 +90,7 @@ def test_a_grid_shows_clients_and_labels_its_markers(cli: Cli) -> None:
         "sweep", *grid, "--verbose", "--set", '/faults/1={"at": "1s", "restart": {"node": "active_controller"}}'
     ).stdout
     assert re.findall(r"^(.*)coverage markers hit", markers, re.MULTILINE) == [
-        f"KRaft, {NODES} {nodes}, " for nodes in (FOR_GOOD, RECOVERS)
+        f"KRaft, node {nodes}, " for nodes in (FOR_GOOD, RECOVERS)
     ]
 
 
@@ -103,57 +103,49 @@ def test_python_says_that_a_value_is_a_lower_bound() -> None:
     assert not sweep.interval("unavailable_partitions_longest").lower_bound and sweep.seeds_for(WRITING) is None
     with pytest.warns(UserWarning, match="only a lower bound"):
         stopped = kraftsim.sweep(NO_QUORUM | {"workload": []}, "1-200", until={"unavailable_controller": 0.05})
-    assert (len(stopped), stopped.reached) == (50, False)
+    assert (len(stopped), stopped.precision_reached) == (50, False)
 
 
 @pytest.mark.parametrize(
-    ("baseline", "variant", "finding", "kept"),
+    ("baseline", "variant", "finding", "passed"),
     [
-        ((RECOVERS, "40s"), (RECOVERS, "6s"), "open", None),  # shorter only because the run ended
-        ((RECOVERS, "6s"), (RECOVERS, "40s"), "open", None),
-        ((FOR_GOOD, "20s"), (FOR_GOOD, "20s"), "open", None),
+        ((RECOVERS, "40s"), (RECOVERS, "6s"), "inconclusive", None),  # shorter only because the run ended
+        ((RECOVERS, "6s"), (RECOVERS, "40s"), "inconclusive", None),
+        ((FOR_GOOD, "20s"), (FOR_GOOD, "20s"), "inconclusive", None),
         ((RECOVERS, "20s"), (FOR_GOOD, "20s"), "worse", False),  # already longer than the baseline
         ((FOR_GOOD, "20s"), (RECOVERS, "20s"), "better", True),
     ],
 )
 def test_compare_concludes_only_what_holds_for_every_true_value(
-    cli: Cli, baseline: tuple[str, str], variant: tuple[str, str], finding: str, kept: bool | None
+    cli: Cli, baseline: tuple[str, str], variant: tuple[str, str], finding: str, passed: bool | None
 ) -> None:
     first, second = (
         kraftsim.load(SCENARIO).with_({NODES: json.loads(nodes), "/duration": duration})
         for nodes, duration in (baseline, variant)
     )
-    options = ["--seeds", "1-20", "--design", f"b: {NODES}={variant[0]},/duration={variant[1]}"]
+    options = ["--seeds", "1-20", "--variant", f"b: {NODES}={variant[0]},/duration={variant[1]}"]
     done = cli("compare", *options, "--limit", f"{WRITING}=10%", "--format", "json", scenario=first.to_dict())
-    result = json.loads(done.stdout)["comparison"]
-    found = {row["metric"]: (row["finding"], row["baseline_open"], row["design_open"]) for row in result["findings"]}
-    assert found[WRITING][0] == finding and result["limits"][0]["kept"] is kept
-    assert done.returncode == {True: 0, False: 1, None: 4}[kept]
+    result = json.loads(done.stdout)
+    assert [row["finding"] for row in result["findings"] if row["metric"] == WRITING] == [finding]
+    assert result["limits"][0]["passed"] is passed
+    assert done.returncode == {True: 0, False: 1, None: 4}[passed]
     comparison = kraftsim.compare(first, second, "1-20")
-    assert comparison.within(WRITING, 0.1) is kept and not comparison[WRITING].exact
-    assert found == {
-        row["metric"]: (row["finding"], row["baseline_open"], row["design_open"])
-        for row in comparison.findings.to_dicts()
-    }
+    assert comparison.within(WRITING, 0.1) is passed and comparison[WRITING].lower_bounds
+    assert list(comparison.findings["finding"]) == [row["finding"] for row in result["findings"]]
 
 
 def test_a_difference_of_two_lower_bounds_is_missing() -> None:
     scenario = kraftsim.load(NO_QUORUM)
     findings = kraftsim.compare(scenario, scenario.with_({"/duration": "20s"}), "1-2").findings.to_dicts()
     [row] = [row for row in findings if row["metric"] == "unavailable_controller"]
-    assert [row[key] for key in ("difference", "low", "high", "wins_percent")] == [None] * 4
+    assert [row[key] for key in ("difference", "low", "high", "win_rate")] == [None] * 4
 
 
 def test_the_text_of_a_comparison_shows_the_bound(cli: Cli) -> None:
     done = cli(
-        "compare", "--seeds", "1-2", "--set", "/duration=20s", "--metric", "unavailable_controller", scenario=NO_QUORUM
+        "compare", "--seeds", "1-2", "--variant=/duration=20s", "--metric=unavailable_controller", scenario=NO_QUORUM
     )
     assert re.search(r"^  duration=20s +> 18\.000 s +> 18\.000 s +unknown +- +inconclusive$", done.stdout, re.MULTILINE)
-    assert "--set defines the variant" in done.stderr
-    assert (
-        "--set applies to every configuration"
-        in cli("compare", "--seeds", "1", "--set", "/duration=3s", "--design", "/jmx=1s").stderr
-    )
 
 
 @pytest.mark.parametrize(
@@ -162,7 +154,7 @@ def test_the_text_of_a_comparison_shows_the_bound(cli: Cli) -> None:
 def test_identical_designs_have_one_conclusion(cli: Cli, seeds: str, conclusion: str, finding: str) -> None:
     scenario = NO_QUORUM | {"faults": [{"at": "2s", "crash": {"node": "active_controller"}}], "workload": []}
     text = " ".join(
-        cli("compare", "--seeds", seeds, "--set", "/cluster/brokers/count=6", scenario=scenario).stdout.split()
+        cli("compare", "--seeds", seeds, "--variant", "/cluster/brokers/count=6", scenario=scenario).stdout.split()
     )
     assert [words for words in ("too few", "no effect") if words in text] == [conclusion]
     assert set(re.findall(r"% (inconclusive|equivalent)", text)) == {finding}

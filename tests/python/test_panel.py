@@ -37,7 +37,7 @@ def test_buttons(leader_killed):
 
     faults = sim.finish().scenario.to_dict()["faults"]
     assert [next(key for key in fault if key != "at") for fault in faults] == ["crash", "start", "pause", "partition"]
-    assert panel.told["over"]
+    assert panel.told["finished"]
 
 
 def test_other_cells_and_mistakes_are_seen(leader_killed):

@@ -2,16 +2,15 @@
 another, or be cut off."""
 from __future__ import annotations
 
+import copy
 import itertools
 import json
 import sys
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
 import kraftsim
-from kraftsim.distributions import plot_sweep
 
 pytest.importorskip("matplotlib")
 import matplotlib  # noqa: E402
@@ -40,8 +39,8 @@ def bars(axes: Any, name: str) -> list[tuple[float, float]]:
 
 def test_a_killed_leader(leader_killed):
     run = kraftsim.run(leader_killed, coordination="kraft")
-    first, second = run.timeline.controllers["controller"]
-    missed = {row["what"]: row["to_ns"] / 1e9 for row in run.timeline.unavailable.to_dicts()}
+    first, second = run.tables.controllers["controller"]
+    missed = {row["type"]: row["to_ns"] / 1e9 for row in run.tables.unavailable.to_dicts()}
 
     axes = run.plot(0, 25)
     assert lanes(axes) == ["controller 1", "controller 2", "controller 3", "controller unavailable",
@@ -49,19 +48,19 @@ def test_a_killed_leader(leader_killed):
     assert bars(axes, f"{first}: down") == [(4, 19)]
     assert bars(axes, f"{first}: active") == [(0, 4)]
     assert bars(axes, f"{second}: active") == [(missed["controller"], 25)]
-    assert bars(axes, "no metadata writes: missing") == [(pytest.approx(4, abs=0.5), missed["changes"])]
+    assert bars(axes, "no metadata writes: missing") == [(pytest.approx(4, abs=0.5), missed["metadata_writes"])]
     assert {"down", "active controller, epoch 2"} < set(texts(axes))
     assert any(text.startswith("crash controller:") for text in texts(axes))
     assert "leader_killed, KRaft, seed 1" in axes.get_title(loc="left")
 
     operations = axes.figure.axes[1]
     shown = sum(len(line.get_xdata()) for line in operations.lines)
-    assert shown == sum(at <= 25e9 for at in run.timeline.operations["asked_at_ns"]) > 0
+    assert shown == sum(at <= 25e9 for at in run.tables.operations["requested_at_ns"]) > 0
 
 
 def test_it_shows_the_time_in_which_something_happened(leader_killed):
     run = kraftsim.run(leader_killed, coordination="kraft")
-    back = max(run.timeline.unavailable["to_ns"]) / 1e9
+    back = max(run.tables.unavailable["to_ns"]) / 1e9
     start, end = run.plot().get_xlim()
     assert 2 < start < 4 and back < end < 10  # not the quiet time until the restart
     assert run.plot(from_s=18).get_xlim() == (18, 30)
@@ -75,20 +74,20 @@ def test_many_brokers_share_a_lane(leader_killed):
     leader_killed["cluster"]["brokers"]["count"] = 30
     leader_killed["faults"] = [{"at": "4s", "pause": {"node": "coordinator:leader", "for": "12s"}}]
     run = kraftsim.run(leader_killed, coordination="zookeeper")
-    fenced = len(set(run.timeline.fencings["broker"]))
+    fenced = len(set(run.tables.fencings["broker"]))
     assert fenced > 20
     shown = lanes(run.plot())
     brokers = [name for name in shown if name.startswith("broker ")]
-    assert len(brokers) == 5 and set(run.timeline.controllers["controller"]) <= set(brokers)
+    assert len(brokers) == 5 and set(run.tables.controllers["controller"]) <= set(brokers)
     assert any(name.endswith(" more brokers") and int(name.split()[0]) >= fenced - 5 for name in shown)
 
 
 def test_a_broken_promise_is_marked(leader_killed):
     run = kraftsim.run(leader_killed, coordination="kraft")
     result = run.to_dict()
-    result["runs"][0] |= {"verdict": "violated", "invariant": "LeaderCompleteness", "violated_at_ns": 7_000_000_000}
-    run._result = json.dumps(result)
-    run.__dict__.pop("_facts", None)  # it is kept once it was asked for
+    result["runs"][0] |= {"verdict": "failed", "invariant": "LeaderCompleteness", "violated_at_ns": 7_000_000_000}
+    run._json = json.dumps(result | {"verdict": "failed"})
+    run = copy.copy(run)  # without what it has cached
     axes = run.plot()
     assert "violated" in texts(axes) and axes.get_title(loc="left").endswith("LeaderCompleteness violated")
     assert axes.get_xlim()[1] == 7
@@ -163,20 +162,18 @@ def test_a_line_ends_where_the_others_never_got(leader_killed):
 
 
 def test_lines_of_a_grid_are_named_by_its_values():
-    def sweep(points: int) -> SimpleNamespace:
-        runs = {"time.out": [point for point in range(points) for _ in range(3)],
-                "coordination": ["kraft"] * 3 * points, "seed": [1, 2, 3] * points}
-        failovers = runs | {"elected": [(row + 1) * 10**9 for row in range(3 * points)]}
-        columns = [kraftsim._core.column(name, "", "", values) for name, values in failovers.items()]
-        return SimpleNamespace(runs=runs, timeline=kraftsim.Timeline([kraftsim.Table("failovers", "", columns)]),
-                               plan=SimpleNamespace(points=[SimpleNamespace(labels={"time.out": 0})]))
+    def outage(seconds: int) -> kraftsim.Scenario:
+        """Without a quorum, the outage lasts until the end."""
+        return kraftsim.Scenario(duration=f"{seconds}s", faults=[{"at": "0s", "crash": {"node": "coordinators"}}])
 
-    axes = plot_sweep(sweep(4), "elected", None, {})
-    assert axes.get_title(loc="left") == "by time.out"
-    assert texts(axes) == ["0\n2 s", "1\n5 s", "2\n8 s", "3\n11 s"]
-    assert texts(plot_sweep(sweep(4), "elected", None, {"time.out": 2})) == ["median 8 s, max 9 s"]
+    sweep = kraftsim.sweep(outage, "1-3", grid={"seconds": [2, 5, 8, 11]})
+    axes = sweep.plot("unavailable_controller")
+    assert axes.get_title(loc="left") == "by seconds"
+    assert texts(axes) == [f"{seconds}\n> {seconds} s, 3 runs, 3 unfinished" for seconds in (2, 5, 8, 11)]
+    [alone] = texts(sweep.plot("unavailable_controller", seconds=8))
+    assert alone.startswith("median > 8 s, max > 8 s")
     with pytest.raises(ValueError, match="lines, got 20; select fewer"):
-        plot_sweep(sweep(20), "elected", None, {})
+        kraftsim.sweep(outage, "1", grid={"seconds": range(1, 21)}).plot("unavailable_controller")
 
 
 def test_without_matplotlib(leader_killed, monkeypatch):
@@ -196,7 +193,7 @@ def test_few_runs_have_a_bar_for_the_median_instead_of_a_band():
     scenario = kraftsim.Scenario(duration="6s", faults=[{"at": "1s", "crash": {"node": "active_controller"}}])
     few = kraftsim.sweep(scenario, "1-10")
     [bar] = few.plot("unavailable_controller").collections
-    _, low, high = few.interval("unavailable_controller")
-    assert bar.get_segments()[0].tolist() == [[low / 1e9, 0.5], [high / 1e9, 0.5]]
+    median = few.interval("unavailable_controller")
+    assert bar.get_segments()[0].tolist() == [[median.low / 1e9, 0.5], [median.high / 1e9, 0.5]]
     [band] = kraftsim.sweep(scenario, "1-50", resume=few).plot("unavailable_controller").collections
     assert isinstance(band, matplotlib.collections.PolyCollection)

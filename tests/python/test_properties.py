@@ -40,7 +40,7 @@ def test_every_fault_is_drawn(act):
 
 def test_what_fails_shrinks_to_few_nodes_and_few_faults():
     def loses_its_controller(scenario):
-        return any(entry["kind"] == "controller_lost" for entry in kraftsim.run(scenario).story)
+        return any(entry["kind"] == "controller_lost" for entry in kraftsim.run(scenario).timeline)
 
     found = find(sim.scenarios(acts=["crash", "pause", "cut"]), loses_its_controller, settings=settings(database=None))
     assert found["cluster"] == {"controllers": {"count": 1}, "brokers": {"count": 0}}

@@ -75,7 +75,7 @@ def test_a_failure_shows_a_smaller_scenario_and_how_to_replay_it(project):
         "To reproduce:",
         "  kraftsim replay .kraftsim/cluster.kraftsim.json-kraft/shrunk.json",
         "  kraftsim run cluster.kraftsim.json --coordination kraft --seed 1"])
-    assert kraftsim.run(project.path / ".kraftsim/cluster.kraftsim.json-kraft/shrunk.json").verdict == "violated"
+    assert kraftsim.run(project.path / ".kraftsim/cluster.kraftsim.json-kraft/shrunk.json").verdict == "failed"
 
 
 def test_a_failure_leaves_files(project):
@@ -93,7 +93,7 @@ def test_a_failure_leaves_files(project):
     assert {f"{by_file}/story.txt", f"{by_file}/run.html", f"{by_file}/result.json", f"{by_test}/failed.json"} <= left.keys()
     assert 'id="events">[{"count":' in left[f"{by_file}/run.html"].read_text()
     assert "Impact and timeline: no active controller" in left[f"{by_file}/story.txt"].read_text()
-    assert kraftsim.run(left[f"{by_test}/failed.json"], seed=7).verdict == "violated"
+    assert kraftsim.run(left[f"{by_test}/failed.json"], seed=7).verdict == "failed"
     result.stdout.fnmatch_lines([f"E*kraftsim run left/{by_test}/failed.json --coordination kraft --seed 7"])
 
 
@@ -129,7 +129,7 @@ def test_mistakes_in_a_scenario_are_shown_with_their_places(project):
 
 def test_an_inconclusive_run_is_no_success(project):
     project.write("cluster", HOLDS | {"faults": [], "expect": [{"metric": "controller_failover", "max": {"below": "5s"}}]})
-    result = project.run_pytest()
+    result = project.run_pytest("-W", "ignore::kraftsim.KraftsimWarning")  # that no fault causes a failover
     result.assert_outcomes(failed=1)
     result.stdout.fnmatch_lines(["Inconclusive: no sample for the expectation: controller_failover p100 below 5s"])
 
@@ -203,4 +203,4 @@ def test_a_saved_scenario_finds_its_checkpoint(project):
     (project.path / "topics.checkpoint").write_bytes(snapshot)
     project.write("cluster", MISSED | {"cluster": {"brokers": {"count": 3}, "checkpoint": "topics.checkpoint"}})
     project.run_pytest()
-    assert kraftsim.run(project.path / ".kraftsim/cluster.kraftsim.json-kraft/shrunk.json").verdict == "violated"
+    assert kraftsim.run(project.path / ".kraftsim/cluster.kraftsim.json-kraft/shrunk.json").verdict == "failed"

@@ -35,7 +35,7 @@ def busy_cluster(mode):
 
 
 def outage(run):
-    return run.to_dict()["runs"][0]["unavailable_ns"]["controller"]
+    return run.metrics["unavailable_controller"]
 
 
 def have_one_distribution(one, other):

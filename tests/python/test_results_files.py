@@ -1,21 +1,24 @@
 """The command and Python resume and merge each other's results files, with the result of an uninterrupted search."""
 
+import functools
 import json
 import pickle
 import random
 import re
 import shutil
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from multiprocessing import get_context
 from pathlib import Path
 
 import harm_cases
 import kraftsim
 import pytest
 from cli_process import kraftsim as cli
+from json_results import without
 
 COMPAT = Path(__file__).resolve().parents[1] / "compat"
 # These repeat how the user named the scenario, or depend on the machine.
-INCIDENTAL = {"wall_ns", "command", "reproduce", "hash", "path", "file", "shrunk", "page"}
+INCIDENTAL = {"wall_ns", "command", "hash", "file", "shrunk", "page"}
 LIMITS = [
     {"metric": "unavailable_partitions_longest", "max": {"below": "9s"}},
     {"metric": "unavailable_controller_longest", "max": {"below": "1m"}},
@@ -30,9 +33,7 @@ CRASH = {
 
 def essential(value):
     if isinstance(value, dict):
-        is_file = isinstance(value.get("scenario"), str | None)  # the path of a swarm's failure
-        omitted = INCIDENTAL | ({"scenario"} if is_file else set())
-        return {key: essential(item) for key, item in value.items() if key not in omitted}
+        return {key: essential(item) for key, item in value.items() if key not in INCIDENTAL}
     if isinstance(value, str):
         return re.sub(r" \(/\S+\.json\)", "", value)  # only the command writes an exploration's scenarios
     return [essential(item) for item in value] if isinstance(value, list) else value
@@ -43,7 +44,7 @@ class Search:
 
     def __init__(self, seed, folder):
         draw = self.draw = random.Random(seed)
-        self.folder, self.kind = folder, ("sweep", "swarm", "explore", "sweep")[seed % 4]
+        self.folder, self.kind = folder, ("sweep", "swarm", "explore", "compare")[seed % 4]
         scenario = harm_cases.scenario(draw, seconds=(8, 16)) | {"expect": draw.sample(LIMITS, draw.randint(0, 1))}
         path = folder / "case.json"
         path.write_text(json.dumps(scenario))
@@ -69,6 +70,12 @@ class Search:
         if self.draw.random() < 0.2:
             self.add("--shuffle-ties", "shuffle_ties", True)
 
+    def add_compare_options(self):
+        baseline = self.arguments["baseline"] = self.arguments.pop("scenario")
+        self.add("--variant", "variants", {"late": baseline.with_({"/faults/0/at": "5s"})}, "late: /faults/0/at=5s")
+        if self.draw.random() < 0.5:
+            self.add("--limit", "limits", "records_lost=0")
+
     def add_swarm_options(self):
         if self.draw.random() < 0.3:
             self.options, self.arguments = self.options[3:], {**self.arguments, "scenario": None}
@@ -76,7 +83,7 @@ class Search:
             self.add("--faults", "faults", ["crash", "pause"], "crash,pause")
             self.add("--settle", "settle", "20s")
         if self.draw.random() < 0.3:
-            self.add("--stop-at-first", "stop_at_first", True)
+            self.add("--fail-fast", "fail_fast", True)
         self.options += ["--no-shrink"]
 
     def add_explore_options(self):
@@ -85,7 +92,7 @@ class Search:
         self.add("--settle", "settle", "20s")
 
     def command(self, *options, verb=None):
-        out = ["--out", self.folder / "out"] * (self.kind != "sweep" and verb is None or self.kind == "swarm")
+        out = ["--out", self.folder / "out"] * (self.kind == "explore" and verb is None or self.kind == "swarm")
         done = cli(*([verb] if verb else [self.kind, *self.options]), *options, *out, "--format", "json")
         assert done.returncode in (0, 1, 4), done.stderr
         return essential(json.loads(done.stdout))
@@ -101,7 +108,7 @@ def interrupt(path, draw):
     path.write_bytes(b"".join([header, *lines[:kept], *(line[: len(line) // 2] for line in lines[kept : kept + 1])]))
 
 
-@pytest.mark.parametrize("seed", harm_cases.property_seeds(8))
+@pytest.mark.parametrize("seed", harm_cases.property_seeds(12))
 def test_each_front_end_resumes_and_merges_the_files_of_the_other(seed, tmp_path):
     search = Search(seed, tmp_path)
     whole = search.command()
@@ -134,10 +141,10 @@ def test_a_sweep_to_a_precision_stops_at_the_same_seed_however_it_is_resumed(cra
     saved = tmp_path / "until.runs"
     options = ["sweep", crash, "--until", "controller_failover=4%", "--format", "json"]
     whole = json.loads(cli(*options, "--save", saved).stdout)
-    count = whole["sides"][0]["runs"]
+    count = whole["configurations"][0]["runs"]
     assert whole["precision_reached"] and 50 < count < 5000  # more than one analysis
-    assert json.loads(cli("merge", saved, "--format", "json").stdout) == whole
-    assert (kraftsim.merge(saved).reached, len(kraftsim.merge(saved))) == (True, count)
+    assert without(cli("merge", saved, "--format", "json").stdout) == without(whole)
+    assert (kraftsim.merge(saved).precision_reached, len(kraftsim.merge(saved))) == (True, count)
     saved.write_text("".join(saved.read_text().splitlines(keepends=True)[: count - 5]))
     assert cli("merge", saved).returncode == 4
     assert kraftsim.merge(saved).verdict == "inconclusive"
@@ -148,7 +155,7 @@ def test_a_sweep_to_a_precision_stops_at_the_same_seed_however_it_is_resumed(cra
 
 def test_a_precision_that_no_run_has_a_value_for_is_not_reached(crash):
     with pytest.warns(UserWarning, match="not reached after 50 seeds.*no run has a value"):
-        assert kraftsim.sweep(crash, until={"reassignment": 0.1}).reached is False
+        assert kraftsim.sweep(crash, until={"reassignment": 0.1}).precision_reached is False
 
 
 def test_a_grid_over_a_function_is_saved_with_its_scenarios(tmp_path):
@@ -164,13 +171,69 @@ def test_a_grid_over_a_function_is_saved_with_its_scenarios(tmp_path):
     assert json.loads(cli("merge", saved, "--format", "json").stdout)["digest"] == sweep.digest
 
 
-def test_the_runs_of_a_resumed_file_are_copied_and_not_repeated(crash, tmp_path):
+PARTS = {
+    "sweep": lambda path, **more: kraftsim.sweep(path, "1-4", **more),
+    "compare": lambda path, **more: kraftsim.compare(path, kraftsim.load(path).with_(duration="9s"), "1-4", **more),
+    "swarm": lambda path, **more: kraftsim.swarm(path, "1-4", faults="pause", settle=5, **more),
+    "explore": lambda path, **more: kraftsim.explore(path, faults="pause", end="1ms", **more),
+}
+
+
+@pytest.mark.parametrize("from_file", [True, False], ids=["file", "object"])
+@pytest.mark.parametrize("search", PARTS.values(), ids=PARTS)
+def test_resumed_runs_are_saved_and_not_repeated(crash, tmp_path, search, from_file):
     first, second = tmp_path / "first.runs", tmp_path / "second.runs"
-    kraftsim.sweep(crash, "1-4", shard=(1, 2), save=first)
-    for _ in range(2):
-        kraftsim.sweep(crash, "1-4", resume=first, save=second)
-    assert second.read_text().splitlines()[1:3] == first.read_text().splitlines()[1:]  # with their wall-clock times
-    assert len(second.read_text().splitlines()) == 5
+    whole, part = search(crash), search(crash, shard=(1, 2), save=first)
+    told = []
+    resumed = search(crash, resume=first if from_file else part, save=second, progress=lambda *both: told.append(both))
+    assert resumed.digest == kraftsim.merge(second).digest == whole.digest
+    copied, saved = first.read_text().splitlines()[1:], second.read_text().splitlines()[1:]
+    assert copied and set(saved[: len(copied)]) == set(copied)  # those of a sweep have wall-clock times
+    assert len(set(saved)) == len(saved) and told[-1][0] == told[-1][1]
+
+    before = second.read_bytes()
+    with ThreadPoolExecutor(1) as executor:
+        executor.shutdown()  # so any run would raise Unfinished
+        assert search(crash, resume=first if from_file else part, save=second, executor=executor).digest == whole.digest
+    assert second.read_bytes() == before
+
+
+@pytest.mark.parametrize("kind", ["sweep", "compare"])
+def test_a_resumed_file_has_each_run_once(crash, tmp_path, kind):
+    first, second = tmp_path / "first.runs", tmp_path / "second.runs"
+    PARTS[kind](crash, shard=(1, 2), save=first)
+    whole = PARTS[kind](crash, resume=first, save=second)
+    assert len(second.read_text().splitlines()) == 1 + len(whole)
+
+
+def test_a_comparison_is_the_same_however_it_is_divided(crash, tmp_path):
+    compare = functools.partial(PARTS["compare"], crash, limits="failovers=0")
+    whole = compare(save=tmp_path / "whole.runs")
+    shards = [compare(shard=(number, 3), save=tmp_path / f"{number}.runs") for number in (3, 1, 2)]
+    assert all(shard.missing and not shard.passed for shard in shards) and not whole.missing
+    with ProcessPoolExecutor(1, mp_context=get_context("spawn")) as executor:
+        elsewhere = compare(executor=executor)
+    for other in (
+        kraftsim.merge(tmp_path / "whole.runs"),
+        kraftsim.merge(pickle.loads(pickle.dumps(shards))),
+        kraftsim.merge(tmp_path.glob("?.runs")),
+        compare(resume=shards[0]),
+        compare(resume=tmp_path / "1.runs"),
+        elsewhere,
+    ):
+        assert isinstance(other, kraftsim.Comparison) and other.digest == whole.digest
+        assert without(other) == without(whole) and other["active"] == whole["active"]
+    with pytest.raises(ValueError, match="seeds"):
+        kraftsim.compare(crash, crash, shard=(1, 2))
+
+
+def test_a_damaged_line_is_a_warning(crash, tmp_path):
+    saved = tmp_path / "saved.runs"
+    kraftsim.sweep(crash, "1-3", save=saved, jobs=1)
+    header, first, *others = saved.read_text().splitlines(keepends=True)
+    saved.write_text("".join([header, first[:40] + "\n", *others]))
+    with pytest.warns(kraftsim.KraftsimWarning, match=r"saved\.runs: damaged.*line 2"):
+        assert kraftsim.merge(saved).missing == [({}, [range(1, 2)])]
 
 
 def test_a_file_of_another_search_is_refused_and_unchanged(crash, tmp_path):
@@ -180,20 +243,18 @@ def test_a_file_of_another_search_is_refused_and_unchanged(crash, tmp_path):
     with pytest.raises(ValueError, match="holds results of another sweep"):
         kraftsim.sweep(crash, "1-3", save=saved)
     with pytest.raises(ValueError, match="results of a sweep, but those of a swarm"):
-        kraftsim.swarm("1-2", resume=saved)
+        kraftsim.swarm(seeds="1-2", resume=saved)
     with pytest.raises(ValueError, match=r"crash\.json:1: expected a header"):
         kraftsim.sweep(crash, "1-2", save=crash)
-    with pytest.raises(ValueError, match="expected ascending seeds"):
-        kraftsim.sweep(crash, [2, 1], save=saved)
     with pytest.raises(OSError, match="cannot be read"):
         kraftsim.merge(tmp_path / "absent.runs")
     assert (saved.read_bytes(), crash.read_bytes()) == before
 
 
 def test_a_swarm_with_a_property_is_another_search(tmp_path):
-    kraftsim.swarm("1-2", save=tmp_path / "plain.runs")
+    kraftsim.swarm(seeds="1-2", save=tmp_path / "plain.runs")
     with pytest.raises(ValueError, match="another swarm"):
-        kraftsim.swarm("1-2", holds=lambda run: False, resume=tmp_path / "plain.runs")
+        kraftsim.swarm(seeds="1-2", holds=lambda run: False, resume=tmp_path / "plain.runs")
 
 
 def test_results_open_without_their_profile_but_do_not_run(tmp_path, repository):

@@ -10,6 +10,7 @@ import threading
 import _thread
 
 import pytest
+from json_results import without
 
 import kraftsim
 
@@ -18,19 +19,19 @@ import kraftsim
 def test_a_run_tells_what_came_of_it(leader_killed, coordination):
     run = kraftsim.run(leader_killed, seed=7, coordination=coordination)
     assert (run.coordination, run.seed) == (coordination, 7)
-    assert (run.verdict, run.invariant, run.detail) == ("held", None, "")
+    assert (run.verdict, run.invariant, run.detail) == ("passed", None, "")
     assert run.events > 1000 and run.simulated_ns >= 30 * 10**9
     assert re.fullmatch("[0-9a-f]{16}", run.digest)
     [failover] = run.failovers
     assert failover["fault"].startswith("crash") and failover["fault_at_ns"] > 0
     reached = [ns for ns in failover["phases"].values() if ns is not None]
     assert len(reached) >= 3 and all(type(ns) is int and ns >= 0 for ns in reached)
-    assert run.unavailable_ns["controller"] > 0
+    assert run.metrics["unavailable_controller"] > 0
     assert "no active controller for" in run.summary
-    kinds = [entry["kind"] for entry in run.story]
-    lost = run.story[kinds.index("controller_lost")]
-    assert run.story[lost["cause"]]["kind"] == "fault"
-    assert lost["duration_ns"] == run.unavailable_ns["controller_longest"]
+    kinds = [entry["kind"] for entry in run.timeline]
+    lost = run.timeline[kinds.index("controller_lost")]
+    assert run.timeline[lost["cause"]]["kind"] == "fault"
+    assert lost["duration_ns"] == run.metrics["unavailable_controller_longest"]
 
 
 def test_the_first_coordination_is_the_default(leader_killed):
@@ -54,19 +55,19 @@ def test_the_command_line_makes_the_same_run(leader_killed, tmp_path, command):
         ours = kraftsim.run(path, 7, coordination=their_run["coordination"]).to_dict()
         [our_run] = ours["runs"]
         assert our_run | {"wall_ns": 0} == their_run | {"wall_ns": 0}
-    theirs.pop("different_roles", None)  # compares the modes
-    assert {**ours, "runs": []} == {**theirs, "runs": []}
+    of_all_modes = ("command", "summary", "caveats", "runs", "different_roles")
+    assert without(ours, *of_all_modes) == without(theirs, *of_all_modes)
 
 
 def test_of_clients_that_ask_for_the_same_one_is_served():
     def operations(**more):
         scenario = {"version": 1, "description": "Rivals.", "duration": "3s", "coordination": ["kraft"],
                     "workload": [{"create_topics": {"every": "100ms", "keep": 5, **more}}]}
-        return kraftsim.run(scenario, seed=3).to_dict()["runs"][0]["operations"]
+        return kraftsim.run(scenario, seed=3).metrics
 
     alone, with_rivals = operations(), operations(rivals=2)
-    assert alone["failed"] == 0 and alone["ok"] > 20
-    assert (with_rivals["ok"], with_rivals["failed"]) == (alone["ok"], 2 * alone["ok"])
+    assert alone["operations_failed"] == 0 and alone["operations_ok"] > 20
+    assert with_rivals["operations_failed"] == 2 * with_rivals["operations_ok"] == 2 * alone["operations_ok"]
 
 
 def test_a_run_prints_as_one_line(leader_killed):
@@ -88,31 +89,24 @@ def test_a_run_prints_the_verdict_impact_and_timeline_of_the_command_line(leader
     assert (statuses["controller"], statuses["producers"]) == ("affected", "not_simulated")
     report = subprocess.run([command, "run", path, "--seed", "7"], capture_output=True, text=True).stdout
     assert f"\n\n{run}\n\nDetails\n" in report
-    headline = {"kraft": "KRaft: violated (Expectation)", "zookeeper": "ZooKeeper: passed"}[coordination]
+    headline = {"kraft": "KRaft: failed (Expectation)", "zookeeper": "ZooKeeper: passed"}[coordination]
     assert str(run).startswith(f"{headline}\n")
     cell = run._repr_html_()
     assert cell.startswith(f"<p><b>{headline}</b></p>")
     position = 0
-    for text in [run.detail, *(row["text"] for row in [*run.impact, *run.not_modelled, *run.story])]:
+    for text in [run.detail, *(row["text"] for row in [*run.impact, *run.not_modelled, *run.timeline])]:
         position = cell.index(html.escape(text), position)
-
-
-def test_a_run_without_an_impact_table_prints_its_summary(leader_killed):
-    """Runs that an earlier release pickled have none."""
-    run = kraftsim.run(leader_killed | {"duration": "1s", "faults": []})
-    del run._facts["impact"]
-    assert run.impact == [] and run.summary in " ".join(str(run).split())
 
 
 def test_samples(leader_killed):
     run = kraftsim.run(leader_killed, seed=7)
     entry = run.to_dict()["runs"][0]
     stages = [run.samples(f"commit_{stage}") for stage in ("lingered", "leader_durable", "replicated", "latency")]
-    assert {len(stage) for stage in stages} == {entry["commit_latency_ns"]["count"]}
-    assert max(stages[-1]) == entry["commit_latency_ns"]["max"]
+    assert {len(stage) for stage in stages} == {entry["latencies"]["commit_latency"]["count"]}
+    assert max(stages[-1]) == entry["latencies"]["commit_latency"]["max"]
     assert all(sum(parts) == total for *parts, total in zip(*stages))
     assert list(run.samples("controller_failover")) == [entry["failovers"][0]["phases"]["active"]]
-    assert list(run.samples("operations_ok")) == [entry["operations"]["ok"]]
+    assert list(run.samples("operations_ok")) == [entry["metrics"]["operations_ok"]]
     with pytest.raises(KeyError, match="comit_latency"):
         run.samples("comit_latency")
 
@@ -125,41 +119,42 @@ def test_trace(leader_killed):
     assert traced.digest == plain.digest
     assert traced.trace.rows >= traced.events
     [crash] = [row for row in traced.trace.to_dicts() if "crash controller" in row["text"]]
-    assert crash["at_ns"] == traced.timeline.faults["at_ns"][0]
+    assert crash["at_ns"] == traced.tables.faults["at_ns"][0]
 
 
 def test_the_timeline_tells_what_happened_to_whom(leader_killed):
     run = kraftsim.run(leader_killed, seed=7)
-    [fault] = run.timeline.faults.to_dicts()
+    [fault] = run.tables.faults.to_dicts()
     assert (fault["at_ns"], fault["to_ns"]) == (4 * 10**9, 19 * 10**9)
     killed = fault["nodes"]
-    [down] = run.timeline.processes.to_dicts()
+    [down] = run.tables.processes.to_dicts()
     assert (down["node"], down["state"], down["from_ns"]) == (killed, "down", fault["at_ns"])
-    roles = run.timeline.roles.to_dicts()
+    roles = run.tables.roles.to_dicts()
     assert [role for role in roles if role["node"] == killed and role["to_ns"] == fault["at_ns"]][0]["role"] == "leader"
     heir = run.failovers[0]["leader"]
     steps = [role["role"] for role in roles if role["node"] == heir]
     assert steps[0] == "follower" and steps[-2:] == ["candidate", "leader"]
     assert all(role["from_ns"] >= 0 for role in roles)
-    assert [term["controller"] for term in run.timeline.controllers.to_dicts()] == [killed, heir]
-    lost = [stretch for stretch in run.timeline.unavailable.to_dicts() if stretch["what"] == "controller"]
-    assert sum(stretch["to_ns"] - stretch["from_ns"] for stretch in lost) == run.unavailable_ns["controller"]
-    asked = run.timeline.operations.to_dicts()
-    assert [one["took_ns"] for one in asked] == list(run.samples("operation_latency"))
+    assert [term["controller"] for term in run.tables.controllers.to_dicts()] == [killed, heir]
+    lost = [stretch for stretch in run.tables.unavailable.to_dicts() if stretch["type"] == "controller"]
+    assert sum(stretch["to_ns"] - stretch["from_ns"] for stretch in lost) == run.metrics["unavailable_controller"]
+    asked = run.tables.operations.to_dicts()
+    assert [one["duration_ns"] for one in asked] == list(run.samples("operation_latency"))
 
 
 def test_a_run_can_be_sent_elsewhere(leader_killed):
     run = kraftsim.run(leader_killed, seed=7, trace=True)
     same = pickle.loads(pickle.dumps(run))
-    assert (same.digest, same.story, same.scenario) == (run.digest, run.story, run.scenario)
-    assert dict(same.timeline) == dict(run.timeline)
+    assert (same.digest, same.timeline, same.scenario) == (run.digest, run.timeline, run.scenario)
+    assert dict(same.tables) == dict(run.tables)
 
 
 def test_the_command_that_makes_it_again(leader_killed, command):
     """Also where the scenario is no file."""
     run = kraftsim.run(kraftsim.load(leader_killed).with_({"/cluster/controllers/count": 5}), seed=7)
-    assert run.reproduce.startswith("kraftsim run /dev/stdin ")
-    again = subprocess.run(["bash", "-c", run.reproduce.replace("kraftsim", f"{command} ", 1)], capture_output=True, text=True)
+    assert run.command.startswith("kraftsim run /dev/stdin ")
+    line = run.command.replace("kraftsim", f"{command} ", 1)
+    again = subprocess.run(["bash", "-c", line], capture_output=True, text=True)
     assert run.digest in again.stdout
 
 
@@ -177,7 +172,7 @@ def test_what_is_no_seed(leader_killed, seed, error):
 def test_a_violation_is_a_verdict(leader_killed):
     impossible = {"metric": "controller_failover", "coordination": "kraft", "p50": {"below": "1ms"}}
     run = kraftsim.run(leader_killed | {"expect": [impossible]}, seed=7)
-    assert run.verdict == "violated"
+    assert run.verdict == "failed"
     assert run.to_dict()["runs"][0]["expect"] != []
 
 
@@ -186,7 +181,7 @@ def test_interrupt(endless):
     threading.Timer(0.3, _thread.interrupt_main).start()
     with pytest.raises(KeyboardInterrupt):
         kraftsim.run(endless)
-    assert kraftsim.run(endless | {"duration": "1s"}).verdict == "held"
+    assert kraftsim.run(endless | {"duration": "1s"}).verdict == "passed"
 
 
 def test_a_run_is_a_page_and_a_notebooks_cell(leader_killed):

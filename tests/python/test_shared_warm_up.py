@@ -25,6 +25,6 @@ def test_a_grid_over_faults_has_the_digests_of_separate_sweeps():
         jobs=1,
         progress=lambda done, planned: progress.append((done, planned)),
     )
-    separate = [kraftsim.sweep(point.scenario, seeds, jobs=1) for point in grid.plan.points]
+    separate = [kraftsim.sweep(point.scenario, seeds, jobs=1) for point in grid.configurations]
     assert list(grid.runs["digest"]) == [digest for sweep in separate for digest in sweep.runs["digest"]]
     assert progress[-1] == (120, 120)

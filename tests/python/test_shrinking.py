@@ -30,7 +30,7 @@ def shrunk() -> kraftsim.Shrunk:
 def test_the_cause_of_a_missed_expectation_stays(shrunk):
     [failover] = shrunk.run.failovers
     assert failover["elections"] > 1
-    assert list(shrunk.run.timeline.unavailable["why"]) == ["split vote"]
+    assert list(shrunk.run.tables.unavailable["reason"]) == ["split vote"]
     assert shrunk.after.nodes == 6 and shrunk.after.faults == 1 and shrunk.minimal
     assert shrunk.before == (2, 6, 1)
 
@@ -39,7 +39,7 @@ def test_the_small_scenario_fails_again(shrunk):
     again = kraftsim.run(shrunk.scenario, shrunk.run.seed)
     assert again.digest == shrunk.run.digest and again.invariant == "Expectation"
     assert shrunk.scenario.to_dict()["replay"]["digest"] == again.digest
-    assert "kraftsim run /dev/stdin" in shrunk.run.reproduce
+    assert "kraftsim run /dev/stdin" in shrunk.run.command
     assert pickle.loads(pickle.dumps(shrunk)).scenario == shrunk.scenario
 
 
@@ -50,7 +50,7 @@ def test_what_holds_cannot_be_shrunk():
 
 def test_too_little_time_for_one_run(endless):
     with pytest.raises(TimeoutError, match="did not finish within 0.2 s"):
-        kraftsim.shrink(endless, seconds=0.2)
+        kraftsim.shrink(endless, time_limit=0.2)
 
 
 def test_ctrl_c_keeps_the_smallest_so_far(leader_killed, shrunk):
@@ -59,7 +59,7 @@ def test_ctrl_c_keeps_the_smallest_so_far(leader_killed, shrunk):
     with pytest.raises(KeyboardInterrupt):
         kraftsim.shrink(slow)
     stopped = interrupt_until_partial_result(lambda: kraftsim.shrink(SPLIT, seed=shrunk.run.seed))
-    assert "shrunk so far" in str(stopped) and stopped.result.run.verdict == "violated"
+    assert "shrunk so far" in str(stopped) and stopped.result.run.verdict == "failed"
 
 
 def test_materialise(leader_killed):

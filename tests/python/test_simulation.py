@@ -28,7 +28,7 @@ def facts(run):
 @pytest.mark.parametrize("coordination", ["kraft", "zookeeper"])
 def test_driven_by_hand(leader_killed, coordination):
     sim = kraftsim.Simulation(leader_killed | {"faults": []}, seed=7, coordination=coordination)
-    assert (sim.time_ns, sim.over, sim.broken) == (0, False, None)
+    assert (sim.time_ns, sim.finished, sim.violation) == (0, False, None)
     assert sim.run_until("12s")
     assert sim.time_ns == 12 * SECOND
     leader = sim.active_controller
@@ -37,11 +37,11 @@ def test_driven_by_hand(leader_killed, coordination):
     assert sim.active_controller is None
     assert sim.nodes[leader].process == "down"
     assert f"no active controller, {leader} down" in repr(sim)
-    assert sim.run_until(lambda sim: sim.active_controller is not None, most="20s")
+    assert sim.run_until(lambda sim: sim.active_controller is not None, timeout="20s")
     running = [node for name, node in sim.nodes.items() if name.startswith("broker") and node.process == "up"]
     assert running and {node.fenced for node in running} <= {True, False}
     run = sim.finish()
-    assert sim.over and run.verdict == "held" and len(run.failovers) == 1
+    assert sim.finished and run.verdict == "passed" and len(run.failovers) == 1
     assert run.scenario.to_dict()["faults"] == [{"at": "12s", **CRASH}]
     assert facts(made_again(run)) == facts(run)
     assert sim.finish().digest == run.digest
@@ -49,7 +49,7 @@ def test_driven_by_hand(leader_killed, coordination):
 
 def test_untouched_it_is_the_same_run(leader_killed):
     sim = kraftsim.Simulation(leader_killed, seed=3)
-    sim.run_until(5 * SECOND)
+    sim.run_until(5)
     assert "n" in sim.step()
     assert facts(sim.finish()) == facts(kraftsim.run(leader_killed, seed=3))
 
@@ -61,8 +61,8 @@ def test_the_command_makes_it_again(tmp_path, leader_killed, command):
     sim.run_until("8s")
     sim.inject({"pause": {"node": "broker:1", "for": "3s"}})
     run = sim.finish()
-    assert run.reproduce.startswith(f"kraftsim run {path} --coordination kraft --seed 5 --set ")
-    line = run.reproduce.replace("kraftsim", str(command), 1) + " --format json"
+    assert run.command.startswith(f"kraftsim run {path} --coordination kraft --seed 5 --set ")
+    line = run.command.replace("kraftsim", str(command), 1) + " --format json"
     done = subprocess.run(line, shell=True, capture_output=True, text=True)
     assert json.loads(done.stdout)["runs"][0]["digest"] == run.digest
 
@@ -107,7 +107,7 @@ def test_whatever_is_injected_is_made_again(coordination, seed, acts):
         sim.run_until(f"{sim.time_ns + wait_ns}ns")
         for _ in range(steps):
             sim.step()
-        if not sim.over:
+        if not sim.finished:
             sim.inject(act)
     run = sim.finish()
     assert made_again(run).digest == run.digest
@@ -119,9 +119,9 @@ def test_mistakes(leader_killed):
         sim.inject({"crash": {"node": "controller:9"}})
     assert mistake.value.errors[0].pointer == "/crash/node"
     assert "the controllers are numbered 1 to 3" in str(mistake.value)
-    for end, most in [("12", None), ("soon", None), ("5s", "1s")]:
+    for end, timeout in [("12", None), ("soon", None), ("5s", "1s")]:
         with pytest.raises(ValueError):
-            sim.run_until(end, most=most)
+            sim.run_until(end, timeout=timeout)
     with pytest.raises(ValueError):
         kraftsim.Simulation(leader_killed, coordination="raft")
     with pytest.raises(ValueError):
@@ -139,7 +139,7 @@ def test_interrupted_it_can_go_on(endless):
         with pytest.raises(KeyboardInterrupt):
             sim.run_until(end)
         assert sim.time_ns > before
-    assert sim.run_until(sim.time_ns + SECOND)
+    assert sim.run_until(f"{sim.time_ns + SECOND}ns")
 
 
 def test_another_thread_may_not_touch_it_while_it_runs(endless):

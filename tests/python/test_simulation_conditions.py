@@ -28,7 +28,7 @@ def test_metrics_and_partitions_follow_a_crash(coordination):
 
     in_sync = {"node": "broker 2", "state": "in_sync"}
     began = sim.time_ns
-    assert not sim.run_until(in_sync, most="1s")
+    assert not sim.run_until(in_sync, timeout="1s")
     assert not sim.run_until(in_sync | {"timeout": "2s"})
     assert sim.time_ns == began + 3 * SECOND
     assert sim.run_until(in_sync)

@@ -1,4 +1,4 @@
-"""`kraftsim.swarm(scenario=...)` generates faults for a given scenario."""
+"""`kraftsim.swarm(scenario)` generates faults for a given scenario."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SCENARIO = {
 
 
 def test_a_failure_has_the_scenario_that_reproduces_it():
-    found = kraftsim.swarm("1-2", scenario=SCENARIO, faults=["crash"], settle="5s", jobs=1)
+    found = kraftsim.swarm(SCENARIO, "1-2", faults=["crash"], settle="5s", jobs=1)
     failure = pickle.loads(pickle.dumps(found)).failures[0]
     assert (len(found), failure.invariant) == (2, "Expectation")
     assert failure.scenario.to_dict()["cluster"] == SCENARIO["cluster"]
@@ -26,6 +26,6 @@ def test_a_failure_has_the_scenario_that_reproduces_it():
 
 def test_invalid_settings_are_refused():
     with pytest.raises(ValueError, match="require a scenario"):
-        kraftsim.swarm("1-2", overlap=2)
+        kraftsim.swarm(seeds="1-2", overlap=2)
     with pytest.raises(ValueError, match="got 'flood'"):
-        kraftsim.swarm("1-2", scenario=SCENARIO, faults=["flood"])
+        kraftsim.swarm(SCENARIO, "1-2", faults=["flood"])

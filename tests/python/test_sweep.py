@@ -14,7 +14,12 @@ import pytest
 
 import kraftsim
 
-PLAIN = {"int64": np.int64, "uint64": np.uint64}
+PLAIN = {"int64": np.int64, "uint64": np.uint64, "float64": np.float64}
+
+
+def of_runs(result: kraftsim.Result) -> dict[str, kraftsim.Table]:
+    """The tables whose rows belong to single runs."""
+    return {name: result.tables[name] for name in kraftsim._core.run_table_names()}
 
 
 def columns(table: kraftsim.Table) -> dict[str, list]:
@@ -40,7 +45,7 @@ def test_rows_stand_by_seed_and_coordination(sweep):
     assert len(sweep) == 16
     assert list(sweep.runs["seed"]) == [seed for seed in range(1, 9) for _ in range(2)]
     assert list(sweep.runs["coordination"]) == ["kraft", "zookeeper"] * 8
-    assert set(sweep.runs["verdict"]) == {"held"}
+    assert set(sweep.runs["verdict"]) == {"passed"}
     assert repr(sweep).splitlines()[-1].startswith("<sweep of leader_killed: 16 runs, 16 passed, ")
 
 
@@ -49,8 +54,8 @@ def test_rows_are_those_of_single_runs(sweep):
         key = sweep.runs["coordination"][row], sweep.runs["seed"][row]
         run = kraftsim.run(sweep.scenario, key[1], coordination=key[0])
         assert sweep.runs["digest"][row] == run.digest
-        for name, table in run.timeline.items():
-            all_rows = sweep.timeline[name].to_dicts()
+        for name, table in of_runs(run).items():
+            all_rows = sweep.tables[name].to_dicts()
             mine = [{column: value for column, value in one.items() if column not in ("coordination", "seed", "wall_ns")}
                     for one in all_rows if (one["coordination"], one["seed"]) == key]
             assert mine == [{column: value for column, value in one.items() if column != "wall_ns"}
@@ -60,7 +65,7 @@ def test_rows_are_those_of_single_runs(sweep):
 @pytest.mark.filterwarnings("ignore:.*only lower bounds")
 def test_every_metric_has_samples_and_a_column(sweep):
     for metric in kraftsim.metrics():
-        [table] = [table for table in sweep.timeline.values() if metric.name in table]
+        table = sweep.tables.table_of(metric.name)
         assert table[metric.name].unit == metric.unit
         assert list(sweep.samples(metric.name)) == [value for value in table[metric.name] if value is not None]
     with pytest.raises(KeyError, match="elektion"):
@@ -71,8 +76,8 @@ def test_every_metric_has_samples_and_a_column(sweep):
 
 def test_any_number_of_jobs_gives_the_same(sweep):
     alone = kraftsim.sweep(sweep.scenario, range(1, 9), jobs=1)
-    for name in sweep.timeline:
-        assert columns(sweep.timeline[name]) == columns(alone.timeline[name])
+    for name in of_runs(sweep):
+        assert columns(sweep.tables[name]) == columns(alone.tables[name])
 
 
 @pytest.mark.parametrize("seeds, expected", [
@@ -82,11 +87,10 @@ def test_any_number_of_jobs_gives_the_same(sweep):
     ([23, 34], [23, 34]),
     (range(3, 6), [3, 4, 5]),
     (range(1, 7, 2), [1, 3, 5]),
-    ([9, 2, 3, 4], [9, 2, 3, 4]),
+    ([9, 2, 3, 4, 2], [2, 3, 4, 9]),
     (iter([2**64 - 1]), [2**64 - 1]),
     ({7: "x"}, [7]),
 ])
-@pytest.mark.filterwarnings("ignore:.*runs these two seeds")
 def test_forms_of_seeds(leader_killed, seeds, expected):
     swept = kraftsim.sweep(leader_killed | {"duration": "1s", "faults": []}, seeds, coordination="kraft")
     assert list(swept.runs["seed"]) == expected
@@ -94,7 +98,7 @@ def test_forms_of_seeds(leader_killed, seeds, expected):
 
 
 def test_columns_are_shared_and_read_only(sweep):
-    for table in sweep.timeline.values():
+    for table in sweep.tables.values():
         for column in table.values():
             assert len(column) == table.rows
             if column.dtype == "str":
@@ -157,12 +161,12 @@ def test_a_table_is_a_mapping(sweep):
     with pytest.raises(KeyError, match="evnts"):
         table["evnts"]
     assert table == kraftsim.Table("runs", "", table.values()) != sweep.failovers
-    assert "more rows" in sweep.timeline.commits._repr_html_() and "<td>" in table._repr_html_()
+    assert "more rows" in sweep.tables.commits._repr_html_() and "<td>" in table._repr_html_()
 
 
 def test_a_sweep_can_be_sent_elsewhere(sweep):
     same = pickle.loads(pickle.dumps(sweep))
-    assert dict(same.timeline) == dict(sweep.timeline) and same.scenario == sweep.scenario
+    assert dict(same.tables) == dict(sweep.tables) and same.scenario == sweep.scenario
 
 
 def test_pandas(sweep):
@@ -182,9 +186,11 @@ def test_a_page_has_every_run(leader_killed):
     many = json.loads(re.search(r'id="many">(.*?)</script>', page, re.S)[1])
     assert [side["label"] for side in many["sides"]][:2] == [
         f"{title}, controller.quorum.fetch.timeout.ms 1000" for title in ("KRaft", "ZooKeeper")]
-    for side, values in zip(many["sides"], sweep.by_side("unavailable_controller_longest"), strict=True):
+    for side, one in zip(many["sides"], sweep.configurations, strict=True):
+        where = {"coordination": one.coordination, pointer.rpartition("/")[2]: one.parameters[pointer]}
+        values = sweep.samples("unavailable_controller_longest", **where)
         assert side["seeds"] == ["3", "4", "5", "6"]
-        assert side["values"]["unavailable_controller_longest"] == [value for [value] in values]
+        assert side["values"]["unavailable_controller_longest"] == list(values)
     # What it says of another run makes that run.
     side, example = many["sides"][-1], many["examples"][-1]
     assert example["side"] == side["label"]

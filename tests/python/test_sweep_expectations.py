@@ -49,17 +49,17 @@ def test_the_limit_applies_to_the_quantile_of_all_seeds(
 ) -> None:
     path, parts = expecting(tmp_path, "p50", median + margin), [tmp_path / "1.runs", tmp_path / "2.runs"]
     done = execute(command, "sweep", path, "--seeds", SEEDS, "--format", "json")
-    [result] = json.loads(done.stdout)["sides"][0]["expect"]
-    assert (done.returncode, result["held"], result["observed_ns"]) == (code, code == 0, median)
+    [result] = json.loads(done.stdout)["configurations"][0]["expect"]
+    assert (done.returncode, result["passed"], result["observed_ns"]) == (code, code == 0, median)
     for number, part in enumerate(parts, 1):
         assert (
-            execute(command, "sweep", path, "--seeds", SEEDS, "--shard", f"{number}/2", "--keep", part).returncode == 4
+            execute(command, "sweep", path, "--seeds", SEEDS, "--shard", f"{number}/2", "--save", part).returncode == 4
         )
     assert execute(command, "merge", parts[0]).returncode == 4
     merged = execute(command, "merge", *parts)
     sweep = kraftsim.merge(kraftsim.sweep(path, SEEDS, shard=(number, 2)) for number in (1, 2))
     [expectation] = sweep.expectations
-    assert (expectation.held, expectation.observed_ns) == (code == 0, median)
+    assert (expectation.passed, expectation.observed_ns) == (code == 0, median)
     assert merged.returncode == code and expectation.text in " ".join(merged.stdout.split())
     tested = plugin(path, "--kraftsim-per-test", "1")
     assert tested.returncode == code and ("1 failed" if code else "1 passed") in tested.stdout
@@ -69,7 +69,7 @@ def test_the_limit_applies_to_the_quantile_of_all_seeds(
 def test_a_shard_cannot_pass(tmp_path: Path) -> None:
     path = expecting(tmp_path, "p99", 10**10)
     kraftsim.check(kraftsim.sweep(path, SEEDS))
-    with pytest.raises(kraftsim.NotHeld, match="Inconclusive.*the sweep is incomplete"):
+    with pytest.raises(kraftsim.CheckFailed, match="Inconclusive.*the sweep is incomplete"):
         kraftsim.check(kraftsim.sweep(path, SEEDS, shard=(1, 2)))
     tested = plugin(path, "--kraftsim-shard", "1/2")
     assert tested.returncode == 1 and "the sweep is incomplete" in tested.stdout
@@ -83,4 +83,4 @@ def test_a_lower_bound_is_inconclusive_and_compare_evaluates_too(command: Path, 
     path = expecting(tmp_path, "p50", 10**10, duration="2500ms")
     assert execute(command, "sweep", path, "--seeds", SEEDS).returncode == 4
     path = expecting(tmp_path, "p50", 1)
-    assert execute(command, "compare", path, "--seeds", SEEDS, "--set", "/jmx=1s").returncode == 1
+    assert execute(command, "compare", path, "--seeds", SEEDS, "--variant", "/jmx=1s").returncode == 1

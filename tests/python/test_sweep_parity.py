@@ -14,6 +14,7 @@ from typing import Any
 
 import kraftsim
 import pytest
+from json_results import without
 
 SEEDS = "1-3"
 
@@ -35,29 +36,21 @@ def assert_parity(command: Path, folder: Path, scenario: dict[str, Any]) -> None
     path.write_text(json.dumps(scenario | {"jmx": "5s"}))
     sweep: list[str | Path] = ["sweep", path, "--seeds", SEEDS]
     as_json = ["--format", "json", "--samples"]
-    direct = output(command, *sweep, *as_json)
+    direct = without(output(command, *sweep, *as_json))
     for number, part in enumerate(parts, 1):
-        output(command, *sweep, "--shard", f"{number}/2", "--keep", part)
-    assert output(command, "merge", *reversed(parts), *as_json) == direct
+        output(command, *sweep, "--shard", f"{number}/2", "--save", part)
+    assert without(output(command, "merge", *reversed(parts), *as_json)) == direct
     resumed.write_bytes(parts[1].read_bytes())
-    assert output(command, *sweep, "--keep", resumed, *as_json) == direct
+    assert without(output(command, *sweep, "--save", resumed, *as_json)) == direct
 
     first = pickle.loads(pickle.dumps(kraftsim.sweep(path, SEEDS, shard=(1, 2))))
     in_python = kraftsim.sweep(path, SEEDS, resume=first)
-    assert {metric.name for metric in kraftsim.metrics()} <= {
-        name for table in in_python.timeline.values() for name in table
-    }
-    for name, table in in_python.timeline.items():
+    assert without(in_python) == without(output(command, "merge", *parts, "--format", "json"))
+    tables = {name: in_python.tables[name] for name in kraftsim._core.run_table_names()}
+    assert {metric.name for metric in kraftsim.metrics()} <= {name for table in tables.values() for name in table}
+    for name, table in tables.items():
         merged = list(csv.DictReader(output(command, "merge", *parts, "--table", name).splitlines()))
         assert without_wall_time(merged) == without_wall_time(table.to_dicts()), name
-    for side in json.loads(direct)["sides"]:
-        where = {"coordination": side["coordination"]}
-        for name, metric in side["metrics"].items():
-            assert list(in_python.by_run(name, where).values()) == metric["samples"], name
-            bounds = [[one.value for one in run if one.open] for run in in_python.observed_by_run(name, where).values()]
-            assert bounds == metric.get("open_samples", [[]] * side["runs"]), name
-    text = " ".join(output(command, "merge", *parts).split())
-    assert all(sentence in text for sentence in [*in_python.caveats, *in_python.different_roles, in_python.digest])
 
 
 @pytest.mark.long

@@ -58,7 +58,7 @@ def test_alerts_on_the_voters(faults, too_few, lagging):
         verdicts = [
             kraftsim.run(scenario.with_(expect=[spec.Expectation(no_alert=rule)]), seed).verdict for rule in rules
         ]
-        assert verdicts == ["violated" if fires else "held" for fires in (too_few, lagging)]
+        assert verdicts == ["failed" if fires else "passed" for fires in (too_few, lagging)]
 
 
 @pytest.mark.parametrize(("interval", "is_noted"), [("1s", False), ("2s", False), ("20s", True)])

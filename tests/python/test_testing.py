@@ -29,18 +29,18 @@ def test_what_did_not_hold_tells_its_story(missed):
     told = str(caught.value)
     parts = ["Expectation failed: expected unavailable_controller p100 below 1ms, observed ",
              "in leader_killed, kraft, seed 5", "Impact and timeline: ", "the active controller, is killed",
-             run.reproduce]
+             run.command]
     assert sorted(parts, key=told.index) == parts
     assert str(pickle.loads(pickle.dumps(caught.value))) == told
 
 
 def test_a_sweep_fails_with_its_first_run_that_broke_something(missed):
-    with pytest.raises(kraftsim.NotHeld, match="seed 3; 2 of 2 runs failed") as caught:
+    with pytest.raises(kraftsim.CheckFailed, match="seed 3; 2 of 2 runs failed") as caught:
         kraftsim.check(kraftsim.sweep(missed, seeds="3-4"))
     assert caught.value.run.seed == 3
 
 
 def test_an_inconclusive_run_has_not_held(leader_killed):
     undecided = leader_killed | {"faults": [], "expect": [{"metric": "controller_failover", "max": {"below": "5s"}}]}
-    with pytest.raises(kraftsim.NotHeld, match="^Inconclusive: no sample"):
+    with pytest.raises(kraftsim.CheckFailed, match="^Inconclusive: no sample"):
         kraftsim.check(kraftsim.run(undecided))

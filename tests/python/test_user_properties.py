@@ -82,7 +82,7 @@ def test_the_property_decides_even_if_an_expectation_fails(scenario):
     strict = scenario.with_(expect=[spec.Expectation(metric="controller_failover", max=spec.Bound(below="1ms"))])
 
     def broker_crashes(run):
-        return any(fault.startswith("crash") for fault in run.timeline.faults["fault"])
+        return any(fault.startswith("crash") for fault in run.tables.faults["fault"])
 
     assert broker_crashes(kraftsim.shrink(strict, seed=1, fails=broker_crashes).run)
     with pytest.raises(ValueError, match="nothing to shrink.*has the property"):
@@ -91,8 +91,8 @@ def test_the_property_decides_even_if_an_expectation_fails(scenario):
 
 def test_a_swarm_reports_the_seeds_that_lack_it():
     given = {"scenario": kraftsim.Scenario(duration="10s"), "faults": ["crash", "pause"], "settle": "10s"}
-    swarm = kraftsim.swarm("1-8", holds=no_failover, **given)
-    everything = kraftsim.swarm("1-8", fails=lambda run: True, **given).failures
+    swarm = kraftsim.swarm(seeds="1-8", holds=no_failover, **given)
+    everything = kraftsim.swarm(seeds="1-8", fails=lambda run: True, **given).failures
     expected = [each.seed for each in everything if kraftsim.replay(each.scenario).run.failovers]
     assert [each.seed for each in swarm.failures] == expected and 0 < len(expected) < len(everything) == 8
     assert pickle.loads(pickle.dumps(swarm)) == swarm
@@ -102,13 +102,13 @@ def test_a_swarm_reports_the_seeds_that_lack_it():
 
 
 def test_a_generated_swarm_gives_the_property_whole_runs():
-    assert len(kraftsim.swarm([1, 5, 9], fails=lambda run: run.timeline.roles.rows > 0).failures) == 3
+    assert len(kraftsim.swarm(seeds=[1, 5, 9], fails=lambda run: run.tables.roles.rows > 0).failures) == 3
 
 
 def test_an_error_in_the_predicate_is_raised(scenario):
     for call in (
         lambda: kraftsim.shrink(scenario, fails=lambda run: run.failover),
-        lambda: kraftsim.swarm("1-1000", fails=lambda run: run.failover),
+        lambda: kraftsim.swarm(seeds="1-1000", fails=lambda run: run.failover),
     ):
         with pytest.raises(AttributeError, match="failover"):
             call()

@@ -14,7 +14,7 @@ def explain(scenario, *options):
 
 
 def candidates(explanation):
-    return explanation["tried"] + explanation["defaults"]
+    return explanation["candidates"]
 
 
 def candidate(explanation, text):

@@ -45,7 +45,8 @@ def read(*arguments):
     done = command(*arguments, "--format", "json")
     assert done.returncode in (0, 4), done.stderr
     result = json.loads(done.stdout)
-    assert (done.returncode == 4) == (result["verdict"] in ("inconclusive", "inconsistent"))
+    assert (done.returncode == 4) == (result["finding"] in ("inconclusive", "inconsistent"))
+    assert result["verdict"] == ("inconclusive" if done.returncode == 4 else "passed")
     return result
 
 

@@ -20,7 +20,7 @@ def run(tmp_path):
 def test_a_label_names_one_node_and_two_labels_name_two(seed, run):
     targets = ["follower:any as a", "follower:any as b", "follower:any as a"]
     faults = [{"at": f"{2 + 5 * i}s", "pause": {"node": node, "for": "100ms"}} for i, node in enumerate(targets)]
-    first, second, third = (entry["nodes"] for entry in run(faults, seed)["story"] if entry["kind"] == "fault")
+    first, second, third = (entry["nodes"] for entry in run(faults, seed)["timeline"] if entry["kind"] == "fault")
     assert first == third != second
 
 

@@ -34,7 +34,7 @@ def power_loss(at, node="broker:1", **keys):
 
 def starts(result):
     """The times at which brokers rejoin ISRs, in seconds."""
-    return [each["at_ns"] / SECOND for each in result["story"] if each["kind"] == "isr_expanded"]
+    return [each["at_ns"] / SECOND for each in result["timeline"] if each["kind"] == "isr_expanded"]
 
 
 @pytest.mark.parametrize("mode", MODES)
@@ -88,7 +88,7 @@ def test_no_restart_starts_a_machine_without_power(mode, earlier):
 def test_a_stop_is_not_undone_by_an_earlier_restart(mode, earlier, at):
     faults = [fault(5, earlier, "broker:1", restart_after="10s"), fault(at, "stop", "broker:1")]
     result = run({"coordination": mode, "faults": faults})
-    assert "node_down" in [item["kind"] for item in result["timeline"]["degraded"]]
+    assert "node_down" in [item["kind"] for item in result["tables"]["degraded"]]
 
 
 @pytest.mark.parametrize("mode", MODES)

@@ -29,22 +29,22 @@ DISTANT_VOTERS = {
 
 def metric(scenario, name, settings=()):
     options = set_options(settings)
-    (side,) = json.loads(on_scenario("sweep", scenario, "--seeds", "1", "--format", "json", *options))["sides"]
+    (side,) = json.loads(on_scenario("sweep", scenario, "--seeds", "1", "--format", "json", *options))["configurations"]
     return side["metrics"][name]["max"]
 
 
 def chain(explanation):
-    return [step["text"] for step in explanation["steps"]]
+    return [step["text"] for step in explanation["causal_chain"]]
 
 
 def test_acks_causes_a_loss_that_the_newest_release_has_too():
     scenario = ISOLATED_LEADER | {"kafka": "2.0", "coordination": "zookeeper"}
     found = explain(scenario, "--forks", "0")
-    assert found["effect"]["size"] == metric(scenario, "records_lost") > 50
-    assert candidate(found, "^kafka = 2.0")["verdict"] == "makes no difference"
+    assert found["symptom"]["value"] == metric(scenario, "records_lost") > 50
+    assert candidate(found, "^kafka = 2.0")["finding"] == "no_effect"
     acks = candidate(found, "^acks = 1")
-    assert (acks["verdict"], acks["fix"], acks["set"]) == ("needed", True, ["/workload/0/clients/acks=all"])
-    assert metric(scenario, "records_lost", acks["set"]) == 0
+    assert (acks["finding"], acks["fix"], acks["settings"]) == ("necessary", True, ["/workload/0/clients/acks=all"])
+    assert metric(scenario, "records_lost", acks["settings"]) == 0
 
 
 def test_a_fault_whose_effect_is_not_modelled_is_not_without_effect():
@@ -53,10 +53,10 @@ def test_a_fault_whose_effect_is_not_modelled_is_not_without_effect():
         {"at": "1s", "slow_disk": {"node": "brokers", "bandwidth": "1MB/s", "for": "20s"}},
         {"at": "2s", "crash": {"node": "partition_leader:t-0"}},
     ]
-    found = explain(scenario, "--event", "writing_stood", "--forks", "0")
-    assert (candidate(found, "disk")["verdict"], candidate(found, "is killed")["verdict"]) == ("unknown", "needed")
+    found = explain(scenario, "--event", "producers_stalled", "--forks", "0")
+    assert (candidate(found, "disk")["finding"], candidate(found, "is killed")["finding"]) == ("unknown", "necessary")
     session = candidate(found, "^broker.session.timeout.ms")
-    assert (session["verdict"], session["model_gaps"], session["fix"]) == ("adds to it", True, False)
+    assert (session["finding"], session["model_gaps"], session["fix"]) == ("contributes", True, False)
 
 
 def roll(**options):
@@ -66,17 +66,17 @@ def roll(**options):
 
 def test_a_rerun_is_extended_until_its_rolling_restart_ends():
     found = explain(roll(), "--forks", "0")
-    assert found["effect"]["kind"] == "rolling_restart_incomplete"
+    assert found["symptom"]["kind"] == "rolling_restart_incomplete"
     fix = candidate(found, "^rolling_restart.timeout")
-    assert fix["verdict"] == "needed"
-    assert metric(roll(), "rolling_restarts_incomplete", fix["set"]) == 0
+    assert fix["finding"] == "necessary"
+    assert metric(roll(), "rolling_restarts_incomplete", fix["settings"]) == 0
 
 
 def test_a_rolling_restart_that_only_keeps_waiting_is_unknown():
     scenario = roll()
     scenario["faults"].insert(0, {"at": "0s", "crash": {"node": "broker:3"}})
     waits = candidate(explain(scenario, "--forks", "0"), "^rolling_restart.timeout")
-    assert (waits["verdict"], waits["doubt"], waits["fix"]) == ("unknown", "lower_bound", False)
+    assert (waits["finding"], waits["reason"], waits["fix"]) == ("unknown", "lower_bound", False)
 
 
 @pytest.mark.long
@@ -90,19 +90,19 @@ def test_an_earlier_failover_has_no_effect_and_noise_is_no_finding():
 
     def verdicts(*options):
         found = explain(scenario, "--at", "11.5s", "--forks", "0", *options)
-        by_time = {each["faults"][0]["at"]: each["verdict"] for each in found["tried"]}
-        return by_time, candidate(found, "fetch.timeout")["verdict"]
+        by_time = {each["faults"][0]["at"]: each["finding"] for each in found["candidates"] if each["faults"]}
+        return by_time, candidate(found, "fetch.timeout")["finding"]
 
-    assert verdicts() == ({"11s": "needed", "1s": "makes no difference"}, "adds to it")
+    assert verdicts() == ({"11s": "necessary", "1s": "no_effect"}, "contributes")
     for seed in range(1, 9):
         faults, timeout = verdicts("--reruns", "6", "--seed", str(seed))
-        assert (faults["1s"], timeout in ("adds to it", "unknown")) == ("unknown", True)
+        assert (faults["1s"], timeout in ("contributes", "unknown")) == ("unknown", True)
 
 
 def test_a_fault_at_a_random_time_is_found_in_every_rerun():
     faults = [{"between": ["1s", "30s"], "crash": {"node": "active_controller", "restart_after": "5s"}}]
     found = explain(DISTANT_VOTERS | {"duration": "40s", "faults": faults}, "--reruns", "20", "--forks", "0")
-    assert (found["luck"]["still"], found["tried"][0]["verdict"]) == (20, "needed")
+    assert (found["baseline_reruns"]["recurrences"], found["candidates"][0]["finding"]) == (20, "necessary")
 
 
 def on_brokers(*faults, **keys):
@@ -111,7 +111,7 @@ def on_brokers(*faults, **keys):
 
 
 def verdicts_of_faults(explanation):
-    return sorted(each["verdict"] for each in explanation["tried"] if each["what"] == "fault")
+    return sorted(each["finding"] for each in explanation["candidates"] if each["type"] == "fault")
 
 
 def test_the_outage_of_a_later_conditional_fault_does_not_count():
@@ -123,9 +123,9 @@ def test_the_outage_of_a_later_conditional_fault_does_not_count():
         },
         workload=[{"clients": {"producers": 1}}],
     )
-    found = explain(scenario, "--event", "writing_stood", "--at", "5s", "--forks", "0")
-    assert candidate(found, "^broker.session.timeout.ms")["verdict"] == "adds to it"
-    assert candidate(found, "^min_insync_replicas")["verdict"] == "makes no difference"
+    found = explain(scenario, "--event", "producers_stalled", "--at", "5s", "--forks", "0")
+    assert candidate(found, "^broker.session.timeout.ms")["finding"] == "contributes"
+    assert candidate(found, "^min_insync_replicas")["finding"] == "no_effect"
 
 
 def test_faults_that_coincide_by_chance_keep_their_times():
@@ -136,18 +136,18 @@ def test_faults_that_coincide_by_chance_keep_their_times():
     seed = next(
         seed
         for seed in range(1, 60)
-        if run(scenario, "--seed", str(seed))["unavailable_ns"]["controller_longest"] > 6 * SECOND
+        if run(scenario, "--seed", str(seed))["metrics"]["unavailable_controller_longest"] > 6 * SECOND
     )
     found = explain(scenario, "--seed", str(seed), "--event", "controller_lost", "--forks", "0")
-    assert len(found["pinned"]) == 4 and found["luck"]["still"] == found["luck"]["runs"]
-    assert set(verdicts_of_faults(found)) <= {"needed", "adds to it"}
+    assert len(found["pinned"]) == 4 and found["baseline_reruns"]["recurrences"] == found["baseline_reruns"]["runs"]
+    assert set(verdicts_of_faults(found)) <= {"necessary", "contributes"}
 
 
 def test_a_fault_that_a_longer_one_hides_is_sufficient_alone():
     pauses = [{"at": "1s", "pause": {"node": "broker:1", "for": length}} for length in ("5s", "7s")]
     assert verdicts_of_faults(explain(on_brokers(*pauses), "--forks", "0")) == [
-        "adds to it",
-        "enough alone, as others were",
+        "contributes",
+        "sufficient_alone",
     ]
 
 
@@ -156,15 +156,15 @@ def test_a_repeated_fault_is_described_by_the_occurrence_that_matters():
     scenario = DISTANT_VOTERS | {"duration": "35s", "faults": faults}
     for symptom in (("--event", "controller_lost"), ("--metric", "active")):
         found = explain(scenario, *symptom, "--at", "13s", "--reruns", "4", "--forks", "0")
-        assert (found["effect"]["at_ns"], found["tried"][0]["faults"][0]["at"]) == (12 * SECOND, "12s")
-        assert "one of 3 occurrences" in found["answer"]
+        assert (found["symptom"]["at_ns"], found["candidates"][0]["faults"][0]["at"]) == (12 * SECOND, "12s")
+        assert "one of 3 occurrences" in found["summary"]
 
 
 def test_an_acks_all_outage_is_the_symptom_and_not_the_fencing_that_ends_it():
     scenario = on_brokers({"at": "5s", "partition": {"isolate": "broker:1", "for": "30s"}})
     found = explain(scenario, "--reruns", "4", "--forks", "0")
-    assert found["effect"]["kind"] == "acks_all_unavailable"
-    assert found["effect"]["size"] == metric(scenario, "unavailable_acks_all_longest")
+    assert found["symptom"]["kind"] == "acks_all_unavailable"
+    assert found["symptom"]["value"] == metric(scenario, "unavailable_acks_all_longest")
     assert any("is fenced" in step for step in chain(found))
     assert candidate(found, "^broker.session.timeout.ms")["fix"]
 
@@ -172,13 +172,13 @@ def test_an_acks_all_outage_is_the_symptom_and_not_the_fencing_that_ends_it():
 def test_the_reruns_use_the_given_seeds_without_that_of_the_run():
     found = explain(DISTANT_VOTERS, "--seed", "52", "--seeds", "50-54,70", "--forks", "0")
     sweep = json.loads(on_scenario("sweep", DISTANT_VOTERS, "--seeds", "50,51,53,54,70", "--format", "json"))
-    assert (found["luck"]["first_seed"], found["luck"]["runs"]) == ("50", 5)
-    expected = sweep["sides"][0]["metrics"]["unavailable_controller_longest"]["mean"]
-    assert found["tried"][0]["unchanged_mean"] == pytest.approx(expected, abs=1)
+    assert (found["baseline_reruns"]["first_seed"], found["baseline_reruns"]["runs"]) == ("50", 5)
+    expected = sweep["configurations"][0]["metrics"]["unavailable_controller_longest"]["mean"]
+    assert found["candidates"][0]["unchanged_mean"] == pytest.approx(expected, abs=1)
 
 
 def test_a_metric_of_zero_is_no_symptom():
-    assert explain(DISTANT_VOTERS, "--metric", "metadata_lost")["effect"] is None
+    assert explain(DISTANT_VOTERS, "--metric", "metadata_lost")["symptom"] is None
 
 
 def test_an_open_outage_is_the_default_symptom():
@@ -187,11 +187,11 @@ def test_an_open_outage_is_the_default_symptom():
         {"at": "30s", "crash": {"node": "majority"}},
     ]
     found = explain(DISTANT_VOTERS | {"duration": "40s", "faults": faults}, "--forks", "0")
-    assert (found["effect"]["at_ns"], found["effect"]["quantity"]["permanent"]) == (30 * SECOND, True)
-    faults = {each["faults"][0]["at"]: each["verdict"] for each in found["tried"] if each["what"] == "fault"}
-    assert faults == {"30s": "needed", "1s": "makes no difference"}
-    assert candidate(found, "^supervision.manager")["set"][0] == "/cluster/supervision/manager=systemd"
-    assert candidate(found, "^supervision.manager")["verdict"] == "needed"
+    assert (found["symptom"]["at_ns"], found["symptom"]["quantity"]["permanent"]) == (30 * SECOND, True)
+    faults = {each["faults"][0]["at"]: each["finding"] for each in found["candidates"] if each["type"] == "fault"}
+    assert faults == {"30s": "necessary", "1s": "no_effect"}
+    assert candidate(found, "^supervision.manager")["settings"][0] == "/cluster/supervision/manager=systemd"
+    assert candidate(found, "^supervision.manager")["finding"] == "necessary"
 
 
 def test_a_change_that_acts_after_the_end_of_the_run_is_not_without_effect():
@@ -204,7 +204,7 @@ def test_a_change_that_acts_after_the_end_of_the_run_is_not_without_effect():
         "faults": [{"at": "1s", "crash": {"node": "broker:1", "restart_after": "100s"}}],
     }
     session = candidate(explain(scenario, "--forks", "0"), "^broker.session.timeout.ms = 30000")
-    assert session["verdict"] == "adds to it"
+    assert session["finding"] == "contributes"
     assert session["difference"]["mean"] == pytest.approx(-21 * SECOND, rel=0.1)
 
 
@@ -218,18 +218,18 @@ def test_a_rare_violation_is_traced_to_its_operation_and_its_fault(tmp_path):
         "liveness": {"core": "all"},
     }
     scenario["cluster"]["nodes"] = {"controller:2": {"config": {"controller.quorum.election.timeout.ms": 3000}}}
-    options = ("--faults", "crash", "--stop-at-first", "--out", str(tmp_path), "--format", "json")
+    options = ("--faults", "crash", "--fail-fast", "--out", str(tmp_path), "--format", "json")
     (failure,) = json.loads(on_scenario("explore", scenario, *options))["failures"]
     found = json.loads(kraftsim("explain", failure["file"], "--forks", "50", "--format", "json"))
     text = "\n".join(chain(found))
     assert re.search(r"(?s)is removed from the voter set.*(is killed|loses power).*log is behind.*this recurs", text)
     assert not re.search(r"kind=|<-|\bn\d", text)
     fault, operation = (
-        next(each for each in found["tried"] if each["what"] == what) for what in ("fault", "operation")
+        next(each for each in found["candidates"] if each["type"] == what) for what in ("fault", "operation")
     )
-    assert (fault["verdict"], fault["forked_at_ns"] > SECOND) == ("needed", True)
+    assert (fault["finding"], fault["forked_at_ns"] > SECOND) == ("necessary", True)
     # The crash is timed to a message, which forks from before the removal rarely send at that instant.
-    assert (operation["verdict"], operation["doubt"]) == ("unknown", "rare")
+    assert (operation["finding"], operation["reason"]) == ("unknown", "rare")
     assert "is removed" in next(point["next_events"] for point in found["probability"] if point["jumps"])
 
 
@@ -237,21 +237,21 @@ def test_a_rare_violation_is_traced_to_its_operation_and_its_fault(tmp_path):
 def test_the_probability_rises_at_each_split_vote():
     seed = first_seed(lambda seed: run(DISTANT_VOTERS, "--seed", str(seed))["failovers"][0]["elections"] == 3, 1000)
     sweep = explain(DISTANT_VOTERS, "--seed", str(seed))
-    splits = [step["at_ns"] for step in sweep["steps"] if step["text"].startswith("split vote")]
+    splits = [step["at_ns"] for step in sweep["causal_chain"] if step["text"].startswith("split vote")]
     points = sweep["probability"]
     assert len(splits) == 2 and points[0]["estimate"]["high"] < 0.05 and points[-1]["estimate"]["mean"] == 1
     for at in splits:
         index = [point["at_ns"] for point in points].index(at)
         assert points[index]["jumps"] and points[index]["next_events"].startswith("split vote")
         assert points[index]["estimate"]["high"] < points[index + 1]["estimate"]["low"]
-    assert f"2 split votes; the symptom is this severe with {points[0]['hits']} of" in sweep["answer"]
+    assert f"2 split votes; the symptom is this severe with {points[0]['hits']} of" in sweep["summary"]
 
 
 def test_a_set_that_removes_a_value_is_applied_as_in_run():
     faults = [{"at": "0s", "pause": {"node": "coordinators", "for": "9s"}}, *DISTANT_VOTERS["faults"]]
     options = ("--reruns", "4", "--forks", "0")
     found = explain(DISTANT_VOTERS | {"faults": faults}, "--set", "/faults/0=null", *options)
-    assert found["steps"] == explain(DISTANT_VOTERS, *options)["steps"]
+    assert found["causal_chain"] == explain(DISTANT_VOTERS, *options)["causal_chain"]
 
 
 def test_the_page_keeps_user_text_as_text(tmp_path):
@@ -276,9 +276,9 @@ def test_a_change_that_moves_the_steps_of_a_rolling_restart_does_not_remove_thei
 
     def second_outage_is_longest(seed):
         result = run(scenario, "--seed", str(seed))
-        durations = [entry["duration_ns"] for entry in entries(result, "partitions_unserved")]
+        durations = [entry["duration_ns"] for entry in entries(result, "partitions_offline")]
         return durations.index(max(durations)) == 1
 
     seed = first_seed(second_outage_is_longest, 60)
     found = explain(scenario, "--seed", str(seed), "--reruns", "8", "--forks", "0")
-    assert candidate(found, "^broker.session.timeout.ms")["verdict"] == "adds to it"
+    assert candidate(found, "^broker.session.timeout.ms")["finding"] == "contributes"

@@ -11,14 +11,14 @@ SLOW_DISK = {"slow_disk": {"node": "broker:3", "bandwidth": "1MB/s", "for": "3s"
 def session_timeout(faults, *options, **keys):
     scenario = {"duration": "30s", "cluster": {"topics": TOPICS}, "faults": faults} | keys
     assert run(scenario)["not_modelled"]
-    found = explain(scenario, "--reruns", "4", "--forks", "0", *(options or ("--event", "partitions_unserved")))
+    found = explain(scenario, "--reruns", "4", "--forks", "0", *(options or ("--event", "partitions_offline")))
     return candidate(found, "^broker.session.timeout.ms")
 
 
 @pytest.mark.parametrize(("at", "is_fix"), [("2s", True), ("8s", False), ("12s", False), ("25s", True)])
 def test_a_delay_withholds_a_fix_only_if_it_overlaps_the_outage(at, is_fix):
     session = session_timeout([{"at": at} | SLOW_DISK, CRASH])
-    assert (session["verdict"], session["fix"], session["model_gaps"]) == ("adds to it", is_fix, not is_fix)
+    assert (session["finding"], session["fix"], session["model_gaps"]) == ("contributes", is_fix, not is_fix)
 
 
 def test_the_worst_value_of_a_metric_begins_with_its_event():
@@ -46,11 +46,11 @@ def last_replica_wiped(others_return):
 def test_the_loss_on_an_erased_disk_is_known_once_the_partitions_have_a_leader():
     scenario = last_replica_wiped({"restart_after": "22s"})
     min_isr = candidate(explain(scenario, "--reruns", "4", "--forks", "0"), "^min.insync.replicas = 1")
-    assert (min_isr["verdict"], min_isr["fix"], min_isr["mean"]) == ("needed", True, 0)
+    assert (min_isr["finding"], min_isr["fix"], min_isr["mean"]) == ("necessary", True, 0)
     limited = scenario | {"expect": [{"metric": "records_lost", "most": 0}]}
-    assert run(limited, *set_options(min_isr["set"]))["verdict"] == "inconclusive"
+    assert run(limited, *set_options(min_isr["settings"]))["verdict"] == "inconclusive"
 
 
 def test_the_loss_on_an_erased_disk_is_unknown_while_the_partitions_have_no_leader():
     min_isr = candidate(explain(last_replica_wiped({}), "--reruns", "4", "--forks", "0"), "^min.insync.replicas = 1")
-    assert (min_isr["verdict"], min_isr["fix"]) == ("unknown", False)
+    assert (min_isr["finding"], min_isr["fix"]) == ("unknown", False)

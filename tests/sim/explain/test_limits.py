@@ -47,13 +47,18 @@ def verdict(scenario, values, seed=1):
 def test_the_fix_lies_between_values_that_fail():
     scenario = POWER_LOSS | below("unavailable_writing_longest", "12s")
     found = explain_with(8, scenario)
-    assert found["effect"]["quantity"]["metric"] == "unavailable_writing_longest"
-    assert found["effect"]["size"] == pytest.approx(30 * SECOND, rel=0.01)
+    assert found["symptom"]["quantity"]["metric"] == "unavailable_writing_longest"
+    assert found["symptom"]["value"] == pytest.approx(30 * SECOND, rel=0.01)
     (fix,) = fixes(found)
     timeout = "/workload/0/clients/config/request.timeout.ms="
-    assert (fix["set"], fix["verdict"], fix["still"], fix["runs"]) == ([timeout + "11000"], "needed", 0, 8)
+    assert (fix["settings"], fix["finding"], fix["recurrences"], fix["runs"]) == (
+        [timeout + "11000"],
+        "necessary",
+        0,
+        8,
+    )
     failing = {value for value in (6000, 11000, 15000) for seed in range(1, 9)
-               if verdict(scenario, [f"{timeout}{value}"], seed) == "violated"}  # fmt: skip
+               if verdict(scenario, [f"{timeout}{value}"], seed) == "failed"}  # fmt: skip
     assert failing == {6000, 15000}
 
 
@@ -84,8 +89,8 @@ def test_a_setting_that_helps_too_little_contributes_and_is_no_fix():
     scenario = POWER_LOSS | {"duration": "34s"} | below("unavailable_writing_longest", "5s")
     found = explain_with(4, scenario)
     timeout = candidate(found, "^request.timeout.ms")
-    assert (timeout["verdict"], timeout["still"], timeout["search"]["outcome"]) == ("adds to it", 4, "fails")
-    assert timeout["search"]["size"] < found["effect"]["size"] and not fixes(found)
+    assert (timeout["finding"], timeout["recurrences"], timeout["search"]["outcome"]) == ("contributes", 4, "failed")
+    assert timeout["search"]["value"] < found["symptom"]["value"] and not fixes(found)
     assert "No tried change of a single setting passes" in on_scenario(
         "explain", scenario, "--reruns", "4", "--forks", "0"
     )
@@ -102,14 +107,14 @@ def test_a_small_difference_is_not_called_no_effect():
     expect = [{"metric": "commit_latency", "p50": {"below": "1ms"}}]
     scenario = {"duration": "3s", "cluster": {"brokers": {"count": 0}}, "network": {"latency": "600us"}}
     latency = candidate(explain_with(20, scenario | {"expect": expect}), "^the network's latency")
-    assert latency["verdict"] == "makes a small difference" and latency["difference"]["high"] < 0
+    assert latency["finding"] == "small_effect" and latency["difference"]["high"] < 0
 
 
 def test_a_value_that_only_hides_the_samples_does_not_meet_a_limit():
     """A long session expires after the end of the run, and a very short one before the fault."""
     scenario = POWER_LOSS | {"duration": "14s", "workload": []} | below("fenced_after", "1ms")
     session = candidate(explain_with(4, scenario), "^broker.session.timeout.ms")
-    assert (session["verdict"], session["search"]["outcome"]) == ("adds to it", "fails")
+    assert (session["finding"], session["search"]["outcome"]) == ("contributes", "failed")
 
 
 @pytest.mark.parametrize(
@@ -135,7 +140,7 @@ def test_a_value_that_only_hides_the_samples_does_not_meet_a_limit():
 )
 def test_a_default_that_the_run_does_not_record_is_found(scenario, key):
     fix = candidate(explain_with(6, scenario), f"^{key} = .*default")
-    assert fix["fix"] and verdict(scenario, fix["set"]) == "held"
+    assert fix["fix"] and verdict(scenario, fix["settings"]) == "passed"
 
 
 def test_a_fix_that_the_scenario_warns_of_has_the_warning():
@@ -152,7 +157,7 @@ def test_a_change_that_fails_another_expectation_is_no_fix():
     ]
     found = explain_with(4, PAUSE | {"duration": "28s", "faults": faults, "expect": expect})
     search = candidate(found, "^broker.session.timeout.ms")["search"]
-    assert (search["outcome"], search["objection"]) == ("fails_other", "brokers_fenced at most 1 fails")
+    assert (search["outcome"], search["objection"]) == ("failed_other", "brokers_fenced at most 1 fails")
     assert not fixes(found)
 
 
@@ -160,21 +165,21 @@ def test_a_limit_on_a_count_is_met_by_a_longer_timeout():
     scenario = PAUSE | {"expect": [{"metric": "brokers_fenced", "most": 0}]}
     (fix,) = fixes(explain_with(8, scenario))
     assert 14000 < int(fix["changed"].split()[-1]) <= 20000
-    assert verdict(scenario, fix["set"]) == "held"
+    assert verdict(scenario, fix["settings"]) == "passed"
 
 
 def test_a_lower_limit_is_met_by_a_larger_value():
     scenario = FAILOVER | {"expect": [{"metric": "active", "min": {"above": "3500ms"}}]}
     found = explain_with(8, scenario)
     fetch = candidate(found, "^controller.quorum.fetch.timeout.ms")
-    assert found["effect"]["limit"]["too_low"] and fetch["fix"] and fetch["mean"] > fetch["unchanged_mean"]
-    assert verdict(scenario, fetch["set"]) == "held"
+    assert found["symptom"]["limit"]["too_low"] and fetch["fix"] and fetch["mean"] > fetch["unchanged_mean"]
+    assert verdict(scenario, fetch["settings"]) == "passed"
 
 
 @pytest.mark.long
 def test_a_limit_that_fails_only_with_this_seed_is_fixed_only_by_a_change_that_improves_the_metric():
     sweep = json.loads(on_scenario("sweep", FAILOVER, "--seeds", "1-60", "--format", "json", "--samples"))
-    samples = [each[0] for each in sweep["sides"][0]["metrics"]["active"]["samples"]]
+    samples = [each[0] for each in sweep["configurations"][0]["metrics"]["active"]["samples"]]
     found = explain_with(
         20, FAILOVER | below("active", f"{max(samples)}ns"), "--seed", str(samples.index(max(samples)) + 1)
     )
@@ -184,12 +189,12 @@ def test_a_limit_that_fails_only_with_this_seed_is_fixed_only_by_a_change_that_i
 
 def test_a_deadline_for_the_recovery_has_a_fix():
     scenario = FAILOVER | {"expect": [{"verdict": "live", "within": "1500ms"}]}
-    assert {verdict(scenario, fix["set"]) for fix in fixes(explain_with(8, scenario))} == {"held"}
+    assert {verdict(scenario, fix["settings"]) for fix in fixes(explain_with(8, scenario))} == {"passed"}
 
 
 def test_the_expectation_is_found_among_those_that_a_run_does_not_check():
     expect = [{"metric": "elected", "over": "sweep", "p50": {"below": "9s"}}, *below("active", "1s")["expect"]]
-    effect = explain_with(0, FAILOVER | {"expect": expect})["effect"]
+    effect = explain_with(0, FAILOVER | {"expect": expect})["symptom"]
     assert (effect["quantity"]["metric"], effect["limit"]["bound"]) == ("active", SECOND)
 
 
@@ -198,13 +203,14 @@ def test_a_value_that_leaves_the_run_inconclusive_is_named_but_is_no_fix():
     pause = PAUSE["faults"][0] | {"at": "2s"}
     scenario = PAUSE | {"faults": [slowdown, pause]} | below("unavailable_partitions_longest", "6s")
     session = candidate(explain_with(4, scenario), "^broker.session.timeout.ms")
-    assert (session["search"]["outcome"], session["fix"]) == ("undecided", False)
-    assert verdict(scenario, session["set"]) == "inconclusive"
+    assert (session["search"]["outcome"], session["fix"]) == ("inconclusive", False)
+    assert verdict(scenario, session["settings"]) == "inconclusive"
 
 
 def test_the_search_is_the_same_for_any_number_of_jobs():
     scenario = FAILOVER | below("active", "1500ms")
-    assert explain_with(6, scenario, "--jobs", "1") == explain_with(6, scenario, "--jobs", "3")
+    one, three = (explain_with(6, scenario, "--jobs", jobs) | {"command": None, "wall_ns": None} for jobs in "13")
+    assert one == three
 
 
 def generated_limit(number):
@@ -241,7 +247,7 @@ def generated_limit(number):
 
 def sweep_side(scenario, seeds, values):
     options = ("--seeds", seeds, "--format", "json", "--quiet", *set_options(values))
-    return json.loads(on_scenario("sweep", scenario, *options))["sides"][0]
+    return json.loads(on_scenario("sweep", scenario, *options))["configurations"][0]
 
 
 def sweep_mean(scenario, seeds, metric, values):
@@ -255,11 +261,11 @@ FIRST_CASE = int(os.environ.get("KRAFTSIM_PROPERTY_FIRST_SEED", "1"))
 def test_each_fix_passes_and_no_effect_leaves_the_metric_unchanged(number):
     scenario, seed, metric = generated_limit(number)
     found = explain_with(20, scenario, "--seed", str(seed))
-    assert found["effect"]["quantity"]["metric"] == metric
+    assert found["symptom"]["quantity"]["metric"] == metric
     seeds = f"{seed}-{seed + 20}"
     unchanged = sweep_mean(scenario, seeds, metric, [])
     for each in candidates(found):
         if each["fix"]:
-            assert sweep_side(scenario, seeds, each["set"])["held"] == 21, each
-        if each["verdict"] == "makes no difference":
-            assert sweep_mean(scenario, seeds, metric, each["set"]) == pytest.approx(unchanged, rel=0.1), each
+            assert sweep_side(scenario, seeds, each["settings"])["passed"] == 21, each
+        if each["finding"] == "no_effect":
+            assert sweep_mean(scenario, seeds, metric, each["settings"]) == pytest.approx(unchanged, rel=0.1), each

@@ -37,14 +37,14 @@ def explained(scenario, *options):
 )
 def test_a_quorum_with_its_majority_in_one_rack_is_spread(scenario, racks):
     spread = candidate(explained(scenario), r"\.racks = a, a")
-    assert (spread["verdict"], spread["fix"], spread["set"][0]) == ("needed", True, racks)
-    assert run(scenario, *set_options(spread["set"]))["unavailable_ns"]["controller_longest"] < 12 * SECOND
+    assert (spread["finding"], spread["fix"], spread["settings"][0]) == ("necessary", True, racks)
+    assert run(scenario, *set_options(spread["settings"]))["metrics"]["unavailable_controller_longest"] < 12 * SECOND
 
 
 def test_brokers_are_spread_too():
     scenario = rack_fails({"controllers": SPREAD, "brokers": CROWDED, "topics": TOPICS})
     spread = candidate(explained(scenario), r"\.racks = ")
-    assert (spread["fix"], spread["set"]) == (True, ['/cluster/brokers/racks=["a","b","c"]'])
+    assert (spread["fix"], spread["settings"]) == (True, ['/cluster/brokers/racks=["a","b","c"]'])
 
 
 def test_an_even_placement_is_no_candidate():

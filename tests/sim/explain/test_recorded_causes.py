@@ -42,10 +42,10 @@ def command(tmp_path):
 def test_a_harmless_slowdown_is_not_a_cause(command, faults):
     expect = [{"metric": "fenced_after", "max": {"below": "7s"}}]
     (run,) = command("run", faults, "--format", "json", expect=expect)["runs"]
-    (fencing,) = run["timeline"]["fencings"]
+    (fencing,) = run["tables"]["fencings"]
     assert fencing["fenced_after"] == fencing["from_ns"] - 10**10
-    assert run["verdict"] == "violated"
-    effects = [entry for entry in run["story"] if entry["kind"] not in ("fault", "fault_over")]
+    assert run["verdict"] == "failed"
+    effects = [entry for entry in run["timeline"] if entry["kind"] not in ("fault", "fault_ended")]
     assert all(entry["faults"] == [0] and entry["at_ns"] != 10.3e9 for entry in effects)
 
 
@@ -59,20 +59,20 @@ def test_a_harmless_slowdown_is_not_a_cause(command, faults):
 def test_a_fencing_without_a_recorded_fault_has_no_time_since_one(command, fault):
     pauses = {"after": ["90s"], "for": ["12s"]}
     (run,) = command("run", [{"at": "0s"} | fault], "--format", "json", pauses=pauses, duration="200s")["runs"]
-    assert {each["fenced_after"] for each in run["timeline"]["fencings"] if each["broker"] == "broker 1"} == {None}
+    assert {each["fenced_after"] for each in run["tables"]["fencings"] if each["broker"] == "broker 1"} == {None}
 
 
 def test_explain_names_the_cut_that_dropped_the_heartbeats(command):
     found = command("explain", [CUT, slowdown("12s")], "--event", "brokers_fenced", "--reruns", "4", "--format", "json")
-    (silence,) = [step["text"] for step in found["steps"] if step["text"].startswith("no heartbeat")]
+    (silence,) = [step["text"] for step in found["causal_chain"] if step["text"].startswith("no heartbeat")]
     assert "drops traffic" in silence
     assert "slowed" not in silence
 
 
 def test_explain_tests_the_options_of_a_fault(command):
     power_loss = {"at": "5s", "crash": {"node": "broker:1", "machine": True}}
-    found = command("explain", [power_loss], "--event", "writing_stood", "--reruns", "4", "--format", "json")
-    assert "crash.machine = true" in found["answer"]
+    found = command("explain", [power_loss], "--event", "producers_stalled", "--reruns", "4", "--format", "json")
+    assert "crash.machine = true" in found["summary"]
 
 
 def test_every_repeat_of_a_fault_has_its_failover(command):
@@ -100,7 +100,7 @@ def test_an_earlier_crash_does_not_initiate_the_failovers_of_a_timeout_that_is_t
 def test_a_broker_that_cannot_reach_the_new_controller_is_fenced_because_of_its_own_cut(command):
     power_loss = {"at": "9s", "crash": {"node": "active_controller", "machine": True}}
     (run,) = command("run", [power_loss, CUT], "--format", "json")["runs"]
-    (fenced,) = [entry for entry in run["story"] if entry["kind"] == "brokers_fenced"]
+    (fenced,) = [entry for entry in run["timeline"] if entry["kind"] == "brokers_fenced"]
     assert fenced["faults"] == [1, 0]
 
 
@@ -122,7 +122,7 @@ def test_an_ensemble_failover_includes_the_crash_that_removed_its_majority(comma
 def test_a_second_sigterm_continues_the_same_shutdown(command):
     stops = [{"at": at, "stop": {"node": "broker:1"}} for at in ("11s", "12s")]
     (run,) = command("run", [CUT, *stops], "--format", "json")["runs"]
-    (stop,) = [entry for entry in run["story"] if entry["kind"] == "stopped"]
+    (stop,) = [entry for entry in run["timeline"] if entry["kind"] == "stopped"]
     assert stop["at_ns"] - stop["duration_ns"] == 11e9
 
 
@@ -132,9 +132,9 @@ def test_an_isr_shrink_names_its_timeout_however_late_it_is_committed(command):
         {"at": "25s", "pause": {"node": "coordinators", "for": "40s"}},
     ]
     (run,) = command("run", faults, "--format", "json", duration="110s")["runs"]
-    shrinks = [entry for entry in run["story"] if entry["kind"] == "isr_shrunk"]
+    shrinks = [entry for entry in run["timeline"] if entry["kind"] == "isr_shrunk"]
     assert shrinks[0]["at_ns"] > 65e9
-    assert "replica.lag.time.max.ms" in [reason["key"] for reason in shrinks[0]["reasons"]]
+    assert "replica.lag.time.max.ms" in [reason["key"] for reason in shrinks[0]["timeouts"]]
 
 
 def test_a_process_that_is_killed_during_its_pause_does_not_resume(command):
@@ -159,13 +159,13 @@ def test_a_controller_that_resigned_is_not_active_while_its_znode_remains(comman
     assert failed_over
     for run in failed_over:
         assert run["failovers"][0]["faults"] == [0]
-        assert sum(entry["duration_ns"] for entry in run["story"] if entry["kind"] == "controller_lost") > 40e9
+        assert sum(entry["duration_ns"] for entry in run["timeline"] if entry["kind"] == "controller_lost") > 40e9
 
 
 def test_a_failover_after_the_migration_names_the_kraft_controller_that_failed(command):
     faults = [{"at": "35s", "crash": {"node": "active_controller"}}]
     (run,) = command("run", faults, "--format", "json", coordination="migration", duration="45s")["runs"]
-    assert run["failovers"][-1]["previous_leader"] == run["timeline"]["faults"][0]["nodes"]
+    assert run["failovers"][-1]["previous_leader"] == run["tables"]["faults"][0]["nodes"]
 
 
 @pytest.mark.parametrize("at", ["19.9s", "19.98s", "20.5s"])
@@ -174,13 +174,13 @@ def test_a_brief_pause_is_not_a_cause_of_a_failover(command, at):
     blip = {"at": at, "pause": {"node": "coordinators", "for": "5ms"}}
     (run,) = command("run", [crash, blip], "--format", "json")["runs"]
     (failover,) = run["failovers"]
-    assert [run["timeline"]["faults"][index]["fault"][:5] for index in failover["faults"]] == ["crash"]
+    assert [run["tables"]["faults"][index]["fault"][:5] for index in failover["faults"]] == ["crash"]
 
 
 def test_a_negligible_slowdown_does_not_make_an_expectation_inconclusive(command):
     expect = [{"metric": "unavailable_writing_longest", "max": {"below": "20s"}}]
     (run,) = command("run", [slowdown("5s", "broker:3"), CRASH], "--format", "json", expect=expect)["runs"]
-    assert run["verdict"] == "held"
+    assert run["verdict"] == "passed"
 
 
 def test_explain_tests_the_grace_period_of_a_rolling_restart(command):

@@ -27,22 +27,22 @@ def verified_repairs(scenario):
     for repair, line in zip(found, lines, strict=True):
         after = run(scenario, *shlex.split(line)[3:])
         items = degraded(after)
-        is_stranded = "until they are restarted" in repair["remaining"]
-        assert after["verdict"] != "violated" and OUTAGES & set(items) == ({"producers"} if is_stranded else set())
+        is_stranded = "until they are restarted" in (repair["remaining"] or "")
+        assert after["verdict"] != "failed" and OUTAGES & set(items) == ({"producers"} if is_stranded else set())
         assert (repair["outcome"] == "healthy") == (not items)
-        assert repair["remaining"] == "; ".join(item["text"] for item in items.values())
+        assert repair["remaining"] == ("; ".join(item["text"] for item in items.values()) or None)
         assert repair["records_lost"] == after["metrics"]["records_lost"] - before["metrics"]["records_lost"]
         recovered = before["ended_ns"] + repair["recovery_ns"]
         assert is_stranded or all(
             outage["to_ns"] <= recovered
-            for outage in after["timeline"]["unavailable"]
+            for outage in after["tables"]["unavailable"]
             if outage["from_ns"] < before["ended_ns"]
         )
 
         def earlier_faults(result):
             return [
                 (each["at_ns"], each["nodes"])
-                for each in result["timeline"]["faults"]
+                for each in result["tables"]["faults"]
                 if each["at_ns"] < before["ended_ns"]
             ]
 
@@ -68,7 +68,7 @@ def test_generated_failures_have_repairs_with_the_stated_outcome(seed):
 @pytest.mark.parametrize("mode", MODES)
 def test_an_offline_partition_is_repaired_without_loss_first(mode):
     repairs = verified_repairs(offline(mode))
-    assert (names(repairs[0]), repairs[0]["records_lost"], repairs[0]["risk"]) == (["start-missing-broker"], 0, "")
+    assert (names(repairs[0]), repairs[0]["records_lost"], repairs[0]["risk"]) == (["start-missing-broker"], 0, None)
     unclean = printed_remedy("elect-unclean", repairs)
     assert unclean["records_lost"] > 0 and "weakens durability" in unclean["risk"]
     assert "--election-type UNCLEAN" in unclean["steps"][0]["commands"][0]
@@ -184,13 +184,13 @@ def test_a_broker_that_was_unregistered_is_restarted():
 def test_a_degraded_end_is_a_symptom():
     scenario = {"cluster": {"brokers": {"count": 0}}, "faults": [fault(2, "crash", "follower:any")], "duration": "20s"}
     found = json.loads(on_scenario("explain", scenario, "--forks", "0", "--format", "json"))
-    assert found["effect"]["kind"] == "degraded_at_end" and "is killed" in found["answer"]
+    assert found["symptom"]["kind"] == "degraded_at_end" and "is killed" in found["summary"]
 
 
 def test_a_confirmed_change_names_its_risk():
     scenario = cluster(faults=[fault(2, "stop", "broker:3", restart_after="20s")], replication=2, min_isr=2, seconds=30)
     found = json.loads(on_scenario("explain", scenario, "--forks", "0", "--format", "json"))
-    risks = {each["set"][0]: "risk" in each for each in found["tried"] + found["defaults"] if each["fix"]}
+    risks = {each["settings"][0]: bool(each["risk"]) for each in found["candidates"] if each["fix"]}
     assert risks == {"/cluster/topics/0/min_insync_replicas=1": True, "/cluster/topics/0/replication=3": False}
 
 

@@ -47,7 +47,7 @@ def explore(scenario, *options, code=0):
 
 def comparable(report):
     """Without what depends on the machine, or on the files that were saved."""
-    text = json.dumps({key: report[key] for key in report if key not in ("wall_ns", "caveats", "doubts")})
+    text = json.dumps({key: report[key] for key in report if key not in ("wall_ns", "caveats")})
     return json.loads(text, object_hook=lambda members: {key: members[key] for key in members if key != "file"})
 
 
@@ -56,7 +56,7 @@ def test_the_deadlock_of_two_voters_is_found_in_every_seed(seed):
     report = explore(REMOVE_LEADER, *REMOVAL, "--faults", "crash", "--seeds", str(seed), code=1)
     [failure] = report["failures"]
     assert (failure["invariant"], failure["known_bug"]) == ("LeaderElected", "two_voter_deadlock")
-    assert 0 < failure["placements"] == report["violated"] < report["placements"]
+    assert 0 < failure["placements"] == report["failed"] < report["placements"]
     assert all("controller:1" in window["fault"] and window["width_ns"] > 0 for window in failure["windows"])
 
 
@@ -108,7 +108,7 @@ def test_a_limit_is_also_checked_between_events():
 
 def test_a_controller_that_succeeds_itself_settles():
     scenario = {"duration": "2s", "cluster": {"controllers": {"count": 1}, "brokers": {"count": 2}}}
-    assert explore(scenario, "--faults", "crash", "--from", "1s", "--to", "1001ms")["doubts"] == []
+    assert explore(scenario, "--faults", "crash", "--from", "1s", "--to", "1001ms")["reasons"] == []
 
 
 def test_no_controller_stays_down_if_a_fault_waits_for_one():
@@ -145,7 +145,7 @@ def test_a_failure_replays_shrinks_and_explains():
 
 def test_an_allowed_known_bug_is_listed_but_does_not_fail():
     report = explore(REMOVE_LEADER, *REMOVAL, "--faults", "crash", "--allow-known-bugs")
-    assert report["verdict"] == "held" and [one["allowed"] for one in report["failures"]] == [True]
+    assert report["verdict"] == "passed" and [one["allowed"] for one in report["failures"]] == [True]
 
 
 def test_keeping_equivalent_placements_finds_the_same_windows():
@@ -160,7 +160,7 @@ def test_every_default_type_is_placed_and_the_report_says_what_was_covered():
     report = explore(QUORUM, "--from", "500ms", "--to", "1100ms", "--seeds", "2,4")
     types = ["crash", "pause", "partition", "cut", "stall_disk", "lost_message", "late_message"]
     assert report["fault_types"] == types and set(report["placements_by_type"]) == set(types)
-    assert report["placements"] == report["held"] == report["first_placements_planned"] and report["complete"]
+    assert report["placements"] == report["passed"] == report["first_placements_planned"] and report["complete"]
     assert (report["seeds"], report["window"]) == ("2,4", {"from_ns": SECOND // 2, "to_ns": 11 * SECOND // 10})
     assert any("not over the order of messages" in sentence for sentence in report["coverage"])
 
@@ -179,7 +179,7 @@ def test_the_worst_instant_is_the_maximum_and_replays():
     values = [point["value"] for point in worst["points"]]
     assert worst["value"] == max(values) > SECOND and len(set(values)) > 5 and not worst["lower_bound"]
     [run] = json.loads(command("run", worst["file"], "--seed", "1", "--format", "json").stdout)["runs"]
-    assert run["unavailable_ns"]["controller_longest"] == worst["value"]
+    assert run["metrics"]["unavailable_controller_longest"] == worst["value"]
 
 
 def test_an_expectation_fails_exactly_if_the_worst_instant_exceeds_it():
@@ -195,9 +195,9 @@ def test_an_expectation_fails_exactly_if_the_worst_instant_exceeds_it():
 
 def test_an_expectation_needs_a_value_in_some_placement():
     scenario = QUORUM | {"expect": [{"metric": "controller_failover", "max": {"below": "30s"}}]}
-    assert explore(scenario, "--faults", "pause", "--to", "100ms")["verdict"] == "held"
+    assert explore(scenario, "--faults", "pause", "--to", "100ms")["verdict"] == "passed"
     report = explore(scenario, "--faults", "lost_message", code=4)
-    assert "no run had a value" in report["doubts"][0]
+    assert "no run had a value" in report["reasons"][0]["text"]
 
 
 def test_a_failure_without_a_placed_fault_is_named_as_such():
@@ -212,7 +212,7 @@ def test_a_broker_that_exits_for_good_is_never_a_silent_pass():
     assert any("exited by itself and was not restarted" in caveat for caveat in report["caveats"])
     scenario["cluster"]["topics"] = [{"partitions": 2, "replication": 1}]
     report = explore(scenario, "--faults", "crash", "--to", "1ns", code=4)
-    assert "an outage of partitions had not ended" in report["doubts"][0]
+    assert "an outage of partitions had not ended" in report["reasons"][0]["text"]
 
 
 def test_a_change_that_fails_is_a_caveat():
@@ -224,7 +224,7 @@ def test_depth_2_finds_what_needs_two_faults():
     scenario = QUORUM | {"expect": [{"metric": "unavailable_controller_longest", "max": {"below": "19s"}}]}
     options = ("--faults", "pause", "--length", "20s", "--to", "1ns")
     assert explore(scenario, *options)["failures"] == []
-    [failure] = explore(scenario, *options, "--depth", "2", "--stop-at-first", code=1)["failures"]
+    [failure] = explore(scenario, *options, "--depth", "2", "--fail-fast", code=1)["failures"]
     assert len(failure["faults"]) == 2 and failure["windows"][0]["after"] == failure["faults"][0]
     assert command("replay", failure["file"]).returncode == 1
 
@@ -246,7 +246,7 @@ def test_the_result_does_not_depend_on_jobs_or_shards(seed):
     rng = random.Random(seed)
     options = ["--from", "1s", "--to", "1012ms", "--seeds", f"{seed}-{seed + 1}", "--faults", "crash,late_message"]
     options += ["--settle", "2s", "--set", "/liveness/bound=20s"]
-    options += rng.choice([[], ["--stop-at-first"]])
+    options += rng.choice([[], ["--fail-fast"]])
     whole = explore(REMOVE_LEADER, *options, "--jobs", "1", code=1)
     assert comparable(explore(REMOVE_LEADER, *options, "--jobs", "3", code=1)) == comparable(whole)
     shards = rng.randint(2, 7)
@@ -303,16 +303,16 @@ def test_an_invalid_option_is_a_usage_error(options, expected):
 @pytest.mark.parametrize("name", OPERATIONS)
 def test_a_built_in_operation_succeeds_and_can_be_explored(name):
     for run in json.loads(command("run", name, "--seed", "1", "--format", "json").stdout)["runs"]:
-        timeline = " ".join(entry["text"] for entry in run["story"])
-        assert run["verdict"] == "held" and "request fails" not in timeline and "moves nothing" not in timeline
+        timeline = " ".join(entry["text"] for entry in run["timeline"])
+        assert run["verdict"] == "passed" and "request fails" not in timeline and "moves nothing" not in timeline
         assert "migration" not in name or " is complete" in timeline
     report = explore(name, "--from", "1s", "--to", "1000001us")
-    assert report["held"] == report["placements"] > 0
+    assert report["passed"] == report["placements"] > 0
 
 
 def test_a_cold_start_puts_the_first_election_after_time_0():
     [run] = json.loads(command("run", "operation_first_election", "--seed", "1", "--format", "json").stdout)["runs"]
-    assert run["unavailable_ns"]["controller_longest"] >= SECOND
+    assert run["metrics"]["unavailable_controller_longest"] >= SECOND
     done = command("check", file_of(QUORUM | {"cold_start": True}))
     assert done.returncode == 3 and "a cold start has no warm-up" in done.stdout + done.stderr
 
@@ -322,4 +322,4 @@ def test_a_running_core_restarts_controllers_only_if_it_needs_them(crashed, heal
     scenario = QUORUM | {"faults": [{"at": "1s", "crash": {"node": crashed}}], "liveness": {"core": "running"}}
     for seed in range(1, 6):
         [run] = json.loads(command("run", file_of(scenario), "--seed", str(seed), "--format", "json").stdout)["runs"]
-        assert run["verdict"] == "held" and run["liveness"]["core"] == healed
+        assert run["verdict"] == "passed" and run["liveness"]["core"] == [f"controller {n}" for n in healed]

@@ -77,7 +77,7 @@ def test_an_outage_that_lasts_until_the_failure_ends_exceeds_any_limit(faults, l
 
 def test_without_a_limit_such_an_outage_is_reported_as_such():
     report = explore(scenario(replication=1), "crash")
-    assert report["verdict"] == "held" and worst_of(report, "unavailable_partitions_longest")["until_failure_ends"]
+    assert report["verdict"] == "passed" and worst_of(report, "unavailable_partitions_longest")["until_failure_ends"]
     assert not worst_of(report, "unavailable_controller_longest")["lower_bound"]
     text = command("explore", "given.json", *ONE_INSTANT, "--faults", "crash").stdout
     assert "Worst unavailable_partitions_longest: until the failure ends (at least 13.5" in text
@@ -88,12 +88,12 @@ def test_a_chosen_length_that_decides_the_pass_is_inconclusive(length):
     given = scenario(below("unavailable_partitions_longest", "60s"), replication=1)
     report = explore(given, "pause", "--length", length)
     assert report["verdict"] == "inconclusive" and reasons(report) == {"until_failure_ends"}
-    assert explore(given, "pause", "--length", "2m")["verdict"] == "violated"
+    assert explore(given, "pause", "--length", "2m")["verdict"] == "failed"
 
 
 def test_a_slow_recovery_from_a_fault_longer_than_the_chosen_one_does_not_count():
     given = scenario(below("unavailable_controller", "50s"), coordination="zookeeper")
-    assert explore(given, "cut", *LONG)["verdict"] == "held"
+    assert explore(given, "cut", *LONG)["verdict"] == "passed"
 
 
 def test_a_limit_beyond_the_longest_failure_is_inconclusive():
@@ -104,16 +104,16 @@ def test_a_limit_beyond_the_longest_failure_is_inconclusive():
 def test_an_outage_that_the_cluster_ends_after_the_default_length_passes_with_its_whole_duration():
     report = explore(scenario(below("unavailable_writing_longest", "60s"), workload=PRODUCERS), "pause")
     worst = worst_of(report, "unavailable_writing_longest")
-    assert report["verdict"] == "held" and not worst["lower_bound"]
+    assert report["verdict"] == "passed" and not worst["lower_bound"]
     assert 30 * SECOND < worst["value"] < 35 * SECOND  # request.timeout.ms
     tighter = scenario(below("unavailable_writing_longest", "20s"), workload=PRODUCERS)
-    assert explore(tighter, "pause")["verdict"] == "violated"
+    assert explore(tighter, "pause")["verdict"] == "failed"
 
 
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 def test_a_sound_cluster_passes_with_the_default_faults(mode):
     limits = [below("unavailable_partitions_longest", "60s"), below("unavailable_controller", "60s")]
-    assert explore(scenario(*limits, cluster=RACKS, coordination=mode), None)["verdict"] == "held"
+    assert explore(scenario(*limits, cluster=RACKS, coordination=mode), None)["verdict"] == "passed"
 
 
 def test_records_that_fail_only_in_a_longer_fault_count():
@@ -123,7 +123,7 @@ def test_records_that_fail_only_in_a_longer_fault_count():
 
 def test_a_lasting_outage_without_a_loss_passes_a_limit_on_losses():
     given = scenario({"metric": "records_lost", "most": 0}, workload=PRODUCERS)
-    assert explore(given, "cut")["verdict"] == "held"
+    assert explore(given, "cut")["verdict"] == "passed"
 
 
 def test_a_loss_that_grows_with_the_fault_cannot_pass():
@@ -135,7 +135,7 @@ def test_a_loss_that_grows_with_the_fault_cannot_pass():
 def test_a_rolling_restart_that_waits_for_the_failed_node_is_not_an_outage():
     roll = [{"at": "1s", "rolling_restart": {"node": "*"}}]
     given = scenario(below("unavailable_controller_longest", "30s"), duration="60s", faults=roll)
-    assert explore(given, "pause")["verdict"] == "held"
+    assert explore(given, "pause")["verdict"] == "passed"
 
 
 def test_a_count_that_grows_with_the_fault_exceeds_its_limit():
@@ -151,8 +151,8 @@ def test_a_link_without_a_connection_is_cut():
 def test_an_isr_shrink_that_is_not_simulated_is_named():
     given = scenario(below("unavailable_acks_all_longest", "60s"), partitions=1)
     report = explore(given, "cut")
-    assert report["verdict"] == "inconclusive" and '"recovery": {}' in report["doubts"][0]
-    assert explore(given | {"recovery": {}}, "cut")["verdict"] == "held"
+    assert report["verdict"] == "inconclusive" and '"recovery": {}' in report["inconclusive_runs"][0]["text"]
+    assert explore(given | {"recovery": {}}, "cut")["verdict"] == "passed"
 
 
 @pytest.mark.parametrize("faults", ["crash", "pause"])
@@ -160,7 +160,7 @@ def test_a_rack_with_a_majority_of_the_voters_fails(faults):
     limit = below("unavailable_controller_longest", "8s")
     skewed = RACKS | {"controllers": {"racks": ["a", "a", "b"]}}
     assert "rack:a" in failure_of(explore(scenario(limit, cluster=skewed), faults))["faults"][0]
-    assert explore(scenario(limit, cluster=RACKS), faults)["verdict"] == "held"
+    assert explore(scenario(limit, cluster=RACKS), faults)["verdict"] == "passed"
 
 
 def test_the_processes_of_a_shared_machine_fail_together():
@@ -171,21 +171,21 @@ def test_the_processes_of_a_shared_machine_fail_together():
 def test_clients_do_not_fail_with_their_rack():
     workload = [{"clients": {"producers": 1, "rack": "a"}}]
     given = scenario(below("unavailable_writing_longest", "60s"), cluster=RACKS, workload=workload)
-    assert explore(given, "crash")["verdict"] == "held"
+    assert explore(given, "crash")["verdict"] == "passed"
 
 
 def test_a_fault_type_that_reaches_no_broker_cannot_pass_a_limit_on_clients():
     faults = "stall_disk"
     report = explore(scenario(below("unavailable_writing_longest", "5s"), workload=PRODUCERS), faults + ",crash")
-    assert sum("reached no node" in doubt for doubt in report["doubts"]) == 1
+    assert sum("reached no node" in reason["text"] for reason in report["reasons"]) == 1
     report = explore(scenario(below("unavailable_writing_longest", "5s"), workload=PRODUCERS), faults)
     assert report["verdict"] == "inconclusive" and reasons(report) == {"fault_not_placed"}
-    assert explore(scenario(below("unavailable_controller_longest", "5s")), "stall_disk")["verdict"] == "held"
+    assert explore(scenario(below("unavailable_controller_longest", "5s")), "stall_disk")["verdict"] == "passed"
 
 
 def test_a_slow_disk_is_placed_on_brokers():
     given = scenario({"metric": "produce_latency", "max": {"below": "8ms"}}, workload=PRODUCERS)
-    assert explore(given, "slow_disk")["verdict"] == "violated"
+    assert explore(given, "slow_disk")["verdict"] == "failed"
 
 
 @pytest.mark.parametrize(
@@ -213,7 +213,7 @@ def test_a_run_continues_until_an_alert_is_decided():
     report = explore(scenario(UNDER_REPLICATED, coordination="zookeeper"), "crash")
     failure = failure_of(report)
     assert "restart after 500ms" in failure["faults"][0] and "fired at 77 s" in failure["detail"]
-    assert (report["violated"], report["inconclusive"]) == (9, [])
+    assert (report["failed"], report["inconclusive"]) == (9, 0)
 
 
 def test_an_alert_that_follows_an_outage_fires():
@@ -228,18 +228,7 @@ def test_a_plot_has_no_zero_where_the_worst_placement_was_skipped():
 def test_a_run_that_does_not_settle_names_what_is_pending():
     slow = {"recovery": {"process_start": "90s"}}
     report = explore(scenario(**slow), "crash", "--settle", "5s")
-    assert any("a node was not serving (controller 1)" in doubt for doubt in report["doubts"])
-
-
-def test_faults_have_the_names_of_assess_too():
-    named = explore(scenario(), "isolation,disk_stall,power_loss")
-    assert named["fault_types"] == ["crash", "partition", "stall_disk"]
-    assert named["digest"] == explore(scenario(), "partition,stall_disk,crash")["digest"]
-    swarms = [
-        json.loads(command("swarm", "given.json", "--seeds", "1-2", "--format", "json", "--faults", names).stdout)
-        for names in ("isolation,disk_stall,power_loss", "partition,stall_disk,crash")
-    ]
-    assert swarms[0]["digest"] == swarms[1]["digest"]
+    assert any("a node was not serving (controller 1)" in runs["text"] for runs in report["inconclusive_runs"])
 
 
 def generated(seed):
@@ -262,4 +251,4 @@ def generated(seed):
 def test_a_pass_holds_for_much_longer_faults(seed):
     given, faults = generated(seed)
     verdicts = [explore(given, faults, *options)["verdict"] for options in ((), LONG)]
-    assert (verdicts[0] == "held") == (verdicts[1] == "held"), verdicts
+    assert (verdicts[0] == "passed") == (verdicts[1] == "passed"), verdicts

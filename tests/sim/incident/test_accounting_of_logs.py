@@ -60,7 +60,7 @@ def test_an_error_with_an_unknown_text_appears_in_the_report(incidents, tmp_path
         )
         result = read(logs)
         assert text in [error["message"] for error in result["errors"]], incident.name
-        assert result["verdict"] != "all_clear"
+        assert result["finding"] != "all_clear"
         assert text in " ".join(command(logs).stdout.split()), incident.name
 
 
@@ -206,7 +206,7 @@ def test_exports_and_archives_give_the_clean_result(name, incidents, tmp_path):
         forms.append(tmp_path / file)
     for form in forms:
         result = read(form)
-        assert (conclusions(result), result["verdict"]) == (conclusions(clean), clean["verdict"]), form
+        assert (conclusions(result), result["finding"]) == (conclusions(clean), clean["finding"]), form
 
 
 @pytest.mark.parametrize(("separator", "line_end"), [(", ", "\n"), (",", "\r"), ("; ", "\r\n")])
@@ -232,9 +232,9 @@ def test_an_export_without_levels_gives_no_all_clear(incidents, tmp_path):
     ]
     (tmp_path / "with.csv").write_text(as_csv(["Date", "Host", "Status", "Content"], rows))
     (tmp_path / "without.csv").write_text(as_csv(["Date", "Host", "Content"], [row[:2] + row[3:] for row in rows]))
-    assert read(tmp_path / "with.csv")["verdict"] == "all_clear"
+    assert read(tmp_path / "with.csv")["finding"] == "all_clear"
     result = read(tmp_path / "without.csv")
-    assert result["verdict"] == "inconclusive"
+    assert result["finding"] == "inconclusive"
     assert "have no level" in result["gaps"][0]
 
 
@@ -242,7 +242,7 @@ def test_an_export_without_levels_gives_no_all_clear(incidents, tmp_path):
 def test_a_file_that_is_mostly_unparsed_gives_no_all_clear(lines, verdict, incidents, tmp_path):
     other_layout = ["27/12/26 00:09 W the disk is slow"] * lines
     logs = with_lines(incidents / QUIET, tmp_path, random.Random(1), lambda _: other_layout)
-    assert read(logs)["verdict"] == verdict
+    assert read(logs)["finding"] == verdict
 
 
 def test_json_in_a_banner_does_not_make_a_log_an_export(incidents, tmp_path):
@@ -259,7 +259,7 @@ def test_an_archive_that_cannot_be_read_is_named(incidents, tmp_path):
 
 
 def test_logs_without_info_lines_give_no_all_clear(incidents, tmp_path):
-    assert read(incidents / QUIET)["verdict"] == "all_clear"
+    assert read(incidents / QUIET)["finding"] == "all_clear"
     done = command(rewrite(incidents / QUIET, tmp_path, lambda _, r: stock(*r) if r[1] != "INFO" else []))
     assert done.returncode in (3, 4)
     assert "INFO" in done.stdout + done.stderr
@@ -299,7 +299,7 @@ def test_a_recovery_that_the_logs_cannot_show_is_unknown(incidents, tmp_path):
 def test_logs_that_end_with_a_fetch_timeout_give_no_all_clear(tmp_path):
     line = "[RaftManager id=1] Transitioning to Prospective state due to fetch timeout"
     (tmp_path / "server.log").write_text(f"[2026-12-27 00:09:01,247] INFO {line} (org.apache.kafka.raft.X)\n")
-    assert read(tmp_path)["verdict"] == "inconclusive"
+    assert read(tmp_path)["finding"] == "inconclusive"
 
 
 def test_an_unreachable_node_that_keeps_logging_has_not_crashed(incidents, tmp_path):
@@ -320,7 +320,7 @@ def test_an_unreachable_node_that_keeps_logging_has_not_crashed(incidents, tmp_p
                 log.writelines(line + "\n" for line in stock(end + datetime.timedelta(seconds=second), *record))
     result = read(logs)
     assert result["faults"] == []
-    assert result["verdict"] != "all_clear"
+    assert result["finding"] != "all_clear"
 
 
 def test_an_exit_names_its_logged_cause(tmp_path):

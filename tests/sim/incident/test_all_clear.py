@@ -46,7 +46,7 @@ def test_a_symptom_that_lasts_to_the_last_line_rules_out_a_working_cluster(seed:
     first, interval, count = draw.uniform(1, 30), draw.uniform(0.6, 12), draw.randint(3, 20)
     failures = [at(first + index * interval, *symptom) for index in range(count)]
     result = read(write(tmp_path / "server.log", earlier + server.start(0, epoch=2) + failures))
-    assert result["verdict"] != "all_clear"
+    assert result["finding"] != "all_clear"
     assert result["final_state"] != "working", result["summary"]
 
 
@@ -63,8 +63,8 @@ def test_a_symptom_that_lasts_to_the_last_line_rules_out_a_working_cluster(seed:
 def test_so_does_one_that_kafka_logs_at_info(message: str, logger: str, tmp_path: Path) -> None:
     start = Server(1, kraft=True).start(0)
     lasting = [at(100 + seconds / 2, "INFO", message, logger) for seconds in range(400)]
-    assert read(write(tmp_path / "server.log", start + lasting))["verdict"] != "all_clear"
-    assert read(write(tmp_path / "server.log", start + lasting[::150]))["verdict"] == "all_clear"
+    assert read(write(tmp_path / "server.log", start + lasting))["finding"] != "all_clear"
+    assert read(write(tmp_path / "server.log", start + lasting[::150]))["finding"] == "all_clear"
 
 
 @pytest.mark.parametrize("symptom", SYMPTOMS[:4])
@@ -72,7 +72,7 @@ def test_a_symptom_of_a_start_that_ends_is_an_all_clear(symptom: tuple[str, ...]
     server = Server(1, kraft=False)
     failures = [at(seconds, *symptom) for seconds in range(2, 8)]
     assert (
-        read(write(tmp_path / "server.log", server.start(0) + failures + server.routine(90)))["verdict"] == "all_clear"
+        read(write(tmp_path / "server.log", server.start(0) + failures + server.routine(90)))["finding"] == "all_clear"
     )
 
 
@@ -88,7 +88,7 @@ def test_a_second_process_is_not_a_crash_of_the_node_that_logs_later(seed: int, 
     attempts = [record for seconds in set(times) for record in server.failed_start(seconds, exception)]
     records = server.start(0) + attempts + server.routine(max(times) + draw.choice([12, 29, 100, 3000]))
     result = read(write(tmp_path / "server.log", records))
-    assert (result["verdict"], result["faults"]) == ("all_clear", [])
+    assert (result["finding"], result["faults"]) == ("all_clear", [])
     assert "A second process failed to start" in result["summary"]
     stopped = read(write(tmp_path / "server.log", records + server.stop(5000)))
     assert [fault["type"] for fault in stopped["faults"]] == ["stop"]
@@ -132,7 +132,7 @@ def test_the_error_of_another_program_is_attributed_to_it(file: str, logger: str
     for name, records in files.items():
         write(tmp_path / name, records)
     result = read(tmp_path)
-    assert result["verdict"] == "all_clear"
+    assert result["finding"] == "all_clear"
     assert "ConfigException" not in result["summary"]
     assert [(each["other_process"], each["nodes"]) for each in result["errors"]] == [(True, [])]
 
@@ -147,8 +147,8 @@ def test_a_failed_start_without_an_id_matters_until_a_start_succeeds(attempts: i
     running = [record for record in running if not record[2].startswith("KafkaConfig")]  # which has the id
     earlier = [record for index in range(attempts) for record in failed(-10_000 + 200 * index)]
     result = read(write(tmp_path / "server.log", earlier + running))
-    assert (result["verdict"], [each["status"] for each in result["errors"]]) == ("all_clear", ["exit"])
-    assert read(write(tmp_path / "server.log", running + failed(600)))["verdict"] != "all_clear"
+    assert (result["finding"], [each["status"] for each in result["errors"]]) == ("all_clear", ["exit"])
+    assert read(write(tmp_path / "server.log", running + failed(600)))["finding"] != "all_clear"
 
 
 @pytest.mark.parametrize(
@@ -172,7 +172,7 @@ def test_an_election_is_clean_if_the_leader_has_every_record(change: str, is_unc
         write(tmp_path / "server.log", [*Server(1, kraft=True).start(0), at(400, "INFO", message, CONTROLLER)])
     )
     assert ("records may be lost" in result["summary"]) == is_unclean
-    assert (result["verdict"] == "all_clear") != is_unclean
+    assert (result["finding"] == "all_clear") != is_unclean
 
 
 @pytest.mark.parametrize("prefix", ["Unregistered broker:", "Replayed"])

@@ -16,7 +16,7 @@ def truth_of(incident):
 
 
 def texts(result, kind):
-    return [entry["text"] for entry in result["story"] if entry["kind"] == kind]
+    return [entry["text"] for entry in result["timeline"] if entry["kind"] == kind]
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -49,7 +49,7 @@ def test_the_leaders_are_those_observed(incidents, name):
 def test_every_entry_cites_a_line_of_its_time(incidents, name):
     result = read(incidents / name)
     cited = [each for fault in result["faults"] for each in fault["evidence"]]
-    cited += [entry for entry in result["story"] if entry["kind"] not in ("fault", "fault_over")]
+    cited += [entry for entry in result["timeline"] if entry["kind"] not in ("fault", "fault_ended")]
     cited += [each for failover in result["failovers"] for each in failover["rounds"]]
     files = {name: (incidents / name).read_text().splitlines() for name in result["files"]}
     for each in cited:
@@ -127,7 +127,7 @@ def test_a_deposed_leader_is_not_believed(incidents):
     ]
     expiries = texts(read(incidents / "3.9.1-zookeeper-pause-ensemble-leader"), "sessions_expired")
     assert not [text for text in expiries if text.startswith("ZooKeeper server 3")]
-    assert texts(read(incidents / "4.1.1-combined-kill-active"), "gave_up") == []
+    assert texts(read(incidents / "4.1.1-combined-kill-active"), "leader_resigned") == []
 
 
 def test_an_election_has_its_rounds_and_phases(incidents):
@@ -148,7 +148,7 @@ def test_the_timeline_has_the_effects_on_partitions(incidents):
     assert texts(read(incidents / "4.1.1-fragile-wipe"), "unclean_election") == [
         "controller 2 makes 2 unclean leader elections"
     ]
-    assert texts(read(incidents / "4.1.1-fragile-min-isr"), "writing_stood")
+    assert texts(read(incidents / "4.1.1-fragile-min-isr"), "producers_stalled")
 
 
 @pytest.mark.parametrize("seconds", [-7200, -4, 4, 3600])
@@ -169,7 +169,7 @@ def test_clock_skew_is_reported_and_corrected(incidents, tmp_path, skewed, secon
 def test_of_two_clusters_the_newer_is_analysed(incidents, tmp_path):
     both = [incidents / "4.4.0-dedicated-no-fault", incidents / "4.4.0-dedicated-partition-active"]
     result, newer = read(*both), max(map(read, both), key=lambda each: each["from"])
-    assert (result["verdict"], conclusions(result)) == (newer["verdict"], conclusions(newer))
+    assert (result["finding"], conclusions(result)) == (newer["finding"], conclusions(newer))
     assert "several cluster ids" in result["summary"]
 
 

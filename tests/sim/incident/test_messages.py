@@ -39,13 +39,13 @@ def test_a_warning_prevents_an_all_clear_only_if_it_persists(seed, tmp_path):
         )
 
     persistent = result_at([i * interval for i in range(count)])
-    assert persistent["verdict"] == "inconclusive"
+    assert persistent["finding"] == "inconclusive"
     assert [(each["status"], each["count"]) for each in persistent["errors"]] == [("unexplained", count)]
     assert text in persistent["summary"]
-    assert result_at([i * 3600 for i in range(count + 5)])["verdict"] == "inconclusive"
+    assert result_at([i * 3600 for i in range(count + 5)])["finding"] == "inconclusive"
     for times in ([0], [0] * count, [i * 3600 for i in range(9)]):
         result = result_at(times)
-        assert (result["verdict"], result["errors"]) == ("all_clear", [])
+        assert (result["finding"], result["errors"]) == ("all_clear", [])
 
 
 @pytest.mark.parametrize("word", ["Failed to", "unable to", "Could not", "timed out.", "Error", "rejected"])
@@ -53,7 +53,7 @@ def test_an_info_line_that_reports_a_failure_prevents_an_all_clear_if_it_persist
     text = random_text(random.Random(word))
 
     def verdict(message, count):
-        return read(log_with(tmp_path, [(5 * i, ("INFO", message, APIS, [])) for i in range(count)]))["verdict"]
+        return read(log_with(tmp_path, [(5 * i, ("INFO", message, APIS, [])) for i in range(count)]))["finding"]
 
     assert verdict(f"{word} {text}", 300) == "inconclusive"
     assert verdict(f"{word} {text}", 10) == "all_clear"
@@ -62,7 +62,7 @@ def test_an_info_line_that_reports_a_failure_prevents_an_all_clear_if_it_persist
 
 def test_one_serious_warning_prevents_an_all_clear(tmp_path):
     logs = log_with(tmp_path, [(0, ("WARN", "Cannot accept: Too many open files", APIS, []))])
-    assert read(logs)["verdict"] == "inconclusive"
+    assert read(logs)["finding"] == "inconclusive"
 
 
 @pytest.mark.parametrize(
@@ -76,14 +76,14 @@ def test_one_serious_warning_prevents_an_all_clear(tmp_path):
 def test_a_routine_exception_is_listed_and_matters_only_if_it_persists(level, exception, tmp_path):
     for count, expected in ((1, ("all_clear", "isolated")), (20, ("inconclusive", "unexplained"))):
         result = read(log_with(tmp_path, [(600 * i, (level, "Failed", APIS, [exception])) for i in range(count)]))
-        assert (result["verdict"], *(each["status"] for each in result["errors"])) == expected
+        assert (result["finding"], *(each["status"] for each in result["errors"])) == expected
 
 
 @pytest.mark.parametrize("level", ["INFO", "WARN", "ERROR"])
 def test_one_unknown_or_uncaught_exception_prevents_an_all_clear(level, tmp_path):
     name = random_text(random.Random(level)).title().replace(" ", "")
     for message, exception in (("Failed", f"a.{name}Exception"), ("Uncaught exception", "a.TimeoutException")):
-        assert read(log_with(tmp_path, [(0, (level, message, APIS, [exception]))]))["verdict"] == "inconclusive"
+        assert read(log_with(tmp_path, [(0, (level, message, APIS, [exception]))]))["finding"] == "inconclusive"
 
 
 def test_error_codes_form_separate_groups(tmp_path):

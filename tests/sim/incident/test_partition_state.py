@@ -48,7 +48,7 @@ def test_a_missing_controller_log_is_a_gap(gray_failures, incidents, tmp_path):
 def test_timeouts_of_a_broker_that_was_fenced_before_the_period_prevent_an_all_clear(gray_failures):
     recording = gray_failures / "cut-from-controller"
     result = read(recording, "--since", fault_time(recording, 0, 10), "--until", fault_time(recording, 0, 17))
-    assert result["verdict"] == "inconclusive"
+    assert result["finding"] == "inconclusive"
 
 
 def test_an_expansion_that_only_the_state_change_log_has(gray_failures, tmp_path):

@@ -16,7 +16,7 @@ def essence(result: dict[str, Any]) -> list[Any]:
     faults = [(each["type"], each["node_id"], each["until"]) for each in result["faults"]]
     leaders = [(each["epoch"], each["node_id"]) for each in result["leaders"]]
     lasting = [each["text"] for each in result["disruptions"] if each["until"] is None]
-    return [result["verdict"], result["final_state"], result["nodes"], faults, leaders, lasting]
+    return [result["finding"], result["final_state"], result["nodes"], faults, leaders, lasting]
 
 
 @pytest.mark.parametrize("name", NAMES[::3])
@@ -58,7 +58,7 @@ def test_nodes_that_run_with_different_cluster_ids_are_inconsistent(tmp_path: Pa
         server = Server(number, kraft=True, cluster=cluster * 22)
         write(tmp_path / f"{number}/server.log", server.start(10 * number, epoch=None) + server.routine(600))
     result = read(tmp_path)
-    assert result["verdict"] == "inconsistent"
+    assert result["finding"] == "inconsistent"
     assert "different cluster ids" in result["summary"]
 
 

@@ -118,7 +118,7 @@ def test_rotated_encoded_and_repeated_files(incidents, tmp_path, encode):
         (folder / "00000000000000000000.log").write_bytes(bytes(range(256)))
     result, expected = read(tmp_path), read(incidents / PAUSE)
     assert essence(result) == essence(expected)
-    assert [entry["text"] for entry in result["story"]] == [entry["text"] for entry in expected["story"]]
+    assert [entry["text"] for entry in result["timeline"]] == [entry["text"] for entry in expected["timeline"]]
 
 
 def test_a_time_zone_applies_across_the_end_of_summer_time(incidents, tmp_path):
@@ -131,7 +131,7 @@ def test_a_time_zone_applies_across_the_end_of_summer_time(incidents, tmp_path):
 
     kept = rewrite(incidents / PAUSE, tmp_path, in_berlin)
     result = read(kept / "node-1", kept / "node-3", "--time-zone", "Europe/Berlin")
-    assert [entry["at"] for entry in result["story"] if entry["kind"] in ("controller", "brokers_fenced")] == [
+    assert [entry["at"] for entry in result["timeline"] if entry["kind"] in ("controller", "brokers_fenced")] == [
         "2026-10-25T00:59:56.528Z",
         "2026-10-25T01:00:05.553Z",
     ]

@@ -54,14 +54,14 @@ def test_a_slower_cluster_is_reproduced_only_with_its_settings(incidents, tmp_pa
 
     logs = rewrite(incidents / PAUSE, tmp_path, later)
     result = replay(logs)
-    assert result["verdict"] == "not_reproduced"
+    assert result["finding"] == "not_reproduced"
     assert [each["quantity"] for each in result["compared"] if not each["agrees"]] == ["fenced"]
     assert "does not reproduce the incident" in command(logs, "--replay", "--seeds", "1-20").stdout
     (logs / "node-1/server.properties").write_text(
         "node.id=1\nprocess.roles=broker,controller\nbroker.session.timeout.ms=15000\n"
     )
-    assert replay(logs)["verdict"] == "reproduced"
+    assert replay(logs)["finding"] == "reproduced"
 
 
 def test_logs_without_a_fault_reproduce_nothing(incidents):
-    assert replay(incidents / "4.4.0-dedicated-no-fault")["verdict"] == "nothing_to_compare"
+    assert replay(incidents / "4.4.0-dedicated-no-fault")["finding"] == "nothing_to_compare"

@@ -40,7 +40,7 @@ def test_merging_files_gives_no_other_definite_answer(name, incidents, tmp_path)
     for number, sharing in enumerate([every, *(draw.sample(every, draw.randint(2, len(every))) for _ in range(2))]):
         result = read(merged(incident, sharing, tmp_path / str(number)))
         context = ([node.name for node in sharing], result["summary"])
-        assert result["verdict"] in (clean["verdict"], "inconclusive"), context
+        assert result["finding"] in (clean["finding"], "inconclusive"), context
         assert result["final_state"] in (clean["final_state"], "unknown"), context
         for fault in result["faults"]:
             assert any(is_same_fault(fault, each) for each in clean["faults"]), (fault["text"], context)
@@ -92,15 +92,15 @@ def combined_node(number):
 
 def test_controllers_that_share_their_files_get_an_all_clear(tmp_path):
     logs = write(tmp_path / "server.log", [entry for number in (1, 2, 3) for entry in combined_node(number)])
-    assert read(logs)["verdict"] == "all_clear"
+    assert read(logs)["finding"] == "all_clear"
 
 
 def test_a_quiet_node_is_not_a_missing_one(incidents, tmp_path):
     logs = shutil.copytree(incidents / "3.9.1-zookeeper-no-fault", tmp_path / "logs")
     for node in logs.glob("broker-*"):
-        assert read(logs)["verdict"] == "inconclusive"
+        assert read(logs)["finding"] == "inconclusive"
         (node / "server.log").write_text("")
-    assert read(logs)["verdict"] == "all_clear"
+    assert read(logs)["finding"] == "all_clear"
 
 
 def test_a_signal_to_a_client_is_not_the_brokers(tmp_path):

@@ -104,7 +104,7 @@ def test_one_declaration_reaches_every_output(extended):
         f'run s.json --set /expect=[{{"metric":"{NAME}","most":1}}]',
     ]
     expressions = [
-        "kraftsim.run('s.json').timeline.runs",
+        "kraftsim.run('s.json').tables.runs",
         "kraftsim.sweep('s.json', '1-2')._repr_html_()",
         "list(kraftsim.merge('s.runs').to_xarray().data_vars)",
         "kraftsim.compare('s.json', kraftsim.load('s.json').with_(faults=[]), '1-2')._repr_html_()",

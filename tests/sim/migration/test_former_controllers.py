@@ -25,16 +25,16 @@ def test_deprovisioned_controllers_do_not_return(case):
     scenario["faults"][0]["crash"]["restart_after"] = f"{rng.randint(7, 25)}s"
     seed = str(case + 1)
     result = run(scenario | {"duration": "1m"}, "--seed", seed)
-    assert result["verdict"] == "held", result["detail"]
-    assert any("exits: deprovisioned" in entry["text"] for entry in result["story"])
-    (deprovisioned,) = [entry for entry in result["story"] if "controllers are deprovisioned" in entry["text"]]
+    assert result["verdict"] == "passed", result["detail"]
+    assert any("exits: deprovisioned" in entry["text"] for entry in result["timeline"])
+    (deprovisioned,) = [entry for entry in result["timeline"] if "controllers are deprovisioned" in entry["text"]]
     states = table(scenario | {"duration": "1m"}, "migration", "--seed", seed)
     assert max(int(row["from_ns"]) for row in states) < deprovisioned["at_ns"]
 
 
 def first_that_does_not_pass(path):
     scenario = json.loads(path.read_text())
-    return first_run(lambda seed: run(scenario, "--seed", str(seed)), lambda result: result["verdict"] != "held", 20)
+    return first_run(lambda seed: run(scenario, "--seed", str(seed)), lambda result: result["verdict"] != "passed", 20)
 
 
 def test_a_registered_broker_rejects_a_request_for_its_earlier_registration():
@@ -42,7 +42,7 @@ def test_a_registered_broker_rejects_a_request_for_its_earlier_registration():
     scenario["faults"][-1]["bad_link"] = {"from": "controller:3", "to": "broker:1", "latency": "1s"}
 
     def trace(seed):
-        assert run(scenario, "--seed", str(seed))["verdict"] == "held"
+        assert run(scenario, "--seed", str(seed))["verdict"] == "passed"
         return on_scenario("run", scenario, "--seed", str(seed), "--trace", "-")
 
     first_run(trace, lambda text: "request=LeaderAndIsr error=STALE_BROKER_EPOCH" in text, 10)
@@ -57,9 +57,9 @@ def test_appends_in_an_outdated_leader_epoch_are_not_modelled():
 @pytest.mark.parametrize("seed", range(1, 5))
 def test_a_former_controller_that_overwrites_migration_is_named_as_the_cause(seed):
     result = run(json.loads(OVERWRITTEN.read_text()), "--seed", str(seed))
-    assert (result["verdict"], result["invariant"]) == ("violated", "ZookeeperCatchesUp")
+    assert (result["verdict"], result["invariant"]) == ("failed", "ZookeeperCatchesUp")
     assert result["detail"].endswith("(known Kafka bug migration_znode_overwritten)")
-    (stall,) = [entry["text"] for entry in result["story"] if entry["kind"] == "move_stuck"]
+    (stall,) = [entry["text"] for entry in result["timeline"] if entry["kind"] == "zookeeper_writes_failed"]
     assert "a former controller overwrote /migration" in stall
     assert "kraft_metadata_offset in /migration is positive" in stall
 
@@ -74,7 +74,7 @@ def test_the_operator_repeats_a_deletion_that_an_expired_session_lost(server):
     scenario = json.loads((ROOT / "scenarios/operation_migration_dual_write.json").read_text())
     isolate = {"at": "5s", "partition": {"isolate": f"zookeeper:{server}", "for": "27s"}}
     result = run(scenario | {"duration": "100s", "faults": [isolate]})
-    assert any("rollback is complete" in entry["text"] for entry in result["story"])
+    assert any("rollback is complete" in entry["text"] for entry in result["timeline"])
 
 
 @pytest.mark.parametrize("seed", ["1", "2", "3"])

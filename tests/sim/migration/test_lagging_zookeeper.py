@@ -16,7 +16,7 @@ def with_rollback(**changes):
 
 
 def events(result, kind):
-    return [entry for entry in result["story"] if entry["kind"] == kind]
+    return [entry for entry in result["timeline"] if entry["kind"] == kind]
 
 
 def stalled_after_registration(scenario, seed, seconds):
@@ -49,7 +49,7 @@ def test_its_partitions_without_another_replica_are_unavailable_until_then(seed)
     scenario = with_rollback(duration="70s")
     scenario["cluster"]["topics"][0]["replication"] = 1
     scenario, end = stalled_after_registration(scenario, seed, 5)
-    outages = events(run(scenario, "--seed", seed), "partitions_unserved")
+    outages = events(run(scenario, "--seed", seed), "partitions_offline")
     assert any(entry["at_ns"] < end - 5 * SECOND and entry["at_ns"] + entry["duration_ns"] > end for entry in outages)
 
 
@@ -86,7 +86,7 @@ def test_a_rollback_during_a_stall_loses_metadata_only_if_clients_changed_some(c
     changes = [{"administration": {"every": f"{rng.randint(100, 400)}ms"}}]
     for workload in ([], changes):
         result = run(scenario | {"workload": workload}, "--seed", str(case + 1))
-        assert any("/controller and /migration are deleted" in entry["text"] for entry in result["story"])
+        assert any("/controller and /migration are deleted" in entry["text"] for entry in result["timeline"])
         assert bool(events(result, "metadata_lost")) == bool(workload)
 
 
@@ -108,5 +108,5 @@ def test_an_isr_expansion_that_a_rollback_lost_needs_a_restart_of_the_leader():
 @pytest.mark.parametrize("seed", range(1, 9))
 def test_a_rollback_without_faults_loses_nothing(seed):
     result = run(with_rollback(duration="60s"), "--seed", str(seed))
-    assert any("rollback is complete" in entry["text"] for entry in result["story"])
+    assert any("rollback is complete" in entry["text"] for entry in result["timeline"])
     assert not events(result, "metadata_lost")

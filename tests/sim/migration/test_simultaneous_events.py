@@ -16,4 +16,4 @@ def test_a_broker_crashes_at_the_instant_of_an_append(seed):
     assert len(appends) >= 5
     for at in appends[-5:]:
         result = run(scenario | {"faults": [{"at": at, "crash": {"node": "broker:2"}}]}, "--seed", str(seed))
-        assert result["verdict"] == "held", (at, result["detail"])
+        assert result["verdict"] == "passed", (at, result["detail"])

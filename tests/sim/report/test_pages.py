@@ -75,11 +75,11 @@ def test_the_series_agree_with_the_metrics_of_the_run(tmp_path, options):
     assert (details["cluster"]["brokers"], details["cluster"]["partitions"]) == (5, 300)
     series = details["series"]
     offline = series["offline"]["points"]
-    assert area(offline, run["ended_ns"]) == run["unavailable_ns"]["partitions"] > 0
-    assert max(count for _, count in offline) == run["partitions_unserved_most"]
+    assert area(offline, run["ended_ns"]) == run["metrics"]["unavailable_partitions"] > 0
+    assert max(count for _, count in offline) == run["metrics"]["unavailable_partitions_most"]
     commits = series["commit_latency"]["points"]
-    assert sum(point[3] for point in commits) == run["commit_latency_ns"]["count"]
-    assert max((point[2] for point in commits), default=None) == run["commit_latency_ns"]["max"]
+    assert sum(point[3] for point in commits) == run["latencies"]["commit_latency"]["count"]
+    assert max((point[2] for point in commits), default=None) == run["latencies"]["commit_latency"]["max"]
     # The broker is still paused at the end, and several groups of producers wait for the same partitions.
     assert 0 < series["unwritable"]["points"][-1][1] <= series["unwritable"]["of"] == 24
     reported = sum(int(row["value"]) for row in csv.DictReader(table.stdout.splitlines())
@@ -95,15 +95,15 @@ def test_many_runs_are_a_page(tmp_path):
                     "--samples", "--format", "json")
     sides = held(swept, "many")["sides"]
     assert [side["seeds"] for side in sides] == [["1", "2", "3", "4"]] * 2 and len({side["label"] for side in sides}) == 2
-    for side, printed in zip(sides, json.loads(done.stdout)["sides"], strict=True):
+    for side, printed in zip(sides, json.loads(done.stdout)["configurations"], strict=True):
         samples = printed["metrics"]["controller_failover"]["samples"]
         assert side["values"]["controller_failover"] == [sum(run) // len(run) for run in samples if len(run) == 1]
     kraftsim("compare", "scenarios/demo.json", "--seeds", "1-3", "--html", compared)
     many = held(compared, "many")
     assert [side["label"] for side in many["sides"]] == ["KRaft", "ZooKeeper"]
-    assert {found["design"] for found in many["comparison"]["findings"]} == {"ZooKeeper"}
+    assert {found["configuration"] for found in many["comparison"]["findings"]} == {"ZooKeeper"}
     for found, (baseline, variant) in zip(many["comparison"]["findings"], many["means"], strict=True):
-        assert variant - baseline == pytest.approx(found["mean"], abs=2)
+        assert variant - baseline == pytest.approx(found["difference"], abs=2)
     for example in many["examples"]:
         series = example["details"][0]["series"]
         assert series["offline"] is not None and series["unwritable"] is None  # the scenario has no producers
@@ -141,7 +141,8 @@ def test_what_a_file_was_saved_for_is_a_page(tmp_path):
     done = kraftsim("replay", scenario, "--html", page)
     [run], [events] = held(page, "result")["runs"], held(page, "events")
     assert f"digest {run['digest']}" in done.stdout and abs(events["count"] - run["events"]) <= 1
-    assert "one file" in kraftsim("replay", scenario, scenario, "--html", page).stderr
+    kraftsim("replay", scenario, scenario, "--html", page)  # several files have their text report
+    assert page.read_text().count(f"digest {run['digest']}") == 2
 
 
 @pytest.mark.parametrize("browser", [pytest.param("chromium", marks=pytest.mark.long),

@@ -1,4 +1,4 @@
-"""The committed schema against result objects: the golden ones, spoilt ones, and those of the program itself."""
+"""The schema against result objects: the golden ones, spoilt ones, and those of the program itself."""
 import copy
 import json
 import os
@@ -7,17 +7,18 @@ from pathlib import Path
 
 import jsonschema
 import pytest
+from scenario_cli import kraftsim
 
 ROOT = Path(__file__).resolve().parents[3]
 GOLDEN = sorted((Path(__file__).parent / "golden").glob("*.json"))
-SCHEMA = json.loads((ROOT / "sim/report/result.schema.json").read_text(encoding="utf-8"))
 SCENARIO = ROOT / "scenarios" / "demo.json"
 
 
 @pytest.fixture(scope="module")
 def validator() -> jsonschema.Draft202012Validator:
-    jsonschema.Draft202012Validator.check_schema(SCHEMA)
-    return jsonschema.Draft202012Validator(SCHEMA)
+    schema = json.loads(kraftsim("schema", "result"))
+    jsonschema.Draft202012Validator.check_schema(schema)
+    return jsonschema.Draft202012Validator(schema)
 
 
 def load(name: str) -> dict:
@@ -34,7 +35,7 @@ def test_there_is_a_golden_result_of_every_kind() -> None:
 
 
 SPOILT = {
-    "a seed as a number": lambda run: run.update(seed=7),
+    "a seed as a number": lambda run: run.update(seeds=7),
     "a missing key": lambda run: run["runs"][0].pop("digest"),
     "an unknown key": lambda run: run["runs"][0].update(extra=1),
     "an unknown verdict": lambda run: run["runs"][0].update(verdict="fine"),
@@ -53,9 +54,10 @@ def test_spoilt_results_are_not(validator: jsonschema.Draft202012Validator, spoi
 
 def test_keys_keep_the_order_of_the_design() -> None:
     run = load("run.json")
-    assert list(run) == ["kraftsim", "scenario", "seed", "verdict", "runs", "different_roles"]
+    assert list(run) == ["kraftsim", "command", "scenario", "seeds", "verdict", "reasons", "summary", "caveats",
+                         "interrupted", "wall_ns", "runs", "different_roles"]
     keys = ["coordination", "verdict", "invariant", "digest", "events", "simulated_ns", "wall_ns", "failovers",
-            "commit_latency_ns", "unavailable_ns", "expect"]
+            "metrics", "latencies", "expect"]
     assert [key for key in run["runs"][0] if key in keys] == keys
     assert list(run["runs"][0]["failovers"][0]["phases"]) == [
         "detected", "pre_vote", "candidate", "elected", "established", "writable", "active", "brokers_served"]

@@ -57,7 +57,7 @@ def test_an_outage_that_ended_still_ends(tmp_path, faults):
         capture_output=True,
         check=False,
     )
-    assert "controller" in [entry["kind"] for entry in json.loads(done.stdout)["runs"][0]["story"]]
+    assert "controller" in [entry["kind"] for entry in json.loads(done.stdout)["runs"][0]["timeline"]]
 
 
 def test_a_permanent_outage_does_not_become_a_transient_one(tmp_path):

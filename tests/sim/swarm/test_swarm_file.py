@@ -44,26 +44,26 @@ def generated(path: Path, seed: int, *options: object) -> dict:
 def test_one_failure_at_a_time_keeps_the_quorum(tmp_path):
     path = write(tmp_path, expect=[QUORUM_SURVIVES])
     code, result = swarm(path, "--seeds", "1-8", "--faults", "crash,pause,partition")
-    assert (code, result["held"]) == (0, 8)
+    assert (code, result["passed"]) == (0, 8)
 
 
 def test_overlapping_failures_are_found_shrunk_and_reproduced(tmp_path):
     (tmp_path / "profiles").mkdir()
     (tmp_path / "profiles/own.json").write_text((ROOT / "scenarios/profiles/lan.json").read_text())
     path = write(tmp_path, expect=[QUORUM_SURVIVES], profile="own")
-    options = ("--faults", "crash", "--overlap", 2, "--set", "/cluster/topics/0/partitions=2", "--stop-at-first")
+    options = ("--faults", "crash", "--overlap", 2, "--set", "/cluster/topics/0/partitions=2", "--fail-fast")
     code, result = swarm(path, "--seeds", "1-30", *options)
     [failure] = result["failures"]
     assert (code, failure["expectation"]) == (1, "unavailable_controller_longest p100 below 12s")
 
-    small = json.loads((tmp_path / failure["shrunk"]["path"]).read_text())
+    small = json.loads((tmp_path / failure["shrunk"]["file"]).read_text())
     assert small["cluster"] == CLUSTER | {"topics": [{"partitions": 2, "replication": 3}]}
     assert (len(small["faults"]), small["expect"]) == (2, [QUORUM_SURVIVES])
-    for saved in (failure["scenario"], failure["shrunk"]["path"]):
+    for saved in (failure["file"], failure["shrunk"]["file"]):
         replayed = command(tmp_path, "replay", saved)
         assert replayed.returncode == 1, replayed.stderr
         assert json.loads((tmp_path / saved).read_text())["replay"]["digest"] in replayed.stdout.splitlines()[0]
-    again = command(tmp_path, *shlex.split(failure["reproduce"])[1:], "--no-shrink", "--format", "json")
+    again = command(tmp_path, *shlex.split(failure["command"])[1:], "--no-shrink", "--format", "json")
     assert json.loads(again.stdout)["failures"][0]["digest"] == failure["digest"]
 
 
@@ -99,7 +99,7 @@ def test_the_result_says_what_was_not_checked(tmp_path):
 def test_a_swarm_in_which_no_run_passes_is_inconclusive(tmp_path):
     path = write(tmp_path, expect=[{"metric": "operation_latency", "max": {"below": "1s"}}])  # there are no operations
     code, result = swarm(path, "--seeds", "1-2", "--faults", "pause", "--junit", str(tmp_path / "s.xml"))
-    assert (code, result["held"], result["violated"]) == (4, 0, 0)
+    assert (code, result["passed"], result["failed"]) == (4, 0, 0)
     assert '<error message="no run passed"' in (tmp_path / "s.xml").read_text()
 
 

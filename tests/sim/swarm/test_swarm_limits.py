@@ -50,10 +50,10 @@ def reasons(result: Json) -> set[str]:
 @pytest.mark.parametrize(("faults", "limit"), [("crash", "2m"), ("pause", "3m"), ("stop", "10m")])
 def test_an_outage_that_lasts_until_the_failure_ends_fails_a_swarm(faults: str, limit: str) -> None:
     given = scenario(below(limit), replication=1)
-    result = search(given, "swarm", "--faults", faults, "--no-shrink", "--stop-at-first")
+    result = search(given, "swarm", "--faults", faults, "--no-shrink", "--fail-fast")
     [failure] = result["failures"]
     assert "until the failure ends" in failure["detail"]
-    replayed = command("replay", failure["scenario"])
+    replayed = command("replay", failure["file"])
     assert replayed.returncode == 1 and failure["digest"] in replayed.stdout
 
 
@@ -67,22 +67,22 @@ def test_a_swarm_and_an_exploration_agree(seed: int) -> None:
     rng = random.Random(seed)
     replication, faults = rng.choice([1, 3]), rng.choice(["crash", "pause", "stop"])
     given = scenario(below(f"{rng.randint(70, 200)}s"), replication=replication)
-    swarmed = search(given, "swarm", "--seeds", "1-6", "--faults", faults, "--no-shrink", "--stop-at-first")
+    swarmed = search(given, "swarm", "--seeds", "1-6", "--faults", faults, "--no-shrink", "--fail-fast")
     explored = search(given, *EXPLORE, "--faults", faults)
-    assert swarmed["verdict"] == explored["verdict"] == ("violated" if replication == 1 else "held")
+    assert swarmed["verdict"] == explored["verdict"] == ("failed" if replication == 1 else "passed")
 
 
 def test_the_own_faults_of_a_scenario_are_not_lengthened() -> None:
     own = [{"at": f"{at}s", "pause": {"node": "broker:1", "for": "10ms"}} for at in (1, 0)]
     given = scenario(below("1m"), replication=3, faults=own)
-    assert search(given, *SWARM, "--faults", "crash", "--keep-faults")["verdict"] == "held"
+    assert search(given, *SWARM, "--faults", "crash", "--keep-faults")["verdict"] == "passed"
 
 
 def test_one_run_fails_a_maximum_over_a_sweep() -> None:
     crash = [{"at": "1s", "crash": {"node": "broker:1"}}]
     given = scenario(below("1s", over="sweep"), replication=1, duration="5s", faults=crash)
-    assert search(given, "swarm", "--seeds", "1-5", "--faults", "crash", "--no-shrink")["verdict"] == "violated"
-    assert search(given, *EXPLORE, "--faults", "crash")["verdict"] == "violated"
+    assert search(given, "swarm", "--seeds", "1-5", "--faults", "crash", "--no-shrink")["verdict"] == "failed"
+    assert search(given, *EXPLORE, "--faults", "crash")["verdict"] == "failed"
     assert command("run", "given.json").returncode == 1
 
 
@@ -92,4 +92,4 @@ def test_a_search_needs_a_limit_that_single_runs_decide(arguments: tuple[str, ..
     options = (*arguments, "--faults", "pause")
     assert reasons(search(scenario(median, replication=3), *options, "--save", "a.runs")) == {"needs_sweep"}
     assert command("merge", "a.runs").returncode == 4
-    assert search(scenario(median, maximum, replication=3), *options)["verdict"] == "held"
+    assert search(scenario(median, maximum, replication=3), *options)["verdict"] == "passed"
