@@ -22,12 +22,14 @@ def validator() -> jsonschema.Draft202012Validator:
 
 
 def load(name: str) -> dict:
-    return json.loads((Path(__file__).parent / "golden" / name).read_text(encoding="utf-8"))
+    """A golden file lacks the build."""
+    build = {"kraftsim": {"version": "0.0.0", "commit": "unknown", "compiler": "unknown"}}
+    return build | json.loads((Path(__file__).parent / "golden" / name).read_text(encoding="utf-8"))
 
 
 @pytest.mark.parametrize("path", GOLDEN, ids=lambda path: path.name)
 def test_golden_results_are_valid(validator: jsonschema.Draft202012Validator, path: Path) -> None:
-    validator.validate(json.loads(path.read_text(encoding="utf-8")))
+    validator.validate(load(path.name))
 
 
 def test_there_is_a_golden_result_of_every_kind() -> None:
