@@ -11,7 +11,7 @@ from typing import Any, Literal, NamedTuple
 from . import _core
 from .arguments import Duration, FilePath, duration_text, nanoseconds
 from .engine import EngineError
-from .engine_choice import choose, engine_for, load_to_run, one_mode, with_result
+from .engine_choice import choose, engine_for, load_to_run, one_mode, warn_of, with_result
 from .interface import Result
 from .kafka_home import Directory
 from .records import Record
@@ -159,7 +159,7 @@ def diff(
     seeds = [one._checked.replay_seed if seed is None else checked(seed) for one in (first, second)]
     if against_seed is not None:
         seeds[1] = checked(against_seed)
-    warn(*first.warnings, *second.warnings)
+    warn_of(first, second)
     given, other = input_of(first.path, first._text), None if second._source == first._source else second.path
     if other and not given and (second._settings != first._settings or input_of(second.path, second._text)):
         given = (other := "<against>"), second.text

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from . import _core
 from .arguments import FilePath
-from .engine_choice import all_modes, choose
+from .engine_choice import all_modes, choose, warn_of
 from .kafka_home import Directory
 from .plan import Plan
 from .records import Record
@@ -18,7 +18,6 @@ from .scenarios import Scenario, Source, load, load_for
 from .searching import Course, drive
 from .seeds import seed_ranges
 from .spec import Mode
-from .status import warn
 from .sweeps import Configuration, ManyRuns
 from .tables import Table, known_metric
 
@@ -182,7 +181,7 @@ def compare(baseline: Source, variants: Source | Mapping[str, Source] | None = N
                     effect_size=None if effect_size is None else percent(effect_size), coordination=coordination,
                     shuffle_ties=bool(shuffle_ties), max_inconclusive=max_inconclusive)
     varied = [(name, [pointer for pointer, _ in _added(given[""], one)]) for name, one in given.items()]
-    warn(*(text for one in points for text in one.warnings))
+    warn_of(*points)
     plan = Plan(base, points, ranges, coordination, shuffle_ties, [], options, asked, varied,
                 stops_early=seeds is None or effect_size is not None)
     return drive(plan, course, lambda core, wall_ns: Comparison(core, wall_ns, [base, *points]))

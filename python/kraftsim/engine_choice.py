@@ -5,6 +5,7 @@ The choice becomes part of the Scenario, so that everything derived from a resul
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager, nullcontext
 from typing import Any, NamedTuple
@@ -51,10 +52,17 @@ def all_modes(scenario: Scenario, coordination: str | None) -> Planned:
     return Planned(scenario, [coordination] if coordination else scenario.coordination)
 
 
+def warn_of(*scenarios: Scenario) -> None:
+    """Issues their warnings, except in a Hypothesis test, whose hundreds of odd examples would each have their own."""
+    hypothesis = sys.modules.get("hypothesis")
+    if not (hypothesis and hypothesis.currently_in_test_context()):
+        warn(*(text for scenario in scenarios for text in scenario.warnings))
+
+
 def load_to_run(source: Source, coordination: str | None, engine: str | None, kafka_home: Directory | None) -> Scenario:
     """Loads a scenario that is going to run in one mode, applies `choose`, and issues its warnings."""
     [scenario] = choose([one_mode(load_for(source, coordination), coordination)], engine, kafka_home)
-    warn(*scenario.warnings)
+    warn_of(scenario)
     return scenario
 
 
@@ -106,7 +114,7 @@ def given_scenario(
     if kafka is not None:
         scenario = scenario.with_({"/kafka": kafka})
     [scenario] = choose([all_modes(scenario, coordination)], engine, kafka_home)
-    warn(*scenario.warnings)
+    warn_of(scenario)
     return all_modes(scenario, coordination)
 
 

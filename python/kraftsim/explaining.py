@@ -23,7 +23,7 @@ from .spec import Mode
 class Explanation(Paged):
     """The result of `explain`: the faults, settings or timing that caused a symptom. `str()` gives the report.
 
-    Its `summary` names the causes. If none was found, it still passes, and `reasons` has the code "no_cause".
+    Its `summary` names the causes. If none was found, it says why, and the explanation still passes.
     """
 
     run_verdict: Verdict  #: the verdict of the run that is explained

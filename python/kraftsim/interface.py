@@ -36,8 +36,8 @@ class Result:
     number of runs that passed is in `to_dict`.
     """
 
-    #: "passed", "failed" or "inconclusive", for which the command exits with 0, 1 or 4. A search that lacks runs, such
-    #: as a single shard, does not pass.
+    #: "passed", "failed" or "inconclusive", for which the command exits with 0, 1 or 4. A search that was stopped
+    #: before its end does not pass.
     verdict: Verdict
     reasons: list[Record]  #: why it did not pass, each with code, subject, runs and text
     summary: str  #: the result in one sentence
@@ -47,7 +47,7 @@ class Result:
     interrupted: bool  #: whether work that was asked for is missing
     wall_ns: int  #: the wall-clock time that it took
 
-    #: Runs are missing only because the caller asked for a shard or a time limit, which `check` accepts.
+    #: Runs are missing only because the caller asked for a time limit, which `check` accepts.
     _is_requested_part = False
 
     def __init__(self, rendered: _core.Rendered, given: Input | None = None) -> None:

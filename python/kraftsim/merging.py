@@ -51,7 +51,7 @@ def merge(
     if len(kinds) > 1 or not all(issubclass(kind, Searched) for kind in kinds):
         names = " and ".join(kind.__name__ for kind in kinds)
         raise ValueError(f"results: expected parts of one kind of search, got {names}")
-    header = _core.read_header(os.fspath(given[0])) if is_path(given[0]) else parts[0]._header
+    header = _core.merged_header([(True, os.fspath(part)) if is_path(part) else (False, part._header) for part in given])
     kind = json.loads(header)["kind"]
     core: Any
     if kind in ("exploration", "forecast"):

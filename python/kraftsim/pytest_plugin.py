@@ -261,7 +261,11 @@ class ScenarioTest(pytest.Item):
     def runtest(self) -> None:
         session = self.config.stash[SESSION]
         seeds = None if self.seeds == session.seeds else self.seeds
-        sweep = session.sweep(self.scenario, seeds, coordination=self.coordination)
+        for text in self.scenario.warnings:  # their caller is the file, not a line of pytest
+            warnings.warn_explicit(text, kraftsim.KraftsimWarning, self.scenario.path, 0)
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", kraftsim.KraftsimWarning)
+            sweep = session.sweep(self.scenario, seeds, coordination=self.coordination)
         if (ran := sweep.configurations[0]).engine_release:
             self.user_properties.append(("engine", ran.engine))
         for name in ("engine_release", "known_bugs"):

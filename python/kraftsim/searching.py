@@ -213,7 +213,7 @@ def drive(work: Work, course: Course, summarise: Callable[[Any, int], Found], ch
     finally:
         core.close()
     found = result()
-    found._is_requested_part = course.shard is not None or course.seconds is not None
+    found._is_requested_part = course.seconds is not None
     return found
 
 

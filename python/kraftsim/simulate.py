@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _core
 from .arguments import FilePath
-from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode
+from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode, warn_of
 from .kafka_home import Directory
 from .plan import Grid, Plan, expect_grid_replaces_nothing, grid_points
 from .request import percent, request
@@ -156,7 +156,7 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     asked = request("sweep", first, seeds=ranges, tables={"sweep": options}, max_inconclusive=max_inconclusive,
                     coordination=coordination, shuffle_ties=bool(shuffle_ties),
                     grid=[f"{name}={','.join(values)}" for name, values in names])
-    warn(*(text for point in points for text in point.warnings))
+    warn_of(*points)
     plan = Plan(first, points, ranges, coordination, shuffle_ties, axes, options, asked)
     found = drive(plan, course, lambda core, wall_ns: Sweep(core, wall_ns, [first, *points]))
     if (precision := found._search.precision) and not precision[0]:

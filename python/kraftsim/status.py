@@ -12,7 +12,10 @@ PERIOD_SECONDS = 5.0
 
 
 class KraftsimWarning(UserWarning):
-    """The category of all warnings of this package, such as those about a scenario or a damaged results file."""
+    """The category of all warnings of this package, such as those about a scenario or a damaged results file.
+
+    A Hypothesis test gets no warnings about the scenarios that it runs; `Scenario.warnings` still has them.
+    """
 
 
 def warn(*texts: str) -> None:

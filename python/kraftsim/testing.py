@@ -36,8 +36,8 @@ def check(result: Checked, holds: Predicate | None = None, *, fails: Predicate |
     property. A swarm or exploration gets its property from `swarm` or `explore`. Returns its argument, so that calls
     can be chained: `check(kraftsim.run(scenario)).failovers`.
 
-    An inconclusive result also fails. The exception is a sweep or swarm that lacks only the runs outside its `shard`
-    or its `time_limit`. To skip inconclusive runs in a property test, use
+    An inconclusive result also fails. The exception is a sweep or swarm that lacks only the runs beyond its
+    `time_limit`. To skip inconclusive runs in a property test, use
     `hypothesis.assume(run.verdict != "inconclusive")`; a search takes `max_inconclusive`.
     """
     __tracebackhide__ = True  # pytest shows the line that called this
