@@ -180,20 +180,28 @@ void DrivenSearch::close() {
   file_.reset();
 }
 
-scenario::PassRule DrivenSearch::rule() {
-  scenario::PassRule rule = driver().rule();
-  if (rule.ending == scenario::Ending::kShardComplete) rule.ending = scenario::Ending::kPartsMissing;
-  return rule;
+scenario::PassRule DrivenSearch::rule() { return driver().rule(); }
+
+namespace {
+
+std::string header_of_parts(const std::vector<std::pair<bool, std::string>>& parts) {
+  std::vector<search::Header> headers;
+  headers.reserve(parts.size());
+  for (const auto& [is_file, text] : parts) {
+    headers.push_back(is_file ? search::Header::read(text)
+                              : search::Header::parse(fmt::format("result {}", headers.size() + 1), text));
+  }
+  return search::one_line(merged_header(headers).json);
 }
+
+}  // namespace
 
 void bind_search(py::module_& module) {
   using Self = DrivenSearch;
   py::register_exception_translator(&translate_search_errors);
   module.def("option_types", &option_types, "By keyword, the type of each option in a table.");
   module.def("option_flags", &option_flags, "The options of a table as a request has them.");
-  module.def(
-      "read_header", [](const std::string& path) { return search::one_line(search::Header::read(path).json); },
-      "The header of a results file.");
+  module.def("merged_header", &header_of_parts, "For each part, whether it is a file, and its path or its header.");
   py::class_<Self>(module, "Search", "A sweep, swarm or exploration, and the results that it has so far.")
       .def("start",
            [](Self& self, std::uint64_t shard, std::uint64_t shards, std::optional<double> seconds,

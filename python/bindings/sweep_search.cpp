@@ -136,6 +136,7 @@ py::list sides_for_python(DrivenSweep& self) {
   for (const report::Side& side : self.report().sides()) {
     const auto point = std::ranges::find(points, side.scenario, [](const report::Point& its) { return &its.scenario; });
     std::vector<std::uint64_t> seeds;
+    seeds.reserve(side.runs.size());
     for (const scenario::RunResult* run : side.runs) seeds.push_back(run->seed);
     all.append(py::make_tuple(point - points.begin(), line(side.coordination), side.label, label_of(side), seeds));
   }

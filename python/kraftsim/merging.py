@@ -51,7 +51,9 @@ def merge(
     if len(kinds) > 1 or not all(issubclass(kind, Searched) for kind in kinds):
         names = " and ".join(kind.__name__ for kind in kinds)
         raise ValueError(f"results: expected parts of one kind of search, got {names}")
-    header = _core.merged_header([(True, os.fspath(part)) if is_path(part) else (False, part._header) for part in given])
+    header = _core.merged_header(
+        [(True, os.fspath(part)) if is_path(part) else (False, part._header) for part in given]
+    )
     kind = json.loads(header)["kind"]
     core: Any
     if kind in ("exploration", "forecast"):

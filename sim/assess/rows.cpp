@@ -145,12 +145,21 @@ bool is_naturally_before(const std::string& a, const std::string& b) {
 
 /// If only one kind of outage exceeds its threshold, its cause comes first.
 void order_causes(Row& row, const std::vector<const Outcome*>& outcomes) {
+  std::vector<const measure::Metric*> exceeded;
+  for (const Outcome* const outcome : outcomes) {
+    for (const Reading& reading : outcome->readings) {
+      if (reading.exceeds() && std::ranges::count(exceeded, reading.limit.metric) == 0)
+        exceeded.push_back(reading.limit.metric);
+    }
+  }
+  // The causes are those of outages, so they do not explain a limit on another metric.
+  if (exceeded.size() == row.breaches.size() && std::ranges::none_of(exceeded, &measure::Metric::is_outage_duration)) {
+    row.causes.insert(row.causes.begin(),
+                      {.kind = CauseKind::kOther, .text = row.breaches.front(), .is_decisive = true});
+    return;
+  }
   const auto exceeds = [&](measure::Subject subject) {
-    return std::ranges::any_of(outcomes, [&](const Outcome* outcome) {
-      return std::ranges::any_of(outcome->readings, [&](const Reading& reading) {
-        return reading.limit.metric->subject == subject && reading.exceeds();
-      });
-    });
+    return std::ranges::any_of(exceeded, [&](const measure::Metric* metric) { return metric->subject == subject; });
   };
   if (row.severity != Severity::kTransient || exceeds(measure::Subject::kPartitions)) return;
   const bool of_controller = exceeds(measure::Subject::kController);

@@ -33,6 +33,8 @@ const measure::TableCard* run_table(const Arguments& arguments) {
 Outputs::Outputs(const Arguments& arguments, const report::Layout& layout, bool has_run_tables)
     : arguments_(&arguments), page_(html(arguments)), junit_(output(arguments, "junit")) {
   if (!arguments.contains("table")) return;
+  if (text_option(arguments, "format") == "json")
+    throw UsageError("--table: expected no --format json, because a table is printed as CSV");
   std::vector<std::string> names;
   for (const measure::TableCard& table : measure::tables()) {
     if (has_run_tables) names.emplace_back(table.name);
@@ -54,7 +56,7 @@ int Outputs::write(report::Result result, const std::optional<std::string>& inst
   const Arguments& arguments = *arguments_;
   result.heading.wall_ns = std::chrono::nanoseconds(Clock::now() - began_).count();
   if (arguments.contains("shard")) result.heading.command += " --shard " + text_option(arguments, "shard");
-  const bool prints_json = text_option(arguments, "format") == "json" && !arguments.contains("table");
+  const bool prints_json = text_option(arguments, "format") == "json";
   if (!prints_json && !prints_text()) {
     for (const std::string& caveat : result.heading.caveats) announce(arguments, "note: " + caveat);
   }

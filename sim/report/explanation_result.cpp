@@ -36,29 +36,27 @@ Field symptom() {
       field("horizon_ns", "how long a rerun is observed", &Effect::horizon),
       field("value", "its value in the explained run", &Effect::full_size),
       field("permanent", "whether it does not end by itself", &Effect::is_permanent)};
-  return record(
-      "symptom", "what is explained; null if the run has nothing", &Explanation::effect,
-      {field("text", "its description", &Effect::text), field("value", "its size", &Effect::size),
-       field("unit", "ns or count; also of the reruns' values",
-             [](const Effect& its) { return its.is_time ? "ns" : "count"; }),
-       field("kind", "the type of its event",
-             [](const Effect& its) { return its.entry ? std::optional(its.entry->kind) : std::nullopt; }),
-       field("at_ns", "when it began",
-             [](const Effect& its) { return its.entry ? unless_never(its.entry->at) : std::nullopt; }),
-       rows(
-           "timeouts", "the timeouts and errors involved",
-           [](const Effect& its) { return its.entry ? its.entry->reasons : std::vector<cluster::Reason>(); },
-           timeout_fields()),
-       field("lower_bound", "whether it had not ended with the run", &Effect::open),
-       record(
-           "quantity", "what the reruns measure", [](const Effect& its) -> const Effect& { return its; }, quantity),
-       record("limit", "the expectation that failed", &Effect::limit,
-              {field("text", "as the report states it", &Limit::text),
-               field("bound", "its limit",
-                     [](const Effect& effect, const Limit& limit) {
-                       return effect.metric != nullptr ? std::optional(limit.bound()) : std::nullopt;
-                     }),
-               field("too_low", "whether the value is below it", &Limit::is_too_low)})});
+  return record("symptom", "what is explained; null if the run has nothing", &Explanation::effect,
+                {field("text", "its description", &Effect::text), field("value", "its size", &Effect::size),
+                 field("unit", "ns or count; also of the reruns' values",
+                       [](const Effect& its) { return its.is_time ? "ns" : "count"; }),
+                 field("kind", "the type of its event",
+                       [](const Effect& its) { return its.entry ? std::optional(its.entry->kind) : std::nullopt; }),
+                 field("at_ns", "when it began",
+                       [](const Effect& its) { return its.entry ? unless_never(its.entry->at) : std::nullopt; }),
+                 rows(
+                     "timeouts", "the timeouts and errors involved",
+                     [](const Effect& its) { return its.entry ? its.entry->reasons : std::vector<cluster::Reason>(); },
+                     timeout_fields()),
+                 field("lower_bound", "whether it had not ended with the run", &Effect::open),
+                 record("quantity", "what the reruns measure", &itself<Effect>, quantity),
+                 record("limit", "the expectation that failed", &Effect::limit,
+                        {field("text", "as the report states it", &Limit::text),
+                         field("bound", "its limit",
+                               [](const Effect& effect, const Limit& limit) {
+                                 return effect.metric != nullptr ? std::optional(limit.bound()) : std::nullopt;
+                               }),
+                         field("too_low", "whether the value is below it", &Limit::is_too_low)})});
 }
 
 Field search() {
@@ -216,7 +214,9 @@ Result explanation_result(const scenario::Scenario& scenario, const scenario::Ex
                   .seeds = std::to_string(explanation.seed),
                   .summary = explanation.answer,
                   .interrupted = explanation.interrupted};
-  if (!explanation.doubt.empty()) heading.reasons.push_back({.code = "no_cause", .text = explanation.doubt});
+  if (heading.summary.empty())
+    heading.summary =
+        explanation.effect ? explaining::no_cause_text(explanation) : explaining::no_effect_text(explanation);
   if (explanation.interrupted)
     heading.conclude(scenario::conclude({.passed = 1}, {.ending = scenario::Ending::kInterrupted}));
   for (const measure::NotModelled& gap : explanation.run.measures.not_modelled)

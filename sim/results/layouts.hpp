@@ -10,7 +10,7 @@
 namespace kraftsim::results {
 
 [[nodiscard]] std::vector<report::Layout> layouts();
-/// The JSON Schema of every result. sim/report/result.schema.json is a copy, which a test compares.
+/// The JSON Schema of every result.
 [[nodiscard]] std::string schema_text();
 
 }  // namespace kraftsim::results

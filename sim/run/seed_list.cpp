@@ -57,7 +57,7 @@ std::string line(const SeedList& seeds) {
   std::string text;
   for (const SeedRange& range : seeds.ranges()) {
     text += fmt::format("{}{}", text.empty() ? "" : ",", range.first);
-    if (range.last != range.first || seeds.gaps.empty()) text += fmt::format("-{}", range.last);
+    if (range.last != range.first) text += fmt::format("-{}", range.last);
   }
   return text;
 }

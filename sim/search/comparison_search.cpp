@@ -41,6 +41,7 @@ ComparisonSearch::ComparisonSearch(report::Plan its_plan, std::vector<report::Po
   if (settings.effect_size < kSmallestEffect)
     throw scenario::OptionError("effect-size", "expected a percentage from 0.1% to 100%");
   std::vector<report::Configuration> all;
+  all.reserve(variants.size());
   for (const auto& [name, is_named, pointers] : variants)
     all.push_back({&points()[all.size()].scenario, name, is_named, pointers});
   Document keys = sweep_keys(plan(), points(), {});

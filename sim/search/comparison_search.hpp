@@ -37,6 +37,7 @@ class ComparisonSearch final : public SweepSearch {
   [[nodiscard]] std::uint64_t seed_count() const override { return seeds_; }
   [[nodiscard]] std::vector<report::Side> sides() const override;
   [[nodiscard]] std::optional<report::Comparison> comparison(const std::vector<report::Summary>& sides) const override;
+  [[nodiscard]] std::vector<const measure::Metric*> named_metrics() const override { return question_.metrics; }
   [[nodiscard]] Pieces planned(report::Shard shard = {}) const override;
   bool extend() override;
   std::optional<external::EngineError> run(const Pieces& pieces, const Execution& execution) override;

@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <utility>
 #include <vector>
 
+#include "core/base/check.hpp"
 #include "sim/report/build.hpp"
 #include "sim/search/packing.hpp"
 #include "sim/search/upgrade.hpp"
@@ -129,6 +131,24 @@ void Header::expect_same_search(const Header& other) const {
   throw ResultsError(fmt::format(
       "'{}' holds results of another {}: {} differs", other.source, line(kind),
       only_side_files_differ ? "the scenario's profile or checkpoint" : "the scenario, --seeds or another option"));
+}
+
+Header merged_header(const std::vector<Header>& parts) {
+  ENSURE(!parts.empty());
+  const auto limits_of = [](const Header& header) {
+    std::set<std::string> limits;
+    header.with_json([&](const Document& json) { limits = json.value("limits", limits); });
+    return limits;
+  };
+  const Header& first = parts.front();
+  for (const Header& other : parts) {
+    if (other.kind == first.kind && limits_of(other) != limits_of(first)) {
+      throw ResultsError(
+          fmt::format("'{}' and '{}' were saved with different limits; give every shard the same --limit", first.source,
+                      other.source));
+    }
+  }
+  return first;
 }
 
 Damage read_results(const Header& header, const ResultReader& add) {

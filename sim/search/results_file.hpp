@@ -52,6 +52,10 @@ struct Header {
   void expect_same_search(const Header& other) const;
 };
 
+/// The header under which parts are merged, which is the first one. Throws ResultsError if they state different limits,
+/// because the verdict would then depend on their order.
+[[nodiscard]] Header merged_header(const std::vector<Header>& parts);
+
 using ResultReader = std::function<void(Document result)>;
 enum class LastLine : std::uint8_t { kComplete, kLacksLineBreak, kTruncated };
 /// What a file has lost.

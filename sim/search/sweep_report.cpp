@@ -52,6 +52,7 @@ SweepReport::SweepReport(const SweepSearch& sweep, report::SweepFacts facts)
       comparison_(sweep.comparison(summaries_)) {
   const Header header = sweep.header();
   facts_.seeds = sweep.plan().seeds.slice({0, sweep.seed_count() - 1});
+  if (facts_.metrics.empty()) facts_.metrics = sweep.named_metrics();
   facts_.recorded_by = header.other_build();
   facts_.command = header.command;
   if (sweep.precision()) facts_.is_precise = sweep.precision()->is_reached();

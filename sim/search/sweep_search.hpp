@@ -44,6 +44,9 @@ class SweepSearch : public Search {
     return std::nullopt;
   }
 
+  /// Those that its question names, which a report shows unless it is asked for others.
+  [[nodiscard]] virtual std::vector<const measure::Metric*> named_metrics() const { return {}; }
+
   [[nodiscard]] Header header() const final { return header_; }
   [[nodiscard]] std::string unit() const final { return "runs"; }
   [[nodiscard]] std::uint64_t count(const Pieces& pieces) const final;

@@ -243,7 +243,10 @@ int upgrade_header(scenario::Document& header) {
   add_member(header, "command", "");
   add_members(header, header, true);
   at_path(header, "command", [](Document& command) {
-    command = boost::replace_first_copy(command.get<std::string>(), " --stop-at-first", " --fail-fast");
+    std::string text = command;
+    boost::replace_first(text, " --stop-at-first", " --fail-fast");
+    boost::replace_first(text, "unavailable_commits", "unavailable_controller");
+    command = text;
   });
   if (header.at("kind") == "sweep") upgrade_sweep_header(header, format);
   return format;

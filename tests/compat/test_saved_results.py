@@ -1,4 +1,4 @@
-"""Files of `sweep --keep` and replay files stay readable, and results of different simulators are never mixed."""
+"""Files of `sweep --save` and replay files stay readable, and results of different simulators are never mixed."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import base64
 import csv
 import json
 import os
+import random
 import shutil
 import subprocess
 import tarfile
@@ -21,6 +22,28 @@ HERE = Path(__file__).resolve().parent
 BIN = os.environ.get("KRAFTSIM_BIN", str(HERE.parents[1] / "build/release/sim/cli/kraftsim"))
 FORMAT1 = [HERE / "b66ebc8-part1.runs", HERE / "b66ebc8-part2.runs"]
 SWEEP = ["sweep", "clients_broker_paused", "--coordination", "kraft", "--seeds", "1-2", "--set", "/duration=25s"]
+VALUES = {
+    "held": "passed",
+    "violated": "failed",
+    "brokers_back": "brokers_unfenced",
+    "changes_stood": "metadata_writes_unavailable",
+    "fault_over": "fault_ended",
+    "partitions_unserved": "partitions_offline",
+    "reading_stood": "consumers_stalled",
+    "writing_stood": "producers_stalled",
+}
+KEYS = {
+    "happened": "timeline_summary",
+    "label": "configuration",
+    "may_be_higher": "reason",
+    "most": "max",
+    "point": "parameters",
+    "reproduce": "command",
+    "side": "configuration",
+    "sides": "configurations",
+    "unmet": "markers_not_hit",
+}
+DROPPED = {"doubts", "unavailable_commits", "wall_ns"}
 
 
 def kraftsim(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
@@ -38,7 +61,7 @@ def edit_header(path: Path, **values: Any) -> None:
 
 @pytest.fixture
 def kept(tmp_path: Path) -> Path:
-    assert kraftsim(*SWEEP, "--keep", tmp_path / "kept.runs").returncode == 0
+    assert kraftsim(*SWEEP, "--save", tmp_path / "kept.runs").returncode == 0
     return tmp_path / "kept.runs"
 
 
@@ -55,29 +78,30 @@ def test_format_1_is_merged_with_the_values_that_it_stores() -> None:
     result = json.loads(done.stdout)
     assert done.returncode == 0 and result["recorded_by"] == "0.1.0 b66ebc8e770b"
     stored = [json.loads(line[18:]) for path in FORMAT1 for line in path.read_text().splitlines()[1:]]
-    for mode, side in enumerate(result["sides"]):
+    for mode, side in enumerate(result["configurations"]):
         runs = sorted((run for run in stored if run[0] == mode), key=lambda run: run[1])
-        assert side["held"] == len(runs) == 4 and side["events"] == sum(run[8] for run in runs)
+        assert side["passed"] == len(runs) == 4 and side["events"] == sum(run[8] for run in runs)
         assert side["metrics"]["unavailable_partitions_longest"]["samples"] == [[run[14][5][6]] for run in runs]
-    assert result["sides"][0]["happened"]["brokers_fenced"]["runs"] == 4
+    assert result["configurations"][0]["timeline_summary"]["brokers_fenced"]["runs"] == 4
 
 
 def test_what_format_1_lacks_is_not_recorded_and_never_zero() -> None:
     text = kraftsim("merge", *FORMAT1).stdout
     assert "KRaft: acknowledged records lost in 4 of 4 runs, count not recorded" in text
-    sides = json.loads(kraftsim("merge", *FORMAT1, "--format", "json").stdout)["sides"]
+    sides = json.loads(kraftsim("merge", *FORMAT1, "--format", "json").stdout)["configurations"]
     table, summary = rows("merge", *FORMAT1, "--table", "runs"), rows("merge", *FORMAT1, "--format", "csv")
     for metric in ("records_lost", "unavailable_writing_longest", "metadata_lost", "zookeeper_writes"):
         assert {line.split(None, 5)[5] for line in text.splitlines() if line.startswith(metric)} == {"not recorded"}
         assert (sides[1]["metrics"][metric]["recorded"], sides[1]["metrics"][metric]["max"]) == (False, None)
         assert {row[metric] for row in table} == {""}
-        assert {(row["status"], row["max"]) for row in summary if row["metric"] == metric} == {("not recorded", "")}
+        assert {(row["recorded"], row["max"]) for row in summary if row["metric"] == metric} == {("0", "")}
     assert {row["longest_ns"] for row in rows("merge", *FORMAT1, "--table", "unavailable")} == {""}
 
 
 def test_format_2_gives_the_samples_that_its_writer_printed() -> None:
     merged = kraftsim("merge", HERE / "format2.runs", "--format", "csv", "--samples").stdout
-    frozen = (HERE / "format2.csv").read_text().splitlines()
+    frozen = (HERE / "format2.csv").read_text().splitlines()[1:]
+    frozen = [line for line in frozen if ",unavailable_commits" not in line]  # it repeated unavailable_controller
     assert any("_at_least" in line for line in frozen)
     # The writer printed a write_gap of 0 for these runs, which have no metadata writes and thus no such sample.
     wrong = {"kraft,kraft,1,write_gap,ns,0", "zookeeper,zookeeper,1,write_gap,ns,0"}
@@ -93,9 +117,9 @@ def test_a_metric_that_was_added_later_is_not_recorded(kept: Path) -> None:
 
 
 def test_a_newer_format_is_named(kept: Path) -> None:
-    edit_header(kept, format=3)
+    edit_header(kept, format=4)
     done = kraftsim("merge", kept)
-    assert done.returncode == 74 and "wrote format 3, and this kraftsim reads formats 1 to 2" in done.stderr
+    assert done.returncode == 74 and "wrote format 4, and this kraftsim reads formats 1 to 3" in done.stderr
 
 
 def test_another_simulator_is_neither_resumed_nor_mixed(kept: Path, tmp_path: Path) -> None:
@@ -103,8 +127,8 @@ def test_another_simulator_is_neither_resumed_nor_mixed(kept: Path, tmp_path: Pa
     edit_header(other, simulator="other")
     before = released.read_bytes(), other.read_bytes()
     for done in (
-        kraftsim("sweep", "clients_broker_paused", "--seeds", "1-4", "--keep", released),
-        kraftsim(*SWEEP, "--keep", other),
+        kraftsim("sweep", "clients_broker_paused", "--seeds", "1-4", "--save", released),
+        kraftsim(*SWEEP, "--save", other),
         kraftsim("merge", kept, other),
     ):
         assert (done.returncode, done.stdout) == (74, "") and "different simulator" in done.stderr
@@ -114,7 +138,7 @@ def test_another_simulator_is_neither_resumed_nor_mixed(kept: Path, tmp_path: Pa
 def test_another_commit_with_the_same_simulator_resumes(kept: Path) -> None:
     edit_header(kept, kraftsim="0.1.0 0123456789ab")
     before = kept.read_bytes()
-    assert kraftsim(*SWEEP, "--keep", kept).stdout == kraftsim(*SWEEP).stdout and kept.read_bytes() == before
+    assert kraftsim(*SWEEP, "--save", kept).stdout == kraftsim(*SWEEP).stdout and kept.read_bytes() == before
 
 
 def test_a_changed_profile_is_another_sweep(tmp_path: Path) -> None:
@@ -125,7 +149,7 @@ def test_a_changed_profile_is_another_sweep(tmp_path: Path) -> None:
     results = []
     for profile in ("lan", "wan"):
         shutil.copy(HERE.parents[1] / f"scenarios/profiles/{profile}.json", tmp_path / "profiles/mine.json")
-        results.append(kraftsim("sweep", tmp_path / "s.json", "--seeds", "1", "--keep", tmp_path / "kept.runs"))
+        results.append(kraftsim("sweep", tmp_path / "s.json", "--seeds", "1", "--save", tmp_path / "kept.runs"))
     assert [done.returncode for done in results] == [0, 74] and "profile or checkpoint differs" in results[1].stderr
 
 
@@ -133,17 +157,52 @@ def test_a_changed_profile_is_another_sweep(tmp_path: Path) -> None:
 def test_a_truncated_last_line_is_repaired(kept: Path, cut: int) -> None:
     whole = kraftsim("merge", kept).stdout
     kept.write_bytes(kept.read_bytes()[:-cut])
-    assert kraftsim(*SWEEP, "--keep", kept).stdout == whole == kraftsim("merge", kept).stdout
+    assert kraftsim(*SWEEP, "--save", kept).stdout == whole == kraftsim("merge", kept).stdout
     assert kept.read_text().count("\n") == 3
 
 
-def test_an_edited_line_is_an_error_and_windows_line_ends_are_not(kept: Path) -> None:
-    whole, text = kraftsim("merge", kept).stdout, kept.read_bytes()
-    kept.write_bytes(text.replace(b"\n", b"\r\n"))
+def test_windows_line_ends_change_nothing(kept: Path) -> None:
+    whole = kraftsim("merge", kept).stdout
+    kept.write_bytes(kept.read_bytes().replace(b"\n", b"\r\n"))
     assert kraftsim("merge", kept).stdout == whole
-    kept.write_bytes(text.replace(b'"lost":', b'"lost":1', 1))
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_a_damaged_line_costs_only_its_own_run(kept: Path, seed: int) -> None:
+    whole = json.loads(kraftsim("merge", kept, "--format", "json").stdout)
+    dice, lines = random.Random(seed), kept.read_bytes().splitlines()
+    number = dice.choice([1, 2])
+    at = dice.randrange(8, len(lines[number]) - 8)
+    middle = dice.choice([b"", b"\0" * 5, b"AAAAA", "\N{EURO SIGN}".encode()])
+    lines[number] = lines[number][:at] + middle + lines[number][at + 5 :] * dice.randint(0, 1)
+    kept.write_bytes(b"\n".join([*lines, b""]))
+    done = kraftsim("merge", kept, "--format", "json")
+    assert (done.returncode, json.loads(done.stdout)["configurations"][0]["runs"]) == (4, 1)
+    assert f"{kept}: damaged, so its runs are missing: line {number + 1}" in done.stderr
+    resumed = kraftsim(*SWEEP, "--save", kept, "--format", "json")
+    assert (resumed.returncode, json.loads(resumed.stdout)["digest"]) == (0, whole["digest"])
+
+
+@pytest.mark.parametrize("source", [FORMAT1[0], HERE / "format2.runs"])
+def test_so_does_one_of_an_earlier_format(source: Path, tmp_path: Path) -> None:
+    header, first, *others = source.read_text().splitlines()
+    (tmp_path / "old.runs").write_text("\n".join([header, first[:500] + first[501:], *others, ""]))
+    done = kraftsim("merge", tmp_path / "old.runs", "--table", "runs")
+    assert "damaged, so its runs are missing: line 2" in done.stderr and len(done.stdout.splitlines()) == 1 + len(
+        others
+    )
+
+
+@pytest.mark.parametrize("member", [b"shutdown_ns", b"writing_longest", b"violated_at", b"point"])
+def test_a_missing_member_is_an_error(kept: Path, member: bytes) -> None:
+    header, first, last = kept.read_bytes().splitlines()
+    size, text = first.split()
+    renamed = zlib.decompress(base64.b64decode(text)).replace(member, member.upper())
+    kept.write_bytes(b"\n".join([header, size + b" " + base64.b64encode(zlib.compress(renamed)), last, b""]))
     done = kraftsim("merge", kept)
-    assert done.returncode == 74 and f"{kept}:2: expected a run" in done.stderr and "checksum" in done.stderr
+    assert (
+        done.returncode == 74 and f"{kept}:2: expected a run" in done.stderr and f"'{member.decode()}'" in done.stderr
+    )
 
 
 @pytest.mark.parametrize("release", ["73101d0", "c5849e73"])
@@ -152,24 +211,54 @@ def test_released_shards_are_merged_with_the_events_of_their_timelines(released:
     stored = [json.loads(line[18:]) for path in shards for line in path.read_text().splitlines()[1:]]
     done = kraftsim("merge", *shards, "--format", "json")
     assert done.returncode == 0
-    for side in json.loads(done.stdout)["sides"]:
+    for side in json.loads(done.stdout)["configurations"]:
         runs = [run for run in stored if run["coordination"] == side["coordination"]]
-        kinds = Counter(entry["kind"] for run in runs for entry in run["measures"]["story"])
-        assert len(runs) == 4 and kinds == {kind: each["times"] for kind, each in side["happened"].items()}
+        kinds = Counter(VALUES.get(entry["kind"], entry["kind"]) for run in runs for entry in run["measures"]["story"])
+        assert len(runs) == 4 and kinds == {kind: each["times"] for kind, each in side["timeline_summary"].items()}
     texts = Counter(entry["text"] for run in stored for entry in run["measures"]["story"])
-    assert Counter(row["text"] for row in rows("merge", *shards, "--table", "story")) == texts
+    assert Counter(row["text"] for row in rows("merge", *shards, "--table", "timeline")) == texts
+
+
+def renamed(stored: dict[str, Any]) -> dict[str, Any]:
+    """An object of a release's JSON, with the keys that the changelog gives it now."""
+    keys = KEYS | ({"open": "lower_bounds"} if type(stored.get("open")) is int else {})
+    new = {keys.get(key, VALUES.get(key, key)): value for key, value in stored.items() if key not in DROPPED}
+    new |= {f"{name}_at_least": value for name, value in new.pop("at_least", {}).items()}
+    if "clients" in new and "metric" in new:
+        new["entry"] = new.pop("clients")
+    return new
 
 
 def assert_includes(found: Any, stored: Any, path: str = "") -> None:
-    """A later release may add keys and reword sentences."""
+    """A later release may add keys and reword sentences. It rounds a duration to whole nanoseconds."""
     if isinstance(stored, dict):
-        for key, value in stored.items():
-            assert_includes(found[key], value, f"{path}/{key}")
+        for key, value in renamed(stored).items():
+            if path.endswith("/metrics") and key not in found:  # a phase of the other metadata mode
+                assert value["per"] == "failover" and not value["max"], key
+            else:
+                assert_includes(found[key], value, f"{path}/{key}")
     elif isinstance(stored, list):
         for pair in zip(found, stored, strict=True):
             assert_includes(*pair, path)
+    elif isinstance(stored, float) and isinstance(found, int):
+        assert found == pytest.approx(stored, abs=0.5), path
+    elif path.endswith("/unit") and stored == "count":
+        assert found in ("count", "ppm", "bytes"), path
     elif not path.startswith(("/kraftsim/", "/recorded_by")) and " " not in str(stored):
-        assert found == stored, path
+        assert found == (VALUES.get(stored, stored) or None if isinstance(stored, str) else stored), path
+
+
+def with_header(kind: str, stored: dict[str, Any]) -> dict[str, Any]:
+    """Those top-level keys of a release's JSON that had another shape."""
+    if kind == "forecast":
+        stored |= {"scenario": {"name": stored["scenario"]}, "seeds": str(stored.pop("seed"))}
+        return stored
+    if kind == "explore":
+        stored |= {"scenario": {"name": stored.pop("name")}, "coordinations": stored.pop("coordination")}
+        return stored | {"inconclusive_runs": stored["inconclusive"], "inconclusive": len(stored["inconclusive"])}
+    if kind == "swarm":
+        stored["inconclusive"] = sum(stored["inconclusive"].values())
+    return stored | {"seeds": "{first}-{last}".format(**stored["seeds"])}
 
 
 @pytest.mark.parametrize(
@@ -185,7 +274,7 @@ def test_released_shards_are_merged_as_their_release_did(
         edit_header(shard, simulator="other")  # whether or not the simulator has changed since
     done = kraftsim("merge", *shards, "--format", "json")
     assert done.returncode == 0
-    assert_includes(json.loads(done.stdout), json.loads((saved / f"{kind}.merged").read_text()))
+    assert_includes(json.loads(done.stdout), with_header(kind, json.loads((saved / f"{kind}.merged").read_text())))
 
 
 def changed_files(released: Path, pattern: str) -> list[Path]:
@@ -201,7 +290,7 @@ def changed_files(released: Path, pattern: str) -> list[Path]:
 def test_changed_scenarios_and_profiles_are_accepted(released: Path) -> None:
     paths = changed_files(released, "**/*.json")
     done = kraftsim("check", *paths, "--format", "json")
-    assert done.returncode == 0 and {each["severity"] for each in json.loads(done.stdout)} <= {"warning"}
+    assert done.returncode == 0 and {each["severity"] for each in json.loads(done.stdout)["diagnostics"]} <= {"warning"}
 
 
 def test_changed_replay_files_run(released: Path) -> None:
@@ -254,3 +343,18 @@ def test_the_scenario_in_a_released_playground_link_runs(tmp_path: Path) -> None
     (tmp_path / "link.json").write_bytes(zlib.decompress(base64.urlsafe_b64decode(fragment + "=="), wbits=-15))
     done = kraftsim("replay", tmp_path / "link.json")
     assert done.returncode == 0 and "the simulator has changed" in done.stdout
+
+
+def test_earlier_names_in_a_scenario_are_upgraded(tmp_path: Path) -> None:
+    scenario = {
+        "version": 1,
+        "description": "d",
+        "duration": "1s",
+        "coordination": "kraft",
+        "expect": [{"metric": "unavailable_commits", "max": {"below": "1s"}}],
+        "replay": {"seed": "1", "invariant": "AcknowledgedIsKept"},
+    }
+    (tmp_path / "old.json").write_text(json.dumps(scenario))
+    [file] = json.loads(kraftsim("replay", tmp_path / "old.json", "--format", "json").stdout)["files"]
+    assert "AcknowledgedRecordsDurable" in file["outcome"]
+    assert file["run"]["expect"][0]["text"].startswith("unavailable_controller")

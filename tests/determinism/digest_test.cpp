@@ -70,7 +70,7 @@ TEST_CASE("every run ends in its golden digest, twice and through a fork") {
         CAPTURE(key);
         const RunResult first = run(scenario, coordination, seed, {});
         const RunResult second = run(scenario, coordination, seed, {});
-        CHECK(line(first.verdict) == "held");
+        CHECK(line(first.verdict) == "passed");
         CHECK(first.digest == second.digest);
         CHECK(first.events == second.events);
         const auto [original, copy] = forked(scenario, coordination, seed, first.events * seed / 4);

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/experiment/sweep_plan.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_result.hpp"
 #include "sim/run/runner.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/run/variants.hpp"
@@ -53,7 +53,7 @@ std::vector<Scenario> variants_of(const std::string& text, const std::vector<Ove
 
 std::string whole_result(const Scenario& scenario, RunResult result) {
   result.wall = {};
-  return report::run_json(report::this_build(), scenario, {std::move(result)});
+  return report::run_result(scenario, {std::move(result)}).json_text();
 }
 
 /// Returns the result of the run that uses the cache.

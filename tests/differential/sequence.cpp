@@ -3,11 +3,11 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/versions.hpp"
 #include "sim/differential/compare.hpp"
 #include "sim/differential/id_map.hpp"
 #include "sim/differential/normalise.hpp"
 #include "sim/kraft/config_keys.hpp"
-#include "sim/scenario/versions.hpp"
 #include "tests/differential/generator.hpp"
 #include "tests/differential/single_voter.hpp"
 
@@ -21,7 +21,7 @@ node::ControllerConfig config_of(std::uint64_t seed, const std::string& release,
   values.emplace("min.insync.replicas", rng.chance(2, 3) ? 2 : 1);
   values.emplace("eligible.leader.replicas.version", rng.chance(3, 4));
   values.emplace("unclean.leader.election.enable", rng.chance(1, 6));
-  values.merge(kraftsim::scenario::settings_of(release, cluster::Coordination::kKraft, cluster::KeyRole::kController));
+  values.merge(kraftsim::cluster::settings_of(release, cluster::Coordination::kKraft, cluster::KeyRole::kController));
   cluster::NodeSpec node;
   node.config = std::move(values);
   node::ControllerConfig config = kraftsim::kraft_host::controller_config(cluster::ClusterSpec{}, node);
@@ -98,7 +98,7 @@ std::optional<std::string> run_sequence(std::uint64_t seed, const SequenceOption
                           .before = *before,
                           .kafka_before = *kafka_before,
                           .stale = stale,
-                          .series = kraftsim::scenario::version_number(options.release),
+                          .series = kraftsim::cluster::version_number(options.release),
                           .elections = config.elections};
     const auto report = [&] {
       return fmt::format("seed {}, step {}: {}\n{}{}", seed, number, describe(step),

@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const incident::Incident found(incident::read_logs({file.path()}, {}).value());
     const incident::IncidentReport report{found, {}, {{file.path()}}};
     static_cast<void>(incident::incident_text(report, /*complete=*/true, /*colour=*/false));
-    static_cast<void>(incident::incident_json(report));
+    static_cast<void>(incident::incident_result(report, {}).json_text());
     static_cast<void>(incident::incident_page(report));
     static_cast<void>(incident::scenario_of(found));
   } catch (const kraftsim::tools::FileError&) {  // NOLINT(bugprone-empty-catch): a refusal is a valid outcome

@@ -67,8 +67,7 @@ def test_quantiles_and_notes(command: Path, path: Path, metrics: list[str]) -> N
     options = [f"--metric={name}" for name in metrics]
     theirs = output(command, "compare", path, "--seeds", "1-3", *options, "--format", "json")
     ours = kraftsim.compare(path, seeds="1-3", metrics=metrics)
-    ignored = ["metrics", "missing_metrics"] * bool(metrics)  # Python keeps every metric
-    assert without(ours, *ignored) == without(theirs, *ignored) and all(note in repr(ours) for note in ours.notes)
+    assert without(ours) == without(theirs) and all(note in repr(ours) for note in ours.notes)
     assert ours["sessions_expired"].missing == "sessions_expired exists only in ZooKeeper mode"
     assert ours["commit_latency"].missing is None
 

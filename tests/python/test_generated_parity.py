@@ -171,7 +171,7 @@ def check_compare(case: Case) -> None:
     others = {name: case.scenario.with_(values) for name, values in variants.items()} or None
     keywords = {"coordination": case.coordination, "metrics": metrics, "limits": limits}
     ours = case.call_divided(kraftsim.compare, case.scenario, others, seeds, **keywords)
-    assert_same(ours, theirs, verdict, *["metrics", "missing_metrics"] * bool(metrics))  # Python keeps every metric
+    assert_same(ours, theirs, verdict)
 
 
 def check_swarm(case: Case) -> None:

@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
-#include <utility>
 #include <unordered_map>  // tidy: allow(unordered) because no table here is iterated.
+#include <utility>
 
 #include "core/base/variant.hpp"
 #include "sim/check/latest_reading.hpp"

@@ -8,12 +8,12 @@
 #include "sim/cli/searching.hpp"
 #include "sim/cli/sweep_options.hpp"
 #include "sim/report/data/sweep_result.hpp"
-#include "sim/scenario/reader.hpp"
-#include "sim/search/comparison_search.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
-#include "sim/scenario/variant_text.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/reader.hpp"
+#include "sim/scenario/variant_text.hpp"
+#include "sim/search/comparison_search.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -31,21 +31,21 @@ namespace {
 namespace po = boost::program_options;
 
 void explain_options(Options& options) {
-  options.add_options()
-      ("seed", po::value<Seed>()->default_value(Seed{}, "the file's replay seed, or 1")->value_name("N"),
-       "seed of the run: an integer, 0x... or a commit hash")
-      ("event", po::value<std::string>()->value_name("KIND"),
-       "explain a timeline event of this kind, such as controller_lost")
-      ("at", po::value<std::string>()->value_name("TIME"), "explain the symptom at this time, such as 11.9s")
-      ("metric", po::value<std::string>()->value_name("NAME"),
-       "explain the worst value of this metric (see 'kraftsim list metrics')")
-      ("reruns", po::value<std::uint64_t>()->value_name("N"),
-       "number of additional seeds for each counterfactual (default: 20 to 320, until it is decided)")
-      ("forks", po::value<std::uint64_t>()->value_name("N"),
-       "number of forks at each time of the probability curve; 0 omits it (default: within a budget, and 0 on the "
-       "Kafka engine)")
-      ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000 with 'sweep'")->value_name("A-B"),
-       "seeds of 'explain sweep'; without 'sweep', the seeds of each counterfactual, instead of --reruns");
+  options.add_options()("seed",
+                        po::value<Seed>()->default_value(Seed{}, "the file's replay seed, or 1")->value_name("N"),
+                        "seed of the run: an integer, 0x... or a commit hash")(
+      "event", po::value<std::string>()->value_name("KIND"),
+      "explain a timeline event of this kind, such as controller_lost")(
+      "at", po::value<std::string>()->value_name("TIME"), "explain the symptom at this time, such as 11.9s")(
+      "metric", po::value<std::string>()->value_name("NAME"),
+      "explain the worst value of this metric (see 'kraftsim list metrics')")(
+      "reruns", po::value<std::uint64_t>()->value_name("N"),
+      "number of additional seeds for each counterfactual (default: 20 to 320, until it is decided)")(
+      "forks", po::value<std::uint64_t>()->value_name("N"),
+      "number of forks at each time of the probability curve; 0 omits it (default: within a budget, and 0 on the "
+      "Kafka engine)")(
+      "seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000 with 'sweep'")->value_name("A-B"),
+      "seeds of 'explain sweep'; without 'sweep', the seeds of each counterfactual, instead of --reruns");
   add_jobs_option(options);
   add_run_options(options);
 }
@@ -89,9 +89,10 @@ scenario::SeedList rerun_seeds(const Arguments& arguments, std::uint64_t explain
   if (arguments.count("reruns") > 0) throw UsageError("expected either --seeds or --reruns, got both");
   const scenario::SeedList given = seed_list(arguments, scenario::kMostReruns);
   if (given.count() - (given.contains(explained) ? 1 : 0) < scenario::kFewestRecurrences) {
-    throw UsageError(fmt::format("--seeds: expected at least {} seeds for the reruns besides seed {}, got {}; to "
-                                 "select the run to explain, use --seed",
-                                 scenario::kFewestRecurrences, explained, line(given)));
+    throw UsageError(
+        fmt::format("--seeds: expected at least {} seeds for the reruns besides seed {}, got {}; to "
+                    "select the run to explain, use --seed",
+                    scenario::kFewestRecurrences, explained, line(given)));
   }
   std::vector<scenario::SeedRange> others;
   for (const auto& [first, last] : given.ranges()) {
@@ -109,8 +110,8 @@ void expect_metric_of_mode(const Arguments& arguments, const scenario::Scenario&
 }
 
 /// The scenario as it is run: with --set, and on one coordination.
-scenario::Document document(const Arguments& arguments, const std::string& path, const scenario::Scenario& scenario) {
-  scenario::Document document = scenario::parse_document(scenario::scenario_text(path));
+scenario::Document document(const Arguments& arguments, const std::string& text, const scenario::Scenario& scenario) {
+  scenario::Document document = scenario::parse_document(text);
   bool names_engine = scenario::selects_kafka_engine(scenario);
   for (const scenario::Override& set : overrides(arguments)) {
     names_engine = names_engine || set.pointer == scenario::kEnginePointer;
@@ -170,7 +171,9 @@ int explain_main(const Arguments& arguments) {
   }
   const std::string path = given.front();
   const scenario::Question asked = question(arguments);
-  const scenario::Scenario scenario = load(arguments, path);
+  expect_no_settings(path);
+  const std::string text = scenario::scenario_text(path);  // a pipe can be read only once
+  const scenario::Scenario scenario = load_text(arguments, text, path);
   expect_metric_of_mode(arguments, scenario);
   scenario::ExplainOptions options;
   const bool as_saved = arguments["seed"].defaulted();  // the run that the file is about, if it is about one
@@ -205,7 +208,7 @@ int explain_main(const Arguments& arguments) {
       progress->update(done);
     };
     try {
-      explanation = scenario::explain(document(arguments, path, scenario), path, asked, options);
+      explanation = scenario::explain(document(arguments, text, scenario), path, asked, options);
     } catch (const std::invalid_argument& error) {
       throw UsageError(error.what());
     }

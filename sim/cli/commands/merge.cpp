@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 #include "sim/cli/outputs.hpp"
@@ -44,12 +45,13 @@ search::Driver merge_files(search::Search& merged, const Arguments& arguments) {
 void list_missing(const search::Driver& driver, const scenario::SeedList& seeds, const std::vector<Point>& points) {
   constexpr std::size_t kMostNamed = 10;
   const search::Pieces missing = driver.missing();
+  std::set<std::string> named;  // the configurations of a comparison lack the same seeds
   for (const Piece& piece : std::span(missing).first(std::min(missing.size(), kMostNamed))) {
     std::string text = line(seeds.slice({piece.first, piece.end - 1}));
     for (std::size_t i = 0; !points.empty() && i < points[piece.point].values.size(); ++i) {
       text += fmt::format(" {}={}", points[piece.point].values[i].pointer, points[piece.point].values[i].value);
     }
-    std::fputs(fmt::format("kraftsim: missing seeds {}\n", text).c_str(), stderr);
+    if (named.insert(text).second) std::fputs(fmt::format("kraftsim: missing seeds {}\n", text).c_str(), stderr);
   }
 }
 
@@ -121,7 +123,9 @@ int merge_sweep(const search::Header& header, const Arguments& arguments) {
 }
 
 int merge_main(const Arguments& arguments) {
-  const search::Header header = search::Header::read(operands(arguments).front());
+  std::vector<search::Header> parts;
+  std::ranges::transform(operands(arguments), std::back_inserter(parts), &search::Header::read);
+  const search::Header header = merged_header(parts);
   if (header.kind == search::Kind::kExploration) return merge_exploration(header, arguments);
   if (header.kind == search::Kind::kForecast) return merge_forecast(header, arguments);
   return header.kind == search::Kind::kSwarm ? merge_swarm(header, arguments) : merge_sweep(header, arguments);

@@ -31,8 +31,8 @@ void plan_options(Options& options) {
       throw UsageError(fmt::format("--controllers: expected 1 to {}, got '{}'", tools::kMostPlannedControllers, count));
     }
   }),
-                        "number of KRaft controllers")(
-      "static-quorum", po::bool_switch(), "use a static quorum (controller.quorum.voters)")(
+                        "number of KRaft controllers")("static-quorum", po::bool_switch(),
+                                                       "use a static quorum (controller.quorum.voters)")(
       "format",
       po::value<std::string>()->value_name("FORMAT")->default_value("text")->notifier([](const std::string& name) {
         if (name != "text" && name != "markdown" && name != "json" && name != "csv") {
@@ -45,12 +45,10 @@ void plan_options(Options& options) {
       "no-runs", po::bool_switch(), "skip the simulations; the plan then has no durations");
   add_jobs_option(options);
   add_output_options(options, 0);
-  options.add_options()(
-      "restart",
-      po::value<std::string>()->value_name("A-B")->default_value("10s-30s")->notifier([](const std::string& text) {
-        static_cast<void>(pause_of(text));
-      }),
-      "time from a node's exit until it serves again, including JVM startup: a duration or a range");
+  options.add_options()("restart",
+                        po::value<std::string>()->value_name("A-B")->default_value("10s-30s")->notifier(
+                            [](const std::string& text) { static_cast<void>(pause_of(text)); }),
+                        "time from a node's exit until it serves again, including JVM startup: a duration or a range");
 }
 
 void simulate(const tools::MigrationInput& input, const tools::PlanOptions& options, const Arguments& arguments,

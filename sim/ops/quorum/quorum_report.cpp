@@ -310,6 +310,7 @@ Fields problem_fields() {
           field("nodes", "the ids of the nodes that have it", [](const Problem& its) { return its.nodes; }),
           field("origins", "the files and lines that show it", [](const Problem& its) {
             std::vector<std::string> texts;
+            texts.reserve(its.origins.size());
             for (const Origin& origin : its.origins) texts.push_back(origin.text());
             return texts;
           })};
@@ -329,9 +330,7 @@ report::Layout quorum_layout() {
                        [](const Quorum& its) { return kModeNames[static_cast<int>(its.mode())]; }),
                  field("cluster_id", "the stored cluster id", [](const Quorum& its) { return stored_cluster_id(its); }),
                  status(), rows("nodes", "each node", &Quorum::nodes, node_fields()),
-                 rows(
-                     "problems", "each problem", [](const Problems& all) -> const Problems& { return all; },
-                     problem_fields()),
+                 rows("problems", "each problem", &report::itself<Problems>, problem_fields()),
                  rows("checks_made", "the checks that were made", &Coverage::made,
                       {field("code", "its name", [](const Coverage::Made& its) { return code_name(its.code); }),
                        field("nodes", "the nodes that it covered", &Coverage::Made::nodes)}),

@@ -34,8 +34,7 @@ Fields figures() {
       field("librdkafka_outage_ns", "longest stall of a librdkafka client", &Figures::librdkafka_outage),
       field("partitions_affected", "most partitions that were unavailable at one time", &Figures::partitions_affected),
       field("recovery_ns", "time from the end of the failure to full recovery; null if longer", &Figures::recovery),
-      record("until_failure_ends", "what was unavailable for as long as the failure lasted",
-             [](const Figures& all) -> const Figures& { return all; },
+      record("until_failure_ends", "what was unavailable for as long as the failure lasted", &itself<Figures>,
              {field("controller", "whether there was no active controller", &Figures::quorum_lasting),
               field("partitions", "partitions that rejected acks=all writes", &Figures::partitions_lasting),
               field("offline_partitions", "those without a working leader", &Figures::offline_lasting),
@@ -70,7 +69,7 @@ Field trials() {
                      field("targets", "what failed", &Trial::targets),
                      field("covers", "the cases that are equivalent with this seed", &Trial::stands_for),
                      field("severity", "its worst outcome", &Trial::severity),
-                     field("digest", "hash of its events", &Trial::digest),
+                     field("digest", "hash of its events", &Trial::digest).as_digest(),
                      record("figures", "its figures", &Trial::figures, figures())});
 }
 

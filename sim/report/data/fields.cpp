@@ -29,6 +29,11 @@ Field Field::one_of(std::vector<std::string> choices) && {
   return std::move(*this);
 }
 
+Field Field::where(const std::string& keyword, scenario::Document value) && {
+  type.constraints[keyword] = std::move(value);
+  return std::move(*this);
+}
+
 scenario::Document object_of(const Fields& fields, const Scope& scope) {
   scenario::Document object = scenario::Document::object();
   auto& members = object.get_ref<scenario::Document::object_t&>();

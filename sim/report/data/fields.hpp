@@ -54,7 +54,8 @@ struct Field {
     std::vector<std::string> choices{};  // of a text; empty: any
     std::vector<Type> element{};
     Fields members{};
-    std::string key_column{};  // of a map of records: their first member, which is the key
+    scenario::Document constraints{};  // further keywords of its JSON Schema
+    std::string key_column{};          // of a map of records: their first member, which is the key
   };
 
   std::string name;
@@ -67,6 +68,8 @@ struct Field {
   [[nodiscard]] Field key(const std::string& column = {}) &&;
   [[nodiscard]] Field in(std::string_view unit) &&;
   [[nodiscard]] Field one_of(std::vector<std::string> choices) &&;
+  [[nodiscard]] Field where(const std::string& keyword, scenario::Document value) &&;
+  [[nodiscard]] Field as_digest() && { return std::move(*this).where("pattern", "^[0-9a-f]{16}$"); }
 };
 using ValueType = Field::Type;
 
@@ -239,7 +242,13 @@ template <class Row>
 }
 
 template <class Row> [[nodiscard]] Field digest_field(std::string description, std::uint64_t Row::* digest) {
-  return field("digest", std::move(description), [digest](const Row& row) { return kraft::hex(row.*digest); });
+  return field("digest", std::move(description), [digest](const Row& row) { return kraft::hex(row.*digest); })
+      .as_digest();
+}
+
+/// The getter of an object that is in the scope already.
+template <class T> [[nodiscard]] const T& itself(const T& object) {
+  return object;  // NOLINT(bugprone-return-const-ref-from-parameter): the scope's objects outlive the call
 }
 
 /// The value if the condition holds.

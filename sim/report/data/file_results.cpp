@@ -33,8 +33,7 @@ Layout replay_layout() {
                            Fields{seed_field("seed", "its seed", &scenario::RunResult::seed)} + one_run_fields())};
   return {.name = "replay",
           .description = "The runs that scenario files have recorded.",
-          .fields = {rows(
-              "files", "each file", [](const Files& all) -> const Files& { return all; }, file)},
+          .fields = {rows("files", "each file", &itself<Files>, file)},
           .main_table = "files"};
 }
 
@@ -80,7 +79,7 @@ Layout check_layout() {
   return {.name = "check",
           .description = "The errors and warnings of scenario files.",
           .fields = {rows(
-              "diagnostics", "each error and warning", [](const Diagnostics& all) -> const Diagnostics& { return all; },
+              "diagnostics", "each error and warning", &itself<Diagnostics>,
               {field("path", "the file", &Diagnostic::path), field("line", "the line, from 1", &Diagnostic::line),
                field("column", "the column, from 1", &Diagnostic::column),
                field("pointer", "the JSON pointer of the value", &Diagnostic::pointer),

@@ -30,6 +30,7 @@ Document type_schema(const ValueType& type) {
   if (type.kind == Kind::kSeed) schema["pattern"] = "^[0-9]{1,20}$";
   if (!type.choices.empty()) schema["enum"] = type.choices;
   if (!type.choices.empty() && type.is_nullable) schema["enum"].push_back(nullptr);
+  if (!type.constraints.is_null()) schema.update(type.constraints);
   if (type.kind == Kind::kList) schema["items"] = type_schema(element_of(type));
   if (type.kind == Kind::kMap) schema["additionalProperties"] = type_schema(element_of(type));
   if (type.kind == Kind::kRecord) schema.update(object_schema(type.members));

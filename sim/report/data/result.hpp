@@ -10,6 +10,7 @@
 #include "sim/report/data/layout.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/run/pass_rule.hpp"
+#include "sim/scenario/reader.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::report {

@@ -4,8 +4,25 @@
 #include "sim/experiment/summary.hpp"
 #include "sim/narrative/round_text.hpp"
 #include "sim/report/engine_notes.hpp"
+#include "sim/report/sweep_notes.hpp"
 
 namespace kraftsim::report {
+namespace {
+
+/// The schemas of which the phases of a failover satisfy one: that of a metadata mode, or of the ZooKeeper ensemble.
+scenario::Document phase_sets() {
+  scenario::Document sets = scenario::Document::array();
+  const auto add = [&](std::span<const cluster::Phase> phases) {
+    scenario::Document& names = sets.emplace_back()["propertyNames"]["enum"];
+    for (const cluster::Phase phase : phases) names.push_back(line(phase));
+  };
+  using enum cluster::Coordination;
+  for (const cluster::Coordination mode : {kKraft, kZookeeper, kMigration}) add(phases_of(mode));
+  add(ensemble_phases());
+  return sets;
+}
+
+}  // namespace
 
 Fields timeout_fields() {
   using cluster::Reason;
@@ -61,7 +78,8 @@ Fields failover_fields(const Fields& of_round) {
                   for (const cluster::Phase phase : reported.phases)
                     phases.emplace_back(line(phase), failover.at(phase));
                   return phases;
-                }),
+                })
+              .where("anyOf", phase_sets()),
           field("previous_leader", "the leader before it", &Failover::previous_leader),
           field("epoch", "the new leader's epoch", &Failover::epoch),
           field("faults", "its causes, as rows of the table faults", &Failover::faults),

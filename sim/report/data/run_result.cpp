@@ -8,6 +8,7 @@
 #include "sim/measure/catalogue/queries.hpp"
 #include "sim/measure/catalogue/tables.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
+#include "sim/measure/watched_faults.hpp"
 #include "sim/narrative/availability_effects.hpp"
 #include "sim/narrative/impact.hpp"
 #include "sim/report/data/run_fields.hpp"
@@ -223,9 +224,7 @@ Layout run_layout() {
   using run_declaration::Runs;
   return {.name = "run",
           .description = "One seed of a scenario, in each of its metadata modes.",
-          .fields = {rows(
-                         "runs", "one run for each metadata mode", [](const Runs& runs) -> const Runs& { return runs; },
-                         one_run_fields()),
+          .fields = {rows("runs", "one run for each metadata mode", &itself<Runs>, one_run_fields()),
                      rows(
                          "different_roles", "faults that hit different roles in the metadata modes",
                          [](const scenario::Scenario& scenario, const Runs& runs) {

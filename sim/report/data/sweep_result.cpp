@@ -188,12 +188,12 @@ Fields configuration_fields() {
 }
 
 Fields sweep_fields() {
-  return {rows(
-              "configurations", "each metadata mode of each grid point or variant",
-              [](const Summaries& sides) -> const Summaries& { return sides; }, configuration_fields()),
+  return {rows("configurations", "each metadata mode of each grid point or variant", &itself<Summaries>,
+               configuration_fields()),
           field("recorded_by", "the build that made the runs, if its simulator is another", &SweepFacts::recorded_by),
           field("digest", "hash of the digests of all runs",
-                [](const Summaries& sides) { return kraft::hex(digest_of(sides)); }),
+                [](const Summaries& sides) { return kraft::hex(digest_of(sides)); })
+              .as_digest(),
           rows(
               "different_roles", "faults that hit different roles in the configurations",
               [](const Summaries& sides) { return different_roles(sides); }, different_roles_fields()),

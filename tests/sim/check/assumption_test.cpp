@@ -27,7 +27,7 @@ TEST_CASE("a broken assumption exempts only the invariants that need it") {
   const auto exempts = [](Assumption assumption, std::string_view dependent, std::string_view independent) {
     return effect_on(dependent, {{.assumption = assumption}}) && !effect_on(independent, {{.assumption = assumption}});
   };
-  CHECK(exempts(Assumption::kFreshMigrationZnode, "TopicsOutliveTheMove", "ElectionSafety"));
+  CHECK(exempts(Assumption::kFreshMigrationZnode, "MigrationKeepsTopics", "ElectionSafety"));
   CHECK(exempts(Assumption::kSameVoters, "ElectionSafety", "OneEnsembleLeader"));
   CHECK(exempts(Assumption::kCorruptionDetected, "LogMatching", "CheckQuorum"));
   CHECK(exempts(Assumption::kDurableQuorum, "LeaderCompleteness", "HighWatermarkNeedsOwnEpoch"));
@@ -35,14 +35,14 @@ TEST_CASE("a broken assumption exempts only the invariants that need it") {
   CHECK(exempts(Assumption::kDurableControllers, "Assertion", "LeaderCompleteness"));
   CHECK(exempts(Assumption::kCurrentLeaderEpochs, "Assertion", "NoFatalFault"));
   CHECK(exempts(Assumption::kElectableCore, "LeaderElected", "AcknowledgedIsCommitted"));
-  CHECK(exempts(Assumption::kCleanElections, "ReadIsKept", "OneLeaderInAnEpoch"));
+  CHECK(exempts(Assumption::kCleanElections, "ConsumedRecordsDurable", "OneLeaderPerEpoch"));
 }
 
 TEST_CASE("an allowed loss is data loss even if another assumption is broken") {
   std::vector<BrokenAssumption> broken{{.assumption = Assumption::kDurableQuorum}};
-  CHECK((effect_on("AcknowledgedIsKept", broken) == Exemption::Effect::kInconclusive));
+  CHECK((effect_on("AcknowledgedRecordsDurable", broken) == Exemption::Effect::kInconclusive));
   broken.push_back({.assumption = Assumption::kCleanElections});
-  CHECK((effect_on("AcknowledgedIsKept", broken) == Exemption::Effect::kDataLoss));
+  CHECK((effect_on("AcknowledgedRecordsDurable", broken) == Exemption::Effect::kDataLoss));
 }
 
 }  // namespace kraftsim::check

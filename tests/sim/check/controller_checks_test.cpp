@@ -278,7 +278,7 @@ TEST_CASE("unclean_cancellation explains a fenced ISR member only at the cancell
                                             found = bug;
                                             return false;
                                           });
-    CHECK(violation.value_or(Violation{}).invariant == "NobodyFencedJoins");
+    CHECK(violation.value_or(Violation{}).invariant == "FencedBrokerJoinsNoIsr");
     return found;
   };
   CHECK(bug_of(true) == KnownBugId::kUncleanCancellation);

@@ -20,9 +20,9 @@ TEST_CASE("NoFatalFault reports the exception") {
   CHECK(h.look(1, {.fatal_fault = "java.lang.IllegalStateException"}) == "n1 halted: java.lang.IllegalStateException");
 }
 
-TEST_CASE("WaitsAreDrawn needs more equal waits of Kafka, which draws whole milliseconds") {
+TEST_CASE("ElectionTimeoutsRandomised needs more equal waits of Kafka, which draws whole milliseconds") {
   const auto waits_until_violation = [](Engine engine, kraft::Duration timeout) {
-    History<WaitsAreDrawn> h;
+    History<ElectionTimeoutsRandomised> h;
     h[1].view.engine = engine;
     h.config().election = raft::Config::kafka_policy(timeout, 2s);
     for (int waits = 1; waits < 100; ++waits) {

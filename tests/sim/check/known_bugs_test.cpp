@@ -61,7 +61,7 @@ struct Detecting {
   KnownBugDetector detector;
   NoFatalFault no_fatal_fault;
   NoBusyLoop no_busy_loop;
-  SnapshotTellsVoters snapshot_tells_voters;
+  SnapshotHasVoterSet snapshot_tells_voters;
   VotersMatchLog voters_match_log;
   RemovedLeaderResigns removed_leader_resigns;
   CommittedIsDurable committed_is_durable;

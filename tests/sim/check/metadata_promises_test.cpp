@@ -209,7 +209,8 @@ TEST_CASE("property: whatever a controller decides keeps every promise") {
   }
 }
 
-TEST_CASE("NobodyWaitsInVain counts where a replica lay when its broker came back, not what the broker says later") {
+TEST_CASE(
+    "LeaderlessPartitionElects counts where a replica lay when its broker came back, not what the broker says later") {
   const TopicId topic{0, 7};
   const DirectoryId works{8, 1};
   const auto waiting_in = [&](const DirectoryId& place) {
@@ -236,7 +237,7 @@ TEST_CASE("NobodyWaitsInVain counts where a replica lay when its broker came bac
   CHECK_FALSE(judged(waiting_in({9, 9})));
   const auto broken = judged(waiting_in(works));
   REQUIRE(broken);
-  CHECK(broken->invariant == "NobodyWaitsInVain");
+  CHECK(broken->invariant == "LeaderlessPartitionElects");
   // Of a broker that is back, one of several directories fails: that brings nobody back.
   const Ref<Image> returned = metadata::apply(metadata::apply(waiting_in({9, 9}), back, Epoch(1)), assigned, Epoch(1));
   const MetadataRecords fails{BrokerRegistrationChangeRecord{
@@ -269,7 +270,7 @@ TEST_CASE("UnregisteredBrokerIsFree uses the ELR setting at the unregistration, 
   CHECK(violation->invariant == "UnregisteredBrokerIsFree");
 }
 
-TEST_CASE("NobodyFencedJoins accepts the last member of an ISR that is fenced after it joined") {
+TEST_CASE("FencedBrokerJoinsNoIsr accepts the last member of an ISR that is fenced after it joined") {
   const TopicId topic{0, 7};
   const NodeId removed(101), added(102);
   const MetadataRecords created{
@@ -294,7 +295,7 @@ TEST_CASE("NobodyFencedJoins accepts the last member of an ISR that is fenced af
   CHECK(judged({fences, joins, restarts}));
   const auto violation = judged({fences, joins});
   REQUIRE(violation);
-  CHECK(violation->invariant == "NobodyFencedJoins");
+  CHECK(violation->invariant == "FencedBrokerJoinsNoIsr");
 }
 
 TEST_CASE("each of several changes of a partition in one commit is checked") {
@@ -334,11 +335,11 @@ TEST_CASE("each of several changes of a partition in one commit is checked") {
   auto unfences = fences;
   unfences.fenced = kUnfence;
 
-  CHECK(violated({elects, fences, joins}) == "NobodyFencedJoins");
-  CHECK(violated({fences, joins, leaves}) == "NobodyFencedJoins");
-  CHECK(violated({fences, joins, unfences}) == "NobodyFencedJoins");
-  CHECK(violated({fences, joins, ClearElrRecord{}}) == "NobodyFencedJoins");
-  CHECK(violated({fences, joins, RemoveTopicRecord{topic}}) == "NobodyFencedJoins");
+  CHECK(violated({elects, fences, joins}) == "FencedBrokerJoinsNoIsr");
+  CHECK(violated({fences, joins, leaves}) == "FencedBrokerJoinsNoIsr");
+  CHECK(violated({fences, joins, unfences}) == "FencedBrokerJoinsNoIsr");
+  CHECK(violated({fences, joins, ClearElrRecord{}}) == "FencedBrokerJoinsNoIsr");
+  CHECK(violated({fences, joins, RemoveTopicRecord{topic}}) == "FencedBrokerJoinsNoIsr");
   CHECK(violated({elects, joins, leaves, fences}) == "");
   CHECK(violated({elects, fences, unfences, joins}) == "");
   auto added = partition;
@@ -346,12 +347,12 @@ TEST_CASE("each of several changes of a partition in one commit is checked") {
   added.isr = {first, second, lagging};
   auto shrinks_added = leaves;
   shrinks_added.partition_id = PartitionId(1);
-  CHECK(violated({fences, added, shrinks_added}) == "NobodyFencedJoins");
+  CHECK(violated({fences, added, shrinks_added}) == "FencedBrokerJoinsNoIsr");
   CHECK(violated({added, shrinks_added, fences}) == "");
 
   const auto lagging_leads = change({first, second, lagging}, lagging);
-  CHECK(violated({elects, lagging_leads}) == "LeaderHasEverything");
-  CHECK(violated({lagging_leads, elects}) == "LeaderHasEverything");
+  CHECK(violated({elects, lagging_leads}) == "LeaderFromIsrOrElr");
+  CHECK(violated({lagging_leads, elects}) == "LeaderFromIsrOrElr");
   CHECK(violated({joins, lagging_leads}) == "");
 
   auto makes_eligible = leaves;
@@ -369,7 +370,7 @@ TEST_CASE("each of several changes of a partition in one commit is checked") {
   removes.eligible_leader_replicas.emplace();
   CHECK(violated({elects, removes}) == "");
   removes.isr = Array<NodeId>{second};
-  CHECK(violated({elects, removes}) == "ReplicasGoLast");
+  CHECK(violated({elects, removes}) == "ReplicasRemovedAfterSync");
 
   CHECK(violated({change({second}), elects}) == "PartitionsSound");
 }
@@ -399,7 +400,7 @@ TEST_CASE("a registration may drop the log directory of a leader, which stays un
   CHECK_FALSE(judged(elected, amended));
   const auto broken = judged(amended, elected);
   REQUIRE(broken);
-  CHECK(broken->invariant == "LeaderHasItsLog");
+  CHECK(broken->invariant == "LeaderLogDirectoryOnline");
 
   // A later failure concerns only the partitions of the directory that fails.
   const Ref<Image> leading = metadata::apply(before, elected, Epoch(1));
@@ -439,7 +440,7 @@ TEST_CASE("a replica may join the ISR and become leader at once only if the lead
   CHECK_FALSE(violation_with({first}));
   const auto violation = violation_with({first, second});
   REQUIRE(violation);
-  CHECK(violation->invariant == "LeaderHasEverything");
+  CHECK(violation->invariant == "LeaderFromIsrOrElr");
 }
 
 TEST_CASE("before Kafka 4.3, a reassignment also waits for the replicas that it keeps") {
@@ -468,7 +469,7 @@ TEST_CASE("before Kafka 4.3, a reassignment also waits for the replicas that it 
   CHECK_FALSE(judge_metadata(*before, {completed}, *done, Awaited::kAddedReplicas));
   const auto violation = judge_metadata(*before, {completed}, *done, Awaited::kAllReplicas);
   REQUIRE(violation);
-  CHECK(violation->invariant == "ReplicasGoLast");
+  CHECK(violation->invariant == "ReplicasRemovedAfterSync");
 }
 
 }  // namespace kraftsim::check

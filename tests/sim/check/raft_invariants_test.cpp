@@ -276,8 +276,8 @@ TEST_CASE("CommittedIsDurable leaves a disk that forgot what it had called durab
   CHECK_FALSE(h.broken(2));
 }
 
-TEST_CASE("DamageIsNoticed fires when a process started on what fails its checksum") {
-  History<DamageIsNoticed> h;
+TEST_CASE("CorruptionDetected fires when a process started on what fails its checksum") {
+  History<CorruptionDetected> h;
   h[1].view.incarnation = 2;
   CHECK_FALSE(h.broken(1));
   h[1].view.incarnation = 3;
@@ -742,9 +742,9 @@ TEST_CASE("VoteNeedsUpToDateLog fires on a vote for a log that is behind") {
   CHECK(h.broken(2, {.received = asked(9, 1, 4), .sent = {granted(2, 1, 5, true, 4)}}));
 }
 
-TEST_CASE("HigherEpochHeeded fires on a node that stays in an epoch that it knows to be over") {
+TEST_CASE("HigherEpochAdopted fires on a node that stays in an epoch that it knows to be over") {
   const Message begin = message(2, 1, 1, raft::BeginQuorumEpochRequest{Epoch(5), NodeId(2), {NodeId(1), {}}});
-  History<HigherEpochHeeded> h;
+  History<HigherEpochAdopted> h;
   h.lead(1, 4);
   CHECK(h.broken(1, {.received = begin}));
   h.be(1, Role::kFollower, 5);
@@ -765,7 +765,7 @@ TEST_CASE("CheckQuorum fires on a leader that goes on with nobody listening, onc
 }
 
 TEST_CASE_TEMPLATE("a leader's timers start again if it wins the same epoch after a crash", Invariant, CheckQuorum,
-                   LeaderTellsVoters) {
+                   BeginQuorumEpochResent) {
   History<Invariant> h;
   h.lead(1, 1);
   CHECK_FALSE(h.broken(1, {.timer = true}));
@@ -860,8 +860,9 @@ TEST_CASE("MajorityKeepsLeader: who removed itself needs a whole majority, until
   CHECK_FALSE(gives_up(2, 2));
 }
 
-TEST_CASE("LeaderTellsVoters fires on a leader that leaves a silent voter in the dark, once it could have noticed") {
-  History<LeaderTellsVoters> h;
+TEST_CASE(
+    "BeginQuorumEpochResent fires on a leader that leaves a silent voter in the dark, once it could have noticed") {
+  History<BeginQuorumEpochResent> h;
   const Duration period = h.config().election.begin_epoch_interval;
   const Duration most = std::max(period, h.config().request_timeout);
   const Message told = message(1, 3, 1, raft::BeginQuorumEpochRequest{Epoch(1), NodeId(1), {NodeId(3), {}}});
@@ -885,9 +886,9 @@ TEST_CASE("LeaderTellsVoters fires on a leader that leaves a silent voter in the
   CHECK_FALSE(h.broken(1, {.timer = true}));
 }
 
-TEST_CASE("WaitsAreDrawn fires on the third wait of one length") {
+TEST_CASE("ElectionTimeoutsRandomised fires on the third wait of one length") {
   const auto fires = [](std::vector<Duration> waits, bool timer = true) {
-    History<WaitsAreDrawn> h;
+    History<ElectionTimeoutsRandomised> h;
     bool fired = false;
     for (const Duration wait : waits) {
       h.be(1, Role::kProspective, 1);
@@ -904,7 +905,7 @@ TEST_CASE("WaitsAreDrawn fires on the third wait of one length") {
   CHECK_FALSE(fires({1200ms, 1200ms, 1200ms}, false));
   CHECK_FALSE(fires({61200ms, 61200ms, 61200ms}));  // a clock was set forward thrice
 
-  History<WaitsAreDrawn> woken;  // three that are paused until the same moment, each beyond its own
+  History<ElectionTimeoutsRandomised> woken;  // three that are paused until the same moment, each beyond its own
   for (const std::int32_t node : {1, 2, 3}) woken.be(node, Role::kProspective, 1);
   for (const std::int32_t node : {1, 2, 3}) {
     woken[node].view.wake_at = woken.now() + 900ms + node * 1ms;
@@ -1048,7 +1049,7 @@ TEST_CASE("A candidate with records of its own epoch gets no vote and advances n
   CHECK(voter.broken(2, {.received = request(4)}));
   CHECK_FALSE(voter.broken(2, {.received = request(5)}));
 
-  History<HigherEpochHeeded> behind;
+  History<HigherEpochAdopted> behind;
   behind.be(2, Role::kUnattached, 4);
   CHECK(behind.broken(2, {.received = request(4)}));
   CHECK_FALSE(behind.broken(2, {.received = request(5)}));
@@ -1112,12 +1113,12 @@ TEST_CASE("SnapshotInLog fires on a snapshot that the log does not reach, or con
   CHECK_FALSE(h.broken(1));
 }
 
-TEST_CASE("SnapshotTellsVoters fires on a snapshot without the voters, or with those of another time") {
+TEST_CASE("SnapshotHasVoterSet fires on a snapshot without the voters, or with those of another time") {
   const auto told = [](std::vector<int> ids) {
     return records::make_snapshot(
         {.end_offset = Offset(1), .epoch = Epoch(1), .kraft_version = 1, .voters = voters(std::move(ids))}, {});
   };
-  History<SnapshotTellsVoters> h;
+  History<SnapshotHasVoterSet> h;
   records::ControlRecords first{records::KRaftVersionRecord{.kraft_version = 1}, voters({1, 2})};
   h[1].voters.emplace(raft::VoterHistory(raft::VoterSet{}));
   h[1].voters->append(*records::make_batch(Offset(0), Epoch(1), Time{}, std::move(first)));

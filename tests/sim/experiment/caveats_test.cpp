@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "sim/experiment/kept_runs.hpp"
+#include "sim/report/data/sweep_result.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/report/tuning.hpp"
@@ -17,7 +18,7 @@ TEST_CASE("lost metadata precedes what is not modelled, and both precede the fig
       {.mechanism = measure::GapId::kLogRecovery, .text = "log recovery takes no time"}};
   result.runs[1].measures.metadata_lost = 2;
   result.runs[5].measures.metadata_lost = 7;
-  for (scenario::RunResult& run : result.runs) run = kept_run(kept_text(run));
+  for (scenario::RunResult& run : result.runs) run = parse_run(saved_run(run));
   const std::vector<Side> sides = sides_of(scenario, result);
   const std::vector<Summary> summaries{summarise(sides[0]), summarise(sides[1])};
   const SweepFacts facts = fixture::facts(3);
@@ -30,10 +31,10 @@ TEST_CASE("lost metadata precedes what is not modelled, and both precede the fig
     CHECK(text.find(lost) < text.find(gap));
     CHECK(text.find(gap) < text.find("p50"));
   }
-  CHECK(page(summaries, "").find(R"("notes":[")" + lost + R"(",")" + gap) != std::string::npos);
-  const auto json = scenario::Document::parse(sweep_json(fixture::build(), facts, summaries));
-  CHECK(json["sides"][0]["not_modelled"][0]["mechanism"] == "log_recovery");
-  CHECK(json["sides"][1]["losses"][0]["most"] == 7);
+  CHECK(page(facts, summaries, nullptr).find(R"("notes":[")" + lost + R"(",")" + gap) != std::string::npos);
+  const auto json = sweep_result(facts, summaries).json();
+  CHECK(json["configurations"][0]["not_modelled"][0]["mechanism"] == "log_recovery");
+  CHECK(json["configurations"][1]["losses"][0]["most"] == 7);
 }
 
 TEST_CASE("equal caveats of several configurations share a sentence, which names nodes only if they are the same") {
@@ -71,8 +72,7 @@ TEST_CASE("tune shows a failover that did not end as a lower bound") {
   tuned.curve.push_back({.runs = 2, .back = measure::Censored(samples)});
   const scenario::TuneOptions how{.metric = measure::find_metric("active"), .keep_going = {}, .tell = {}};
   CHECK(tuning_text(fixture::scenario(), tuned, how, {}).find("1.000 s  > 90.000 s") != std::string::npos);
-  const auto replaced =
-      scenario::Document::parse(tuning_json(fixture::scenario(), tuned, how))["curve"][0]["replaced_ns"];
+  const auto replaced = tuning_result(fixture::scenario(), tuned, how, {}).json()["curve"][0]["failover_ns"];
   CHECK(replaced["p50"] == 1'000'000'000);
   CHECK(replaced["p99"].is_null());
   CHECK(replaced["p99_at_least"] == 90'000'000'000);

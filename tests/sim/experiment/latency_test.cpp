@@ -12,7 +12,7 @@ namespace {
 TEST_CASE("metadata propagation is saved, and compared by default if there are writes") {
   const scenario::Scenario scenario = fixture::scenario();
   scenario::SweepResult result = fixture::sweep(3);
-  for (scenario::RunResult& run : result.runs) run = kept_run(kept_text(run));
+  for (scenario::RunResult& run : result.runs) run = parse_run(saved_run(run));
   const std::vector<Side> sides = sides_of(scenario, result);
   const Comparison comparison = compare({summarise(sides[0]), summarise(sides[1])}, {});
   const Versus* versus = find_versus(comparison, 1, *measure::find_metric("metadata_propagation"));

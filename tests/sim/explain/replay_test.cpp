@@ -37,8 +37,8 @@ TEST_CASE("an explanation and its forks are the same with replays") {
   CHECK(forked.tried.front().enough_runs == 8);
   CHECK(forked.probability.points.size() > 2);
   const Scenario scenario = read_text(text_of(document), "replay.json");
-  CHECK(report::explanation_json(report::this_build(), scenario, explained(true)) ==
-        report::explanation_json(report::this_build(), scenario, forked));
+  CHECK(report::explanation_result(scenario, explained(true), {"explain"}).json_text() ==
+        report::explanation_result(scenario, forked, {"explain"}).json_text());
 }
 
 }  // namespace kraftsim::scenario::replay_test

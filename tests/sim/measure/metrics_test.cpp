@@ -17,7 +17,7 @@ TEST_CASE("names are unique, and every phase is a metric of its own name") {
   for (const measure::Metric& metric : measure::metrics()) {
     CHECK(names.insert(metric.name).second);
     CHECK_FALSE(metric.what.empty());
-    CHECK(measure::find_metric(metric.name)->name == (metric.is_alias() ? metric.parent : metric.name));
+    CHECK(measure::find_metric(metric.name)->name == metric.name);
   }
   for (int i = 0; i < cluster::kPhases; ++i) {
     const auto phase = static_cast<Phase>(i);

@@ -71,7 +71,7 @@ TEST_CASE("the numbers of fault, restart and probe events equal the injected fau
     restarts += measures.supervisor_restarts.value_or(0);
     probes += measures.probe_kills.value_or(0);
 
-    const measure::Measures saved = report::kept_run(report::kept_text(run), 2).measures;
+    const measure::Measures saved = report::parse_run(report::saved_run(run)).measures;
     CHECK(lines_of(saved.events) == lines_of(measures.events));
     CHECK(lines_of(saved.story) == lines_of(measures.story));
   });

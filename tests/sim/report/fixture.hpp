@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "sim/experiment/summary.hpp"
-#include "sim/report/data/json.hpp"
 
 namespace kraftsim::report::fixture {
 

@@ -11,7 +11,8 @@
 #include <sstream>
 
 #include "sim/report/data/csv.hpp"
-#include "sim/report/data/json.hpp"
+#include "sim/report/data/run_result.hpp"
+#include "sim/report/data/sweep_result.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/support/layout.hpp"
 #include "tests/sim/report/fixture.hpp"
@@ -56,8 +57,17 @@ std::string text_of(const Swept& swept, const SweepFacts& facts) {
   return compare_text(fixture::build(), facts, swept.summaries, compare(swept.summaries, {}), {});
 }
 
-std::string json_of(const Swept& swept, const SweepFacts& facts) {
-  return compare_json(fixture::build(), facts, swept.summaries, compare(swept.summaries, {}));
+/// Without the build, which a golden file must not depend on.
+std::string json_of(const Result& result) {
+  ordered_json json = result.json();
+  json.erase("kraftsim");
+  return scenario::text_of(json);
+}
+
+std::string csv_of(const Result& result) {
+  const Layout layout = result.layout();
+  const std::vector<Frame> tables = tables_of(layout, result.json());
+  return csv(*std::ranges::find(tables, layout.main_table, &Frame::name));
 }
 
 TEST_CASE("golden: one run, held and violated") {
@@ -65,7 +75,7 @@ TEST_CASE("golden: one run, held and violated") {
   std::vector<scenario::RunResult> runs{fixture::run(cluster::Coordination::kKraft, 4),
                                         fixture::run(cluster::Coordination::kZookeeper, 4)};
   check_golden(golden("run.txt"), run_text(fixture::build(), scenario, runs, {}));
-  check_golden(golden("run.json"), run_json(fixture::build(), scenario, runs));
+  check_golden(golden("run.json"), json_of(run_result(scenario, runs)));
 
   runs[0].verdict = scenario::Verdict::kViolated;
   runs[0].invariant = "ElectionSafety";
@@ -76,7 +86,7 @@ TEST_CASE("golden: one run, held and violated") {
   runs[1].expect = {{.text = "commit_latency p99 below 1s", .observed_ns = {}, .held = {}},
                     {.text = "controller_failover p50 below 9s", .observed_ns = 7'504'000'000, .held = true}};
   check_golden(golden("run_failed.txt"), run_text(fixture::build(), scenario, runs, {}));
-  check_golden(golden("run_failed.json"), run_json(fixture::build(), scenario, runs));
+  check_golden(golden("run_failed.json"), json_of(run_result(scenario, runs)));
 }
 
 TEST_CASE("golden: a sweep and a comparison") {
@@ -88,9 +98,10 @@ TEST_CASE("golden: a sweep and a comparison") {
   const SweepFacts facts = fixture::facts(kSeeds);
   check_golden(golden("sweep.txt"), sweep_text(fixture::build(), facts, swept.summaries, {}));
   check_golden(golden("compare.txt"), text_of(swept, facts));
-  check_golden(golden("compare.json"), json_of(swept, facts));
-  check_golden(golden("sweep.csv"), sweep_csv(swept.summaries));
-  check_golden(golden("compare.csv"), compare_csv(swept.summaries, compare(swept.summaries, {})));
+  const Comparison comparison = compare(swept.summaries, {});
+  check_golden(golden("compare.json"), json_of(sweep_result(facts, swept.summaries, &comparison)));
+  check_golden(golden("sweep.csv"), csv_of(sweep_result(facts, swept.summaries)));
+  check_golden(golden("compare.csv"), csv_of(sweep_result(facts, swept.summaries, &comparison)));
 }
 
 TEST_CASE("golden: a sweep with every sample") {
@@ -99,11 +110,7 @@ TEST_CASE("golden: a sweep with every sample") {
   swept.summarise_all();
   SweepFacts facts = fixture::facts(3);
   facts.samples = true;
-  check_golden(golden("sweep_samples.json"), sweep_json(fixture::build(), facts, swept.summaries));
-}
-
-TEST_CASE("the committed schema is the one that the tables make") {
-  check_golden("sim/report/result.schema.json", result_schema());
+  check_golden(golden("sweep_samples.json"), json_of(sweep_result(facts, swept.summaries)));
 }
 
 TEST_CASE("text fits the page and is plain ASCII") {
@@ -121,31 +128,22 @@ TEST_CASE("text fits the page and is plain ASCII") {
   }
 }
 
-TEST_CASE("results have the metrics of their coordination, and differences those that both sides have") {
+TEST_CASE("a configuration has the metrics of its metadata mode") {
   Swept swept;
   swept.summarise_all();
-  const auto json = ordered_json::parse(json_of(swept, fixture::facts(kSeeds)));
-  const std::string csv = sweep_csv(swept.summaries);
-  const auto keys = [](const ordered_json& object) {
-    std::vector<std::string> names;
-    for (const auto& [key, value] : object.items()) names.push_back(key);
-    return names;
-  };
-  std::vector<std::string> both;
+  const SweepFacts facts = fixture::facts(kSeeds);
+  const Result result = sweep_result(facts, swept.summaries);
+  const ordered_json json = result.json();
+  const std::string table = csv_of(result);
   for (std::size_t i = 0; i < 2; ++i) {
     const Side& side = swept.sides[i];
-    std::vector<std::string> names;
     for (const measure::Metric& metric : measure::metrics()) {
       const bool has = !metric.only || *metric.only == side.coordination;
-      const bool is_released_key = metric.per == "failover";
-      if (has || is_released_key) names.emplace_back(metric.name);
-      if (i == 0 && (!metric.only || is_released_key)) both.emplace_back(metric.name);
       const std::string row = "\n" + side.label + "," + line(side.coordination) + "," + std::string(metric.name) + ",";
-      CHECK((csv.find(row) != std::string::npos) == has);
+      CHECK((table.find(row) != std::string::npos) == has);
+      CHECK(json["configurations"][i]["metrics"].contains(metric.name) == has);
     }
-    CHECK(keys(json["sides"][i]["metrics"]) == names);
   }
-  CHECK(keys(json["differences"]) == both);
 }
 
 TEST_CASE("seeds beyond 2^53 survive as strings; what did not happen is null") {
@@ -153,11 +151,11 @@ TEST_CASE("seeds beyond 2^53 survive as strings; what did not happen is null") {
   scenario::RunResult big = run;
   big.seed = 18'446'744'073'709'551'557U;
   big.measures = {};
-  const auto json = ordered_json::parse(run_json(fixture::build(), fixture::scenario(), {big}));
-  CHECK(json["seed"] == "18446744073709551557");
+  const auto json = run_result(fixture::scenario(), {big}).json();
+  CHECK(json["seeds"] == "18446744073709551557");
   CHECK(json["runs"][0]["invariant"].is_null());
-  CHECK(json["runs"][0]["commit_latency_ns"]["p50"].is_null());
-  CHECK(json["runs"][0]["commit_latency_ns"]["count"] == 0);
+  CHECK(json["runs"][0]["latencies"]["commit_latency"]["p50"].is_null());
+  CHECK(json["runs"][0]["latencies"]["commit_latency"]["count"] == 0);
   CHECK(json["runs"][0]["failovers"].empty());
 }
 
@@ -229,7 +227,7 @@ TEST_CASE("what a design does to nodes that live makes it no better, and is name
   REQUIRE(comparison.versus.at(0).judged.difference);
   CHECK(comparison.versus[0].judged.difference->mean == 0);
   CHECK(difference(sides[0], sides[1], failover).mean->mean == 0);
-  CHECK(to_be_weighed(sides, {"as it is", "hasty"}) ==
+  CHECK(to_be_weighed(sides, {"baseline", "hasty"}) ==
         std::vector<std::string>{"hasty tolerates the loss of 2 of 5 voters; the baseline tolerates 1 of 3.",
                                  "After losing rack a or b, hasty cannot tolerate another voter failure.",
                                  "hasty averages 4.0 failovers per run (the baseline: 1.0).",
@@ -276,7 +274,7 @@ TEST_CASE("failovers of several faults are told apart by the moment of their fau
 TEST_CASE("sides with long names are letters in tables") {
   Swept swept;
   swept.summarise_all();
-  swept.sides[0].label = "as it is";
+  swept.sides[0].label = "baseline";
   swept.sides[1].label = "--set /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500";
   const std::string page = text_of(swept, fixture::facts(kSeeds));
   CHECK(page.find("\nA: baseline\nB: --set /cluster") != std::string::npos);
@@ -308,8 +306,9 @@ TEST_CASE("nothing to chart, nobody to pair: empty sides still make a page and a
   const std::string page = text_of(swept, facts);
   CHECK(page.find("No run completed.") != std::string::npos);
   CHECK(page.find("All runs passed") == std::string::npos);
-  const auto json = ordered_json::parse(json_of(swept, facts));
-  CHECK(json["differences"]["elected"]["mean"].is_null());
+  const Comparison comparison = compare(swept.summaries, {.metrics = {measure::find_metric("controller_failover")}});
+  const auto json = sweep_result(facts, swept.summaries, &comparison).json();
+  CHECK(json["findings"].at(0)["difference"].is_null());
   CHECK(json["interrupted"] == true);
 }
 

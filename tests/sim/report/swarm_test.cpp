@@ -45,7 +45,7 @@ TEST_CASE("a failure that was shrunk is told with its files") {
                   "out/seed_17.shrunk.json\n  report     out/seed_17.html\n"));
   CHECK(has(swarm_junit(facts, failed()),
             "\nreplay: kraftsim replay out/seed_17.shrunk.json\nHTML report: out/seed_17.html<"));
-  CHECK(has(swarm_json({}, facts, failed()), R"("page": "out/seed_17.html")"));
+  CHECK(has(swarm_result(facts, failed()).json_text(), R"("page": "out/seed_17.html")"));
 }
 
 TEST_CASE("annotations: one line a failing seed, whatever its detail holds") {

@@ -57,13 +57,13 @@ TEST_CASE("saved parts in any order give the sum of the runs up to the first fat
     SwarmParts parts = no_parts(stop_at_first);
     while (!runs.empty()) {
       const auto chosen = runs.begin() + (dice.one_to(std::ssize(runs)) - 1);
-      parts.add(parse_part(part_text(*chosen)));
+      parts.add(parse_part(saved_part(*chosen)));
       runs.erase(chosen);
     }
     const SwarmResult sum = parts.sum();
     CHECK(parts.missing({0, kRuns}).empty());
     CHECK(parts.by_position().size() == 1);
-    CHECK(part_text({{}, sum}) == part_text({{}, expected}));
+    CHECK(saved_part({{}, sum}) == saved_part({{}, expected}));
     CHECK(sum.conclusion({}).verdict == (expected.unexplained() > 0 ? Verdict::kViolated : Verdict::kHeld));
   }
 }

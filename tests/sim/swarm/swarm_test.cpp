@@ -1,4 +1,5 @@
 // The swarm: what it draws is a scenario, every time and the same every time; its result does not depend on threads.
+#include "sim/cluster/versions.hpp"
 #include "sim/swarm/swarm.hpp"
 
 #include <doctest/doctest.h>
@@ -14,7 +15,6 @@
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/scenario/fault_fields.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/versions.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/swarm/draw.hpp"
 #include "sim/swarm/materialise.hpp"
@@ -221,7 +221,8 @@ TEST_CASE("whatever the table of faults can state, some seed draws") {
   }
   // Of a key that this table does not know, no seed shows what it does.
   std::set<std::string_view> never{"initial.broker.registration.timeout.ms"};
-  for (const VersionChange& change : version_changes()) never.insert(change.key);  // seeds run as the newest release
+  for (const kraftsim::cluster::VersionChange& change : kraftsim::cluster::version_changes())
+    never.insert(change.key);  // seeds run as the newest release
   for (const auto& known : kraftsim::cluster::known_keys()) {
     const auto& key = known.key;
     if (known.coordination != Coordination::kKraft || key.role == kraftsim::keys::Role::kClient) continue;
