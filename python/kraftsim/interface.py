@@ -90,7 +90,8 @@ class Result:
         return Tables(self._kind, partial(str, self._json))
 
     def _runnable(self, command: str) -> str:
-        return with_input(command, self._input) if self._input else command
+        needs_file = self._kind in ("assess", "forecast")  # they take a pipe for the files of a real cluster
+        return with_input(command, self._input, needs_file=needs_file) if self._input else command
 
     def to_json(self) -> str:
         """Returns the text that the command prints with `--format json`."""

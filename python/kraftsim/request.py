@@ -113,7 +113,11 @@ def input_of(path: str, text: str | bytes | None) -> Input | None:
     return path, text if isinstance(text, str) else text.decode(errors="replace")
 
 
-def with_input(command: str, given: Input) -> str:
-    """The command with a here-document in place of the scenario's name."""
+def with_input(command: str, given: Input, *, needs_file: bool = False) -> str:
+    """The command with a here-document in place of the scenario's name, or with a temporary file that holds it."""
     name, text = given
-    return f"{command.replace(f' {shlex.quote(name)}', ' /dev/stdin', 1)} <<'END'\n{text.rstrip()}\nEND"
+    document = f"<<'END'\n{text.rstrip()}\nEND"
+    command = command.replace(f" {shlex.quote(name)}", ' "$scenario"' if needs_file else " /dev/stdin", 1)
+    if needs_file:
+        return f'scenario=$(mktemp -d)/scenario.json\ncat > "$scenario" {document}\n{command}'
+    return f"{command} {document}"

@@ -212,3 +212,22 @@ def test_a_limit_on_another_metric_is_not_blamed_on_an_outage():
 def test_a_table_is_not_printed_as_json():
     refused = command("run", "demo", "--table=faults", "--format=json")
     assert refused.returncode == 2 and "printed as CSV" in refused.stderr
+
+
+@pytest.mark.parametrize(
+    ("name", "keywords"),
+    [
+        ("run", {}),
+        ("sweep", {"seeds": "1-2"}),
+        ("explain", {"reruns": 2, "forks": 0}),
+        ("assess", {"only": "crash", "seeds": [1], "suggestions": False}),
+        ("forecast", {"episodes": 20}),
+    ],
+)
+def test_the_command_of_a_scenario_in_memory_repeats_its_result(name, keywords, tmp_path):
+    scenario = json.loads(Path(scenario_file(tmp_path)).read_text())
+    result = getattr(kraftsim, name)(scenario, **keywords)
+    script = f'kraftsim() {{ {shlex.quote(BIN)} "$@" --format json; }}\n{result.command}'
+    again = subprocess.run(["bash", "-c", script], capture_output=True, text=True, check=False, cwd=tmp_path)
+    printed = json.loads(again.stdout)
+    assert (printed["verdict"], printed["summary"]) == (result.verdict, result.summary)
