@@ -230,4 +230,4 @@ def test_the_command_of_a_scenario_in_memory_repeats_its_result(name, keywords, 
     script = f'kraftsim() {{ {shlex.quote(BIN)} "$@" --format json; }}\n{result.command}'
     again = subprocess.run(["bash", "-c", script], capture_output=True, text=True, check=False, cwd=tmp_path)
     printed = json.loads(again.stdout)
-    assert (printed["verdict"], printed["summary"]) == (result.verdict, result.summary)
+    assert (printed["verdict"], printed["summary"]) == (result.verdict, result.to_dict()["summary"])
