@@ -72,15 +72,15 @@ class WatchedRun {
 
   void witness(const cluster::Observation& observation) {
     const cluster::Fact& fact = observation.fact;
-    if (const auto* changed = get_if<cluster::PartitionsChanged>(&fact)) {
+    if (const auto* changed = get_if<cluster::LeadershipsChanged>(&fact)) {
       const bool was_degraded = !degraded_.empty();
-      for (const cluster::PartitionStatus& status : changed->partitions) {
+      changed->visit([&](const cluster::PartitionStatus& status) {
         if (!status.replicas.empty() && (!status.leader || status.isr.size() < status.replicas.size())) {
           degraded_.emplace(status.topic, status.index);
         } else if (!degraded_.empty()) {
           degraded_.erase({status.topic, status.index});
         }
-      }
+      });
       if (!was_degraded && !degraded_.empty()) witnessed_.degraded.emplace_back(observation.at, kraft::kNever);
       if (was_degraded && degraded_.empty()) witnessed_.degraded.back().second = observation.at;
     } else if (const auto* failed = get_if<cluster::RecordsFailed>(&fact)) {

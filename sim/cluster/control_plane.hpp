@@ -160,7 +160,11 @@ class ControlPlane {
   enum class Counts : std::uint8_t { kInclude, kSkip };
   [[nodiscard]] virtual std::vector<NodeState> node_states(Counts detail) const = 0;
   /// Every partition, according to the committed metadata. Takes time in proportion to their number.
-  [[nodiscard]] virtual std::vector<PartitionStatus> partitions() const { return {}; }
+  [[nodiscard]] std::vector<PartitionStatus> partitions() const {
+    std::vector<PartitionStatus> all;
+    visit_partitions([&](const PartitionStatus& status, const EligibleReplicas&) { all.push_back(status); });
+    return all;
+  }
   /// The same, without a list of all of them.
   virtual void visit_partitions(const PartitionVisitor&) const {}
   [[nodiscard]] virtual Membership membership() const { return {}; }

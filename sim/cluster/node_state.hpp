@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
+#include "sim/cluster/partition_status.hpp"
 #include "sim/world/process_state.hpp"
 
 namespace kraftsim::cluster {
@@ -22,12 +23,6 @@ struct MetadataCounts {
   std::int64_t offline_partitions = 0;  // without a leader
   std::int64_t active_brokers = 0;
   std::int64_t fenced_brokers = 0;
-};
-
-/// Of the partitions that a broker leads, by its own metadata.
-struct LedCounts {
-  std::int64_t under_replicated = 0;  // a replica is out of sync
-  std::int64_t under_min_isr = 0;     // fewer are in sync than min.insync.replicas asks for
 };
 
 /// What a controller reports of the move (ControllerMetadataMetrics, QuorumControllerMetrics).

@@ -140,7 +140,6 @@ std::string line(const Fact& fact) {
           [](const MetadataLost& f) { return fmt::format("metadata lost records={} topics={}", f.records, f.topics); },
           [](const DiskOverloaded& f) { return std::string(f.overloaded ? "disk overloaded" : "disk keeps up"); },
           [](const AppendsBlocked& f) { return std::string(f.blocked ? "appends block" : "appends resume"); },
-          [](const PartitionsChanged& f) { return fmt::format("{} partitions changed", f.partitions.size()); },
           [](const LeadershipsChanged& f) { return fmt::format("{} leaderships changed", f.partitions.size()); },
           [](const DiskFilled& f) { return fmt::format("metadata disk full capacity={}", f.capacity); },
           [](const UpgradeObserved&) { return std::string("upgrade event"); },

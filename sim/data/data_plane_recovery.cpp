@@ -42,7 +42,7 @@ void DataPlane::observe(const std::vector<cluster::Observation>& observations) {
   for (const cluster::Observation& observation : observations) {
     recovery_->observe(observation);
     // A replica that a reassignment adds must not fetch before the model's next step.
-    if (holds_alternative<cluster::PartitionsChanged>(observation.fact)) update_behind(nullptr);
+    if (holds_alternative<cluster::LeadershipsChanged>(observation.fact)) update_behind(nullptr);
   }
 }
 

@@ -242,10 +242,10 @@ void RecoveryModel::ended(world::World& world, NodeId id) {
 // ---- metadata ----
 
 void RecoveryModel::observe(const cluster::Observation& observation) {
-  if (const auto* changed = get_if<cluster::PartitionsChanged>(&observation.fact)) {
-    for (const cluster::PartitionStatus& status : changed->partitions) {
+  if (const auto* changed = get_if<cluster::LeadershipsChanged>(&observation.fact)) {
+    changed->visit([&](const cluster::PartitionStatus& status) {
       if (const auto partition = find(status.topic, status.index)) update(observation.at, *partition, status);
-    }
+    });
   } else if (const auto* fence = get_if<cluster::BrokerFenceChanged>(&observation.fact)) {
     at(observation.node).is_fenced = fence->fenced;
     backlogs_.for_cohorts_on(observation.node, [](Cohort& cohort) { cohort.request_now(); });

@@ -13,6 +13,7 @@
 #include "sim/data/recovery_step.hpp"
 #include "sim/kraft/config_keys.hpp"
 #include "sim/kraft/kraft_payload.hpp"
+#include "sim/kraft/partition_status.hpp"
 #include "sim/kraft/replication/kafka_replicas.hpp"
 
 namespace kraftsim::kraft_host {
@@ -666,22 +667,6 @@ cluster::ControlPlane::MetadataCounts counts(const kraft::metadata::Image& image
   return counts;
 }
 
-/// As brokers count them (Partition.isUnderReplicated, isUnderMinIsr). `rules`: what the brokers were started with.
-std::map<NodeId, cluster::ControlPlane::LedCounts> counts_by_leader(const kraft::metadata::Image& image,
-                                                                    const kraft::metadata::ElectionRules& rules) {
-  std::map<NodeId, cluster::ControlPlane::LedCounts> counts;
-  for (const auto& [id, topic] : image.topics) {
-    const auto min_isr = static_cast<std::size_t>(kraft::metadata::rules_of(image, id, rules).min_isr);
-    for (const auto& [number, partition] : topic.partitions) {
-      const std::size_t coming = partition.reassignment ? partition.reassignment->adding.size() : 0;
-      cluster::ControlPlane::LedCounts& led = counts[partition.leader];
-      if (partition.isr.size() + coming < partition.replicas.size()) ++led.under_replicated;
-      if (partition.isr.size() < std::min(min_isr, partition.replicas.size())) ++led.under_min_isr;
-    }
-  }
-  return counts;
-}
-
 }  // namespace
 
 std::vector<cluster::ControlPlane::NodeState> KraftCluster::node_states(Counts detail) const {
@@ -708,8 +693,9 @@ std::vector<cluster::ControlPlane::NodeState> KraftCluster::node_states(Counts d
       if (detail == Counts::kSkip) continue;
       const kraft::metadata::Image& image = *host.image();
       if (!led.contains(image.history)) {
-        const std::int64_t min_isr = data::replica_config(host.spec->config).min_insync;
-        led[image.history] = counts_by_leader(image, {.min_isr = static_cast<std::int32_t>(min_isr)});
+        visit_partition_statuses(image, *spec_, [&by_leader = led[image.history]](const auto& status, const auto&) {
+          if (status.leader) by_leader[*status.leader].add(status);
+        });
       }
       state.led = led[image.history][host.id];
     } else {

@@ -94,7 +94,6 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
-  [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void visit_partitions(const cluster::PartitionVisitor& visitor) const override;
   [[nodiscard]] cluster::Membership membership() const override;
   /// Of every partition.

@@ -303,10 +303,6 @@ void KraftCluster::set_active(std::optional<NodeId> controller) {
 }
 
 /// Of the active controller's metadata.
-std::vector<cluster::PartitionStatus> KraftCluster::partitions() const {
-  return partition_statuses(*partition_events_.committed_image(), *spec_);
-}
-
 void KraftCluster::visit_partitions(const cluster::PartitionVisitor& visitor) const {
   visit_partition_statuses(*partition_events_.committed_image(), *spec_, visitor);
 }
@@ -330,10 +326,6 @@ void KraftCluster::note_leaderships(bool directory_failed) {
   }
   if (const kraft::metadata::Image& before = *partition_events_.committed_image(); before.features != image.features) {
     note_features(*active_, before, image);
-  }
-  if (spec_->recovery) {
-    cluster::PartitionsChanged changed = changed_partitions(*partition_events_.committed_image(), image, *spec_);
-    if (!changed.partitions.empty()) emit(*active_, std::move(changed));
   }
   LeadershipWriter writer(image, *spec_, hosts_, replica_configs_);
   for (auto& [id, fact] : partition_events_.advance(*active_, controller->committed_image(), writer)) {

@@ -2,7 +2,6 @@
 #include "sim/kraft/partition_events.hpp"
 
 #include <algorithm>
-#include <map>
 
 #include "core/metadata/apply.hpp"
 #include "sim/kraft/partition_status.hpp"
@@ -10,74 +9,27 @@
 namespace kraftsim::kraft_host {
 namespace {
 
-/// Sums up the differences between two images.
-struct PartitionChangeSummary {
-  using Partition = kraft::metadata::Partition;
-  using Topic = kraft::metadata::Topic;
+cluster::PartitionFold::State fold_state(const kraft::metadata::Partition& partition) {
+  return {.leader = partition.leader,
+          .isr = {partition.isr.data(), partition.isr.size()},
+          .is_offline = partition.leader == kraft::records::kNoLeader,
+          .eligible = {partition.eligible_leader_replicas.data(), partition.eligible_leader_replicas.size()},
+          .may_lack_records = partition.is_recovering};
+}
 
-  LeadershipWriter& leaderships;
-  cluster::TopicsCounted counts;
-  std::map<std::pair<bool, kraft::NodeId>, cluster::IsrChanged> isrs{};
-  cluster::LeadersElected preferred{.type = cluster::LeadersElected::Type::kPreferred};
-  cluster::LeadersElected unclean{.type = cluster::LeadersElected::Type::kUnclean};
-  cluster::LeadersMoved moved{};
-
-  void add_topic(const kraft::TopicId& topic, const Topic* before, const Topic* after) {
-    const Topic none;
-    leaderships.begin_topic(topic, before, after);
-    const auto leader = [](const Partition* partition) {
-      return partition == nullptr ? std::nullopt : std::optional(partition->leader);
-    };
-    const auto add = [&](kraft::PartitionId id, const Partition* was, const Partition* is) {
-      if (leader(was) != leader(is)) {
-        ++moved.partitions;
-        if (leader(was) == kraft::records::kNoLeader || is == nullptr) ++moved.repaired;
-      }
-      leaderships.add(id, was, is);
-      count(was, -1);
-      count(is, 1);
-      if (was == nullptr || is == nullptr) return;
-      add_isr_change(*was, *is, false);
-      add_isr_change(*is, *was, true);
-      add_election(*was, *is);
-    };
-    (before == nullptr ? none : *before).partitions.diff((after == nullptr ? none : *after).partitions, add);
-  }
-
-  void count(const Partition* partition, std::int64_t sign) {
-    if (partition == nullptr) return;
-    counts.partitions += sign;
-    if (partition->replicas.size() == 1) counts.unreplicated += sign;
-  }
-
-  /// Counts the replicas that are in sync in `with` but not in `without`. An offline partition has none, although a
-  /// controller without ELR keeps the last one in the ISR.
-  void add_isr_change(const Partition& with, const Partition& without, bool joined) {
-    if (with.leader == kraft::records::kNoLeader) return;
-    const bool offline = without.leader == kraft::records::kNoLeader;
-    for (const kraft::NodeId broker : with.isr) {
-      if (!offline && kraft::metadata::contains(without.isr, broker)) continue;
-      cluster::IsrChanged& change = isrs[{joined, broker}];
-      change.joined = joined;
-      ++change.partitions;
-      if (offline && !joined && broker == with.leader) ++change.last_in_sync;
-    }
-  }
-
-  void add_election(const Partition& before, const Partition& after) {
-    using kraft::metadata::contains;
-    if (after.leader == before.leader || after.leader == kraft::records::kNoLeader) return;
-    const bool is_unclean = after.is_recovering && !contains(before.isr, after.leader) &&
-                            !contains(before.eligible_leader_replicas, after.leader);
-    // No other election replaces a leader that stays in the ISR.
-    const bool is_preferred = after.leader == after.replicas.front() && contains(after.isr, before.leader);
-    if (!is_unclean && !is_preferred) return;
-    cluster::LeadersElected& elected = is_unclean ? unclean : preferred;
-    ++elected.partitions;
-    if (contains(elected.leaders, after.leader)) return;
-    elected.leaders.insert(std::ranges::lower_bound(elected.leaders, after.leader), after.leader);
-  }
-};
+/// `before` is null for a created partition, and `after` for a deleted one.
+void fold_partition(cluster::PartitionFold& fold, const kraft::metadata::Partition* before,
+                    const kraft::metadata::Partition* after) {
+  const auto leader = [](const auto* each) { return each == nullptr ? std::nullopt : std::optional(each->leader); };
+  fold.add_move(leader(before), leader(after));
+  if (before != nullptr) fold.count_partition(before->replicas.size(), -1);
+  if (after != nullptr) fold.count_partition(after->replicas.size(), 1);
+  if (before == nullptr || after == nullptr) return;
+  const cluster::PartitionFold::State was = fold_state(*before);
+  const cluster::PartitionFold::State is = fold_state(*after);
+  fold.add_isr_change(was, is);
+  fold.add_election(was, is, after->replicas.front());
+}
 
 }  // namespace
 
@@ -86,23 +38,23 @@ PartitionEvents::Facts PartitionEvents::advance(kraft::NodeId controller,
                                                 LeadershipWriter& leaderships) {
   // ZooKeeper owns the metadata until a migration has copied all of them.
   if (image == image_ || image->migration == kraft::metadata::MigrationPhase::kBefore) return {};
-  PartitionChangeSummary summary{.leaderships = leaderships, .counts = counts_};
-  summary.counts.topics = static_cast<std::int64_t>(image->topics.size());
-  image_->topics.diff(image->topics, [&](const auto& id, const auto* before, const auto* after) {
-    summary.add_topic(id, before, after);
+  using kraft::metadata::Topic;
+  fold_.count_topics(std::ssize(image->topics) - std::ssize(image_->topics));
+  const Topic none;
+  image_->topics.diff(image->topics, [&](const kraft::TopicId& id, const Topic* before, const Topic* after) {
+    leaderships.begin_topic(id, before, after);
+    const auto add = [&](kraft::PartitionId index, const auto* was, const auto* is) {
+      leaderships.add(index, was, is);
+      fold_partition(fold_, was, is);
+    };
+    (before == nullptr ? none : *before).partitions.diff((after == nullptr ? none : *after).partitions, add);
   });
   leaderships.add_reconfigured(*image_);
   image_ = image;
   loss_reported_ = false;
 
   Facts facts;
-  if (summary.moved.partitions > 0) facts.reserve(2 + summary.isrs.size());
-  if (std::exchange(counts_, summary.counts) != summary.counts) facts.emplace_back(kraft::NodeId(-1), counts_);
-  if (summary.moved.partitions > 0) facts.emplace_back(kraft::NodeId(-1), summary.moved);
-  for (const auto& [key, change] : summary.isrs) facts.emplace_back(key.second, change);
-  for (cluster::LeadersElected* elected : {&summary.preferred, &summary.unclean}) {
-    if (elected->partitions > 0) facts.emplace_back(controller, std::move(*elected));
-  }
+  fold_.report(controller, facts);
   return facts;
 }
 

@@ -3,13 +3,12 @@
 #pragma once
 
 #include <optional>
-#include <utility>
 #include <vector>
 
 #include "core/metadata/image.hpp"
 #include "core/raft/log.hpp"
 #include "core/records/snapshot.hpp"
-#include "sim/cluster/observation.hpp"
+#include "sim/cluster/partition_fold.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -17,7 +16,7 @@ class LeadershipWriter;
 
 class PartitionEvents {
  public:
-  using Facts = std::vector<std::pair<kraft::NodeId, cluster::Fact>>;
+  using Facts = cluster::PartitionFold::Facts;
 
   /// The changes since the previous call. `image` is the committed image of the active controller.
   [[nodiscard]] Facts advance(kraft::NodeId controller, const kraft::Ref<kraft::metadata::Image>& image,
@@ -34,7 +33,7 @@ class PartitionEvents {
 
  private:
   kraft::Ref<kraft::metadata::Image> image_ = kraft::share<kraft::metadata::Image>();
-  cluster::TopicsCounted counts_;
+  cluster::PartitionFold fold_;
   bool loss_reported_ = false;
 };
 

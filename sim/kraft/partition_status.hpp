@@ -13,15 +13,31 @@
 
 namespace kraftsim::kraft_host {
 
+/// The settings of the brokers that have been looked up in the specification.
+using ReplicaConfigs = std::map<kraft::NodeId, data::ReplicaConfig>;
+
+/// Reads the partitions of one topic after another. It refers to its arguments.
+class StatusReader {
+ public:
+  StatusReader(const kraft::metadata::Image& image, const cluster::ClusterSpec& spec, ReplicaConfigs& configs)
+      : image_(image), spec_(spec), configs_(configs) {}
+
+  void begin_topic(const kraft::TopicId& id, const std::string& name);
+  /// Of that topic; `partition` is null if it was deleted. The result is valid until the next call.
+  [[nodiscard]] const cluster::PartitionStatus& read(kraft::PartitionId index,
+                                                     const kraft::metadata::Partition* partition);
+
+ private:
+  const kraft::metadata::Image& image_;
+  const cluster::ClusterSpec& spec_;
+  ReplicaConfigs& configs_;
+  std::int32_t topic_min_isr_ = 0;
+  cluster::PartitionStatus status_;
+};
+
 /// Every partition, in order of topic id and index.
-[[nodiscard]] std::vector<cluster::PartitionStatus> partition_statuses(const kraft::metadata::Image& image,
-                                                                       const cluster::ClusterSpec& spec);
 void visit_partition_statuses(const kraft::metadata::Image& image, const cluster::ClusterSpec& spec,
                               const cluster::PartitionVisitor& visitor);
-/// The partitions whose status may differ between the two images. Deleted ones come first.
-[[nodiscard]] cluster::PartitionsChanged changed_partitions(const kraft::metadata::Image& before,
-                                                            const kraft::metadata::Image& after,
-                                                            const cluster::ClusterSpec& spec);
 
 struct Host;
 
@@ -32,8 +48,8 @@ class LeadershipWriter {
   using Topic = kraft::metadata::Topic;
 
   LeadershipWriter(const kraft::metadata::Image& image, const cluster::ClusterSpec& spec,
-                   const std::vector<Host>& hosts, std::map<kraft::NodeId, data::ReplicaConfig>& configs)
-      : image_(image), spec_(spec), hosts_(hosts), configs_(configs) {}
+                   const std::vector<Host>& hosts, ReplicaConfigs& configs)
+      : image_(image), hosts_(hosts), reader_(image, spec, configs) {}
 
   /// `before` is null for a created topic or partition, and `after` for a deleted one.
   void begin_topic(const kraft::TopicId& id, const Topic* before, const Topic* after);
@@ -48,13 +64,11 @@ class LeadershipWriter {
   void add_topic(const kraft::TopicId& id);
 
   const kraft::metadata::Image& image_;
-  const cluster::ClusterSpec& spec_;
   const std::vector<Host>& hosts_;
-  std::map<kraft::NodeId, data::ReplicaConfig>& configs_;
+  StatusReader reader_;
   std::vector<const Host*> with_failed_dirs_;
   std::vector<kraft::TopicId> recreated_;  // topics that have the name of a deleted one
   kraft::TopicId topic_{};
-  std::int32_t topic_min_isr_ = 0;
   cluster::LeadershipsChanged changed_;
 };
 

@@ -81,7 +81,6 @@ void MigrationCluster::report_rollback() {
   if (lost.topics > 0 || lost.partitions > 0 || lost.partition_states > 0 || unwritten_change_) observe(leader, lost);
   observe(leader, zookeeper_.truth().counts());
   observe(leader, zookeeper_.leaderships());
-  if (spec_->recovery) observe(leader, cluster::PartitionsChanged{zookeeper_.partitions()});
   last_image_ = {};
   unwritten_change_.reset();
   rolled_back_behind_ = rolled_back_behind_ || lost.records > 0;
@@ -136,8 +135,7 @@ void MigrationCluster::sort_observations() {
                    std::is_same_v<What, cluster::PartitionsLed> || std::is_same_v<What, cluster::BatchCommitted> ||
                    std::is_same_v<What, cluster::CommitAdvanced> || std::is_same_v<What, cluster::TopicsCounted> ||
                    std::is_same_v<What, cluster::IsrChanged> || std::is_same_v<What, cluster::LeadersElected> ||
-                   std::is_same_v<What, cluster::LeadersMoved> || std::is_same_v<What, cluster::PartitionsChanged> ||
-                   std::is_same_v<What, cluster::LeadershipsChanged> ||
+                   std::is_same_v<What, cluster::LeadersMoved> || std::is_same_v<What, cluster::LeadershipsChanged> ||
                    std::is_same_v<What, cluster::MetadataPropagated>;
           },
           observation.fact);

@@ -107,7 +107,6 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
-  [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void visit_partitions(const cluster::PartitionVisitor& visitor) const override;
   [[nodiscard]] cluster::Membership membership() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;

@@ -113,12 +113,6 @@ std::vector<cluster::ControlPlane::NodeState> MigrationCluster::node_states(Coun
   return states;
 }
 
-std::vector<cluster::PartitionStatus> MigrationCluster::partitions() const {
-  // KRaft has no partitions until the metadata have been copied.
-  std::vector<cluster::PartitionStatus> statuses = kraft_commands_ ? kraft_.partitions() : zookeeper_.partitions();
-  return statuses.empty() ? zookeeper_.partitions() : statuses;
-}
-
 std::vector<std::string> MigrationCluster::describe() const {
   std::vector<std::string> lines = kraft_.describe();
   for (std::string& line : zookeeper_.describe()) lines.push_back(std::move(line));

@@ -17,7 +17,6 @@
 #include "sim/data/recovery_step.hpp"
 #include "sim/zookeeper/initial_tree.hpp"
 #include "sim/zookeeper/reasons.hpp"
-#include "sim/zookeeper/replica_metrics.hpp"
 #include "sim/zookeeper/topic_config.hpp"
 
 namespace kraftsim::zookeeper {
@@ -171,7 +170,6 @@ void ZookeeperCluster::boot() {
     replica_configs_[broker.id] = data::replica_config(broker.config);
   }
   facts.emplace_back(servers_.begin()->first, leaderships());
-  if (spec_->recovery) facts.emplace_back(servers_.begin()->first, cluster::PartitionsChanged{partitions()});
   for (auto& [who, fact] : facts) observe(who, std::move(fact));
 }
 
@@ -516,10 +514,6 @@ void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
       propagation_.committed(world_->now(), committed.txn->zxid.value());
     for (const Path& path : recorded.touched) partition_reader().add_leaderships(path, led);
     changes_config = changes_config || (has_dynamic_config_ && std::ranges::any_of(recorded.touched, is_config));
-    if (!spec_->recovery) continue;
-    cluster::PartitionsChanged changed;
-    for (const Path& path : recorded.touched) partition_reader().add_if_partition(path, changed);
-    if (!changed.partitions.empty()) facts.emplace_back(server, std::move(changed));
   }
   if (!led.partitions.empty()) facts.emplace_back(truth_.controller().value_or(server), std::move(led));
   if (!fx.committed.empty()) truth_.report_partitions(server, facts);
@@ -654,8 +648,6 @@ PartitionStatusReader ZookeeperCluster::partition_reader() const {
   return {.tree = truth_.tree(), .brokers = replica_configs_, .topic_name = topic_name};
 }
 
-std::vector<cluster::PartitionStatus> ZookeeperCluster::partitions() const { return partition_reader().all(); }
-
 cluster::Membership ZookeeperCluster::membership() const {
   cluster::Membership members{.voters = cluster::ids_of(spec_->coordinators)};
   for (const auto& [node, server] : servers_) {
@@ -732,7 +724,11 @@ std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::node_states(Coun
     for (const auto& voter : servers_) state.led_voters.push_back(voter.first);
   }
   std::map<NodeId, LedCounts> led;
-  if (detail == Counts::kInclude) led = replica_metrics(truth_.tree(), replica_configs_);
+  if (detail == Counts::kInclude) {  // simulated brokers keep no state per partition, so the state znodes stand in
+    visit_partitions([&](const cluster::PartitionStatus& status, const auto&) {
+      if (status.leader) led[*status.leader].add(status);
+    });
+  }
   for (const auto& [node, broker] : brokers_) {
     NodeState& state = add(node);
     if (state.process == world::ProcessState::kDown) continue;
@@ -741,7 +737,7 @@ std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::node_states(Coun
     state.fenced = !broker.is_registered();
     if (detail == Counts::kInclude) {
       if (broker.controller().is_ready()) state.counts = broker.controller().counts();
-      state.led = broker.replicas() ? led.at(node) : LedCounts{};  // it leads nothing before its first LeaderAndIsr
+      state.led = broker.replicas() ? led[node] : LedCounts{};  // it leads nothing before its first LeaderAndIsr
     }
     if (broker.known_controller() == NodeId(-1)) continue;
     state.controller = broker.known_controller();

@@ -68,7 +68,6 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<Time> unpropagated() const override { return propagation_.pending(); }
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
-  [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void visit_partitions(const cluster::PartitionVisitor& each) const override { partition_reader().visit_all(each); }
   [[nodiscard]] cluster::Membership membership() const override;
   [[nodiscard]] std::int64_t outdated_partitions(NodeId controller) const override;

@@ -363,6 +363,7 @@ class Controller {
   static Wait work(AnswerClient& job, Step& step);
   /// The partition's replicas once the job has written its assignment.
   [[nodiscard]] Replicas replicas_after(const WriteAssignments& job, PartitionKey key) const;
+  [[nodiscard]] std::optional<Reassignment> reassignment_after(const WriteAssignments& job, PartitionKey key) const;
   /// kNoLeader unless all target replicas are in sync and one of them may lead.
   [[nodiscard]] NodeId leader_after_reassignment(PartitionKey key) const;
 
@@ -400,7 +401,7 @@ class Controller {
   /// The topics that are marked for deletion, each with the brokers that have yet to delete their replicas.
   std::map<TopicNumber, std::set<NodeId>> to_delete_;
 
-  std::map<PartitionKey, Replicas> reassigning_;  // the target replicas, as in the topics' znodes
+  std::map<PartitionKey, Reassignment> reassigning_;  // as in the topics' znodes
 
   SessionId session_;
   std::map<PartitionKey, PartitionState> wanted_;  // states that the present job writes

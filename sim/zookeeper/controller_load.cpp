@@ -110,8 +110,8 @@ Controller::Wait Controller::work(ReadTopics& job, Step& step) {
     const std::vector<Replicas>& assignment = as<AssignmentData>(result.data).partitions;
     partitions.reserve(assignment.size());
     for (const Replicas& replicas : assignment) partitions.push_back({.replicas = replicas, .state = {}});
-    for (const auto& [index, target] : as<AssignmentData>(result.data).targets) {
-      reassigning_[{job.fresh[i], index}] = target;
+    for (const auto& [index, reassignment] : as<AssignmentData>(result.data).reassignments) {
+      reassigning_[{job.fresh[i], index}] = reassignment;
     }
     if (!job.failover) plan_.push_back(CreatePartitions{.topic = job.fresh[i]});
   }

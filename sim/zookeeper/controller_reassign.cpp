@@ -54,6 +54,21 @@ Replicas Controller::replicas_after(const WriteAssignments& job, PartitionKey ke
   return replicas;
 }
 
+/// ReplicaAssignment.reassignTo: a replica that an earlier reassignment is still adding remains one that is being added.
+std::optional<Reassignment> Controller::reassignment_after(const WriteAssignments& job, PartitionKey key) const {
+  const auto target = job.targets.find(key);
+  const auto earlier = reassigning_.find(key);
+  std::optional<Reassignment> after = earlier == reassigning_.end() ? std::nullopt : std::optional(earlier->second);
+  if (target == job.targets.end()) return after;
+  if (job.completes) return std::nullopt;
+  if (!after) after.emplace();
+  after->target = target->second;
+  for (const NodeId broker : after->target) {
+    if (!is_among(at(key).replicas, broker)) after->adding.push_back(broker);
+  }
+  return after;
+}
+
 Controller::Wait Controller::work(WriteAssignments& job, Step& step) {
   if (job.stage == Stage::kBegin) {
     std::map<TopicNumber, AssignmentData> topics;
@@ -62,9 +77,7 @@ Controller::Wait Controller::work(WriteAssignments& job, Step& step) {
     for (auto& [topic, data] : topics) {
       for (const PartitionKey& key : partitions_of(topic)) {
         data.partitions.push_back(replicas_after(job, key));
-        const auto& targets = job.targets.contains(key) ? job.targets : reassigning_;
-        const bool ends = job.completes && job.targets.contains(key);
-        if (targets.contains(key) && !ends) data.targets[key.partition] = targets.at(key);
+        if (const auto reassignment = reassignment_after(job, key)) data.reassignments[key.partition] = *reassignment;
       }
       writes.push_back(checked(SetData{topic_path(topic), kraft::share<Data>(std::move(data))}));
     }
@@ -76,14 +89,12 @@ Controller::Wait Controller::work(WriteAssignments& job, Step& step) {
   std::map<NodeId, std::int64_t> removed;  // replicas, by broker
   for (const auto& [key, target] : job.targets) {
     changed.push_back(key);
+    const std::optional<Reassignment> reassignment = reassignment_after(job, key);
     for (const NodeId broker : std::exchange(at(key).replicas, replicas_after(job, key))) {
       if (!is_among(at(key).replicas, broker) && is_live(broker)) ++removed[broker];
     }
-    if (job.completes) {
-      reassigning_.erase(key);
-    } else {
-      reassigning_[key] = target;
-    }
+    reassigning_.erase(key);
+    if (reassignment) reassigning_[key] = *reassignment;
   }
   if (job.completes) tell(changed, live_brokers(), {});
   for (const auto& [broker, replicas] : removed) send(broker, StopReplica{.partitions = replicas, .remove = true});
@@ -91,7 +102,7 @@ Controller::Wait Controller::work(WriteAssignments& job, Step& step) {
 }
 
 NodeId Controller::leader_after_reassignment(PartitionKey key) const {
-  const Replicas& target = reassigning_.at(key);
+  const Replicas& target = reassigning_.at(key).target;
   const PartitionState& state = at(key).state;
   if (!std::ranges::all_of(target, [&](NodeId broker) { return is_among(state.isr, broker); })) return kNoLeader;
   if (is_among(target, state.leader) && may_lead(state.leader)) return state.leader;
@@ -112,7 +123,7 @@ Controller::Wait Controller::work(AdvanceReassignments& job, Step& step) {
       state.leader_epoch += 1;
       if (!job.completes) continue;
       state.leader = leader_after_reassignment(key);
-      state.isr = reassigning_.at(key);
+      state.isr = reassigning_.at(key).target;
     }
     job.stage = Stage::kWritten;
     return ask_writes(step);
@@ -134,7 +145,7 @@ Controller::Wait Controller::work(AdvanceReassignments& job, Step& step) {
     return Wait::kNothing;
   }
   WriteAssignments last{.completes = true};
-  for (const PartitionKey& key : job.partitions) last.targets[key] = reassigning_.at(key);
+  for (const PartitionKey& key : job.partitions) last.targets[key] = reassigning_.at(key).target;
   plan_.emplace_front(std::move(last));
   return Wait::kNothing;
 }

@@ -79,7 +79,6 @@ void ZookeeperCluster::submit(const cluster::Operation& operation) {
 
 void ZookeeperCluster::config_changed(NodeId server) {
   observe(truth_.controller().value_or(server), leaderships());
-  if (spec_->recovery) observe(server, cluster::PartitionsChanged{partitions()});
   for (const auto& [node, broker] : brokers_) with_stale_config_.insert(node);
   world_->schedule(world_->now(), kDueConfigs, 0);
 }

@@ -6,32 +6,9 @@
 namespace kraftsim::zookeeper {
 namespace {
 
-std::int32_t min_isr_of(const PartitionStatusReader& reader, NodeId leader, const Replicas& replicas,
-                        std::int32_t of_topic) {
-  const auto broker = reader.brokers.find(leader == kNoLeader ? replicas.front() : leader);
-  const data::ReplicaConfig config = broker == reader.brokers.end() ? data::replica_config({}) : broker->second;
-  return config.effective_min_isr(of_topic, replicas.size());
-}
-
 /// nullptr if there is none, or if the topic is marked for deletion: clients then no longer see its partitions.
 const Znode* find_state(const ZnodeTree& tree, PartitionKey key) {
   return tree.find(topic_path(Path::Kind::kDeleteTopic, key.topic)) == nullptr ? tree.find(state_path(key)) : nullptr;
-}
-
-cluster::PartitionStatus read_status(const PartitionStatusReader& reader, TopicNumber topic, std::int32_t index) {
-  cluster::PartitionStatus status{.topic = reader.topic_name(topic), .index = index};
-  const Znode* const assignment = reader.tree.find(topic_path(topic));
-  const Znode* const znode = find_state(reader.tree, {topic, index});
-  if (assignment == nullptr || znode == nullptr) return status;
-  const std::vector<Replicas>& partitions = as<AssignmentData>(assignment->data).partitions;
-  if (index >= std::ssize(partitions)) return status;
-  const Replicas& replicas = partitions[static_cast<std::size_t>(index)];
-  const auto& state = as<PartitionState>(znode->data);
-  status.replicas.assign(replicas.begin(), replicas.end());
-  status.isr.assign(state.isr.begin(), state.isr.end());
-  if (state.leader != kNoLeader) status.leader = state.leader;
-  status.min_isr = min_isr_of(reader, state.leader, replicas, own_min_insync(reader.tree, topic));
-  return status;
 }
 
 /// The path is that of a topic whose assignment has been changed, and not created or deleted.
@@ -40,29 +17,42 @@ bool is_reassigned(const ZnodeTree& tree, const Path& path) {
   return znode != nullptr && znode->version > 0;
 }
 
-/// Adds one partition of the topic, or all of them.
-void add_topic(const PartitionStatusReader& reader, TopicNumber topic, std::optional<std::int32_t> only,
-               cluster::LeadershipsChanged& changed) {
+/// Passes one partition of the topic, or all of them. One without a state has no replicas.
+template <class Each>
+void read_topic(const PartitionStatusReader& reader, TopicNumber topic, std::optional<std::int32_t> only, Each each) {
   const Znode* const znode = reader.tree.find(topic_path(topic));
   if (znode == nullptr && !only) return;
-  const std::vector<Replicas> none;
-  const std::vector<Replicas>& assignment = znode == nullptr ? none : as<AssignmentData>(znode->data).partitions;
+  const AssignmentData none;
+  const AssignmentData& assignment = znode == nullptr ? none : as<AssignmentData>(znode->data);
+  const auto count = static_cast<std::int32_t>(assignment.partitions.size());
   const std::int32_t min_insync = own_min_insync(reader.tree, topic);
-  changed.topics.push_back({.name = reader.topic_name(topic)});
-  for (std::int32_t index = only.value_or(0); index < (only ? *only + 1 : std::ssize(assignment)); ++index) {
+  cluster::PartitionStatus status{.topic = reader.topic_name(topic)};
+  for (std::int32_t index = only.value_or(0); index < (only ? *only + 1 : count); ++index) {
     const Znode* const written = find_state(reader.tree, {topic, index});
-    if (written == nullptr || index >= std::ssize(assignment)) {
-      changed.add_deleted(index);
+    if (written == nullptr || index >= count) {
+      each(cluster::PartitionStatus{.topic = status.topic, .index = index});
       continue;
     }
-    const Replicas& replicas = assignment[static_cast<std::size_t>(index)];
+    const Replicas& replicas = assignment.partitions[static_cast<std::size_t>(index)];
     const auto& state = as<PartitionState>(written->data);
-    changed.add({.index = index,
-                 .leader = state.leader,
-                 .replicas = static_cast<std::int32_t>(replicas.size()),
-                 .min_isr = min_isr_of(reader, state.leader, replicas, min_insync)},
-                state.isr);
+    status.index = index;
+    status.leader = state.leader == kNoLeader ? std::nullopt : std::optional(state.leader);
+    status.replicas.assign(replicas.begin(), replicas.end());
+    status.isr.assign(state.isr.begin(), state.isr.end());
+    const auto moving = assignment.reassignments.find(index);
+    status.adding =
+        moving == assignment.reassignments.end() ? 0 : static_cast<std::int32_t>(moving->second.adding.size());
+    const auto broker = reader.brokers.find(status.leader.value_or(replicas.front()));
+    const data::ReplicaConfig config = broker == reader.brokers.end() ? data::replica_config({}) : broker->second;
+    status.min_isr = config.effective_min_isr(min_insync, replicas.size());
+    status.max_lag = config.lag_time_max;
+    each(status);
   }
+}
+
+void add_topic(const PartitionStatusReader& reader, TopicNumber topic, std::optional<std::int32_t> only,
+               cluster::LeadershipsChanged& changed) {
+  read_topic(reader, topic, only, [&](const cluster::PartitionStatus& status) { changed.add(status); });
 }
 
 }  // namespace
@@ -82,31 +72,12 @@ void PartitionStatusReader::add_leaderships(const Path& path, cluster::Leadershi
   }
 }
 
-std::vector<cluster::PartitionStatus> PartitionStatusReader::all() const {
-  std::vector<cluster::PartitionStatus> statuses;
-  visit_all([&](const auto& status, const auto&) { statuses.push_back(status); });
-  return statuses;
-}
-
 void PartitionStatusReader::visit_all(const cluster::PartitionVisitor& visitor) const {
   for (const std::int32_t number : tree.children(path(Path::Kind::kTopics))) {
-    const TopicNumber topic(number);
-    const auto count = std::ssize(as<AssignmentData>(tree.find(topic_path(topic))->data).partitions);
-    for (std::int32_t index = 0; index < count; ++index) {
-      const cluster::PartitionStatus status = read_status(*this, topic, index);
+    read_topic(*this, TopicNumber(number), std::nullopt, [&](const cluster::PartitionStatus& status) {
       if (!status.replicas.empty()) visitor(status, {});
-    }
+    });
   }
-}
-
-void PartitionStatusReader::add_if_partition(const Path& path, cluster::PartitionsChanged& changed) const {
-  if (is_reassigned(tree, path)) {
-    for (std::int32_t index = 0; index < std::ssize(as<AssignmentData>(tree.find(path)->data).partitions); ++index) {
-      changed.partitions.push_back(read_status(*this, TopicNumber(path.first), index));
-    }
-  }
-  if (path.kind != Path::Kind::kPartitionState) return;
-  changed.partitions.push_back(read_status(*this, TopicNumber(path.first), path.second));
 }
 
 }  // namespace kraftsim::zookeeper

@@ -5,7 +5,6 @@
 #include <functional>
 #include <map>
 #include <string>
-#include <vector>
 
 #include "sim/cluster/partition_status.hpp"
 #include "sim/data/config.hpp"
@@ -19,10 +18,7 @@ struct PartitionStatusReader {
   std::function<std::string(TopicNumber)> topic_name;
 
   /// Every partition, in order of topic number and index.
-  [[nodiscard]] std::vector<cluster::PartitionStatus> all() const;
   void visit_all(const cluster::PartitionVisitor& visitor) const;
-  /// Adds the partition if `path` is the znode of its state.
-  void add_if_partition(const Path& path, cluster::PartitionsChanged& changed) const;
   [[nodiscard]] cluster::LeadershipsChanged leaderships() const;
   /// Adds the partitions that a change of this znode can affect.
   void add_leaderships(const Path& path, cluster::LeadershipsChanged& changed) const;

@@ -38,8 +38,8 @@ std::optional<PartitionCondition> PartitionCohorts::condition_of(const Cohort& c
   }
   for (const auto& [follower, until] : cohort.awaited) {
     const auto stopped = stopped_following_.find(follower);
-    const bool has_returned =
-        stopped != stopped_following_.end() && stopped->second >= until - rules_.max_lag && health(follower).is_ready;
+    const bool has_returned = stopped != stopped_following_.end() && stopped->second >= until - leadership.max_lag &&
+                              health(follower).is_ready;
     if (has_returned) return PartitionCondition::kFollowerUnavailable;
   }
   return std::nullopt;
@@ -90,7 +90,8 @@ void PartitionCohorts::evaluate(Cohort& cohort) {
   const bool needs_shrink = condition == PartitionCondition::kFollowerUnavailable && !rules_.shrinks_every_isr &&
                             std::ranges::count_if(leadership.isr, is_replicating) >= leadership.settings.min_isr;
   Time& known_until = cohort.outage.known_until;
-  if (known_until >= now_) known_until = needs_shrink ? std::min(known_until, now_ + rules_.max_lag) : kraft::kNever;
+  if (known_until >= now_)
+    known_until = needs_shrink ? std::min(known_until, now_ + leadership.max_lag) : kraft::kNever;
   if (lacks_available_leader(condition)) return;
 
   if (cohort.was_available && !has_broker(cohort.complete, leadership.leader)) {
@@ -139,7 +140,7 @@ void PartitionCohorts::note_isr_change(Cohort& cohort, const PartitionLeadership
     // A follower that still replicates is in a controlled shutdown.
     const bool runs = health(member).is_ready;
     if (runs && !replicates(member, before)) continue;
-    const Time until = (runs ? now_ : stopped_following_[member]) + rules_.max_lag;
+    const Time until = (runs ? now_ : stopped_following_[member]) + after.max_lag;
     if (until <= now_) continue;
     cohort.awaited.emplace_back(member, until);
     deadlines_.insert(until);

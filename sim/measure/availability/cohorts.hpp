@@ -36,6 +36,7 @@ struct PartitionLeadership {
   BrokerList isr{};     // in ascending order
   BrokerList failed{};  // members whose log directory has failed
   PartitionSettings settings{};
+  Duration max_lag{};  // the leader's replica.lag.time.max.ms
   friend bool operator==(const PartitionLeadership&, const PartitionLeadership&) = default;
 };
 
@@ -45,7 +46,6 @@ class PartitionCohorts {
   static constexpr Id kAbsent = 0;  // of a partition that does not exist
 
   struct Rules {
-    Duration max_lag{};  // replica.lag.time.max.ms
     /// A leader also waits for a follower that is outside the ISR but was caught up within `max_lag`, once that
     /// follower is unfenced (Partition.maybeIncrementLeaderHW).
     bool awaits_followers = false;

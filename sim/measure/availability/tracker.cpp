@@ -4,7 +4,6 @@
 
 #include <cstring>
 
-#include "sim/data/config.hpp"
 #include "sim/data/page_cache.hpp"
 
 namespace kraftsim::measure {
@@ -18,9 +17,8 @@ PartitionCohorts::Rules cohort_rules(const cluster::ClusterSpec& spec) {
   const auto writes_to_all = [&](const cluster::DataClients& clients) {
     return !clients.reads && clients.partitions >= partitions && spec.workload.create_topics.empty();
   };
-  return {.max_lag = spec.brokers.empty() ? Duration{} : data::replica_config(spec.brokers.front().config).lag_time_max,
-          // In ZooKeeper mode an ISR shrink by the controller starts a new leader epoch, which resets the followers.
-          .awaits_followers = spec.coordination == cluster::Coordination::kKraft && spec.recovery,
+  // In ZooKeeper mode an ISR shrink by the controller starts a new leader epoch, which resets the followers.
+  return {.awaits_followers = spec.coordination == cluster::Coordination::kKraft && spec.recovery,
           .shrinks_every_isr = spec.recovery || std::ranges::any_of(spec.workload.data_clients, writes_to_all),
           .is_detailed = spec.availability};
 }
@@ -70,7 +68,9 @@ void AvailabilityTracker::committed(NodeId controller, const cluster::Leadership
 
 [[gnu::noinline]] std::uint32_t AvailabilityTracker::intern(const std::string& topic, const Change& change,
                                                             const NodeId* isr) {
-  PartitionLeadership leadership{.leader = change.leader, .settings = {change.replicas, change.min_isr}};
+  PartitionLeadership leadership{.leader = change.leader,
+                                 .settings = {change.replicas, change.min_isr},
+                                 .max_lag = std::chrono::milliseconds(change.max_lag_ms)};
   leadership.isr.assign(isr, isr + change.in_sync);
   std::sort(leadership.isr.begin(), leadership.isr.end());
   leadership.failed.assign(isr + change.in_sync, isr + change.in_sync + change.failed);
@@ -80,10 +80,11 @@ void AvailabilityTracker::committed(NodeId controller, const cluster::Leadership
 
 std::uint32_t AvailabilityTracker::state_of(const std::string& topic, const Change& change, const NodeId* isr) {
   if (names_topics_ || change.failed > 0 || change.in_sync > 4) return intern(topic, change, isr);
-  decltype(KnownState::key) key{change.leader.value(), change.replicas, change.min_isr, change.in_sync};
+  decltype(KnownState::key) key{change.leader.value(), change.replicas, change.min_isr, change.max_lag_ms,
+                                change.in_sync};
   auto hash = static_cast<std::uint32_t>(change.leader.value()) << 16U;
   for (std::size_t i = 0; i < change.in_sync; ++i) {
-    key[4 + i] = isr[i].value();
+    key[5 + i] = isr[i].value();
     hash = (hash + static_cast<std::uint32_t>(isr[i].value())) * 0x9e3779b9U;
   }
   KnownState& known = known_states_[hash >> (32 - kCacheBits)];

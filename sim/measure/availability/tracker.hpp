@@ -39,7 +39,7 @@ class AvailabilityTracker {
   using Change = cluster::LeadershipsChanged::Partition;
   /// A direct-mapped cache of PartitionCohorts::intern, which saves most of the cost of a change.
   struct KnownState {
-    std::array<std::int32_t, 8> key{};  // leader, replicas, min ISR, ISR size, ISR
+    std::array<std::int32_t, 9> key{};  // leader, replicas, min ISR, longest lag, ISR size, ISR
     std::uint32_t state = 0;
   };
   static constexpr int kCacheBits = 8;

@@ -37,10 +37,15 @@ struct ControllerEpochData {
   friend bool operator==(const ControllerEpochData&, const ControllerEpochData&) = default;
 };
 /// The replicas of each partition of a topic.
+struct Reassignment {
+  Replicas target{};
+  Replicas adding{};  // the replicas that the partition did not have before
+  friend bool operator==(const Reassignment&, const Reassignment&) = default;
+};
 struct AssignmentData {
   std::vector<Replicas> partitions;
   kraft::TopicId id{};  // zero: the one that goes with its number
-  std::map<std::int32_t, Replicas> targets{};  // of the partitions that are being reassigned
+  std::map<std::int32_t, Reassignment> reassignments{};  // by partition
   friend bool operator==(const AssignmentData&, const AssignmentData&) = default;
 };
 struct PartitionState {

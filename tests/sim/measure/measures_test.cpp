@@ -257,7 +257,7 @@ TEST_CASE("each offline partition keeps the start of its own wait") {
   const auto longest_after_deleting = [&](int broker) {
     LedPartitions copy = run;
     cluster::LeadershipsChanged deletion = led_by(-1, 0, 0);
-    deletion.add_deleted(broker - 101);
+    deletion.add({.topic = "topic", .index = broker - 101});
     copy.commit(deletion, Time(40s));
     return copy.tracker.finish(Time(60s)).unserved.at(0).longest;
   };

@@ -22,11 +22,12 @@ inline cluster::ClusterSpec spec(cluster::Coordination coordination, std::int32_
 
 /// These partitions of one topic get this leader, or -1 for none, as their only in-sync replica.
 inline cluster::LeadershipsChanged led_by(std::int32_t leader, std::int32_t first, std::int32_t count) {
-  cluster::LeadershipsChanged changed{.topics = {{.name = "topic"}}};
-  const std::vector isr(leader < 0 ? 0U : 1U, kraft::NodeId(leader));
-  for (std::int32_t index = first; index < first + count; ++index) {
-    changed.add({.index = index, .leader = kraft::NodeId(leader), .replicas = 3}, isr);
-  }
+  cluster::LeadershipsChanged changed;
+  cluster::PartitionStatus status{.topic = "topic",
+                                  .replicas = {kraft::NodeId(101), kraft::NodeId(102), kraft::NodeId(103)},
+                                  .max_lag = std::chrono::seconds(30)};
+  if (leader >= 0) status.isr.push_back(status.leader.emplace(leader));
+  for (status.index = first; status.index < first + count; ++status.index) changed.add(status);
   return changed;
 }
 

@@ -43,16 +43,12 @@ State state_of(const measure::Measures& measures) {
 
 void apply_change(const cluster::LeadershipsChanged& changed, Partitions& partitions) {
   if (changed.is_complete) partitions.clear();
-  auto partition = changed.partitions.begin();
-  auto broker = changed.brokers.begin();
-  for (const auto& topic : changed.topics) {
-    for (auto left = topic.partitions; left > 0; --left, ++partition) {
-      const std::pair key(std::string(topic.name), partition->index);
-      partitions[key] = {partition->leader, partition->replicas, Nodes(broker, broker + partition->in_sync)};
-      if (partition->replicas == 0) partitions.erase(key);
-      broker += partition->in_sync + partition->failed;
-    }
-  }
+  changed.visit([&](const cluster::PartitionStatus& status) {
+    const std::pair key(status.topic, status.index);
+    partitions[key] = {status.leader.value_or(cluster::LeadershipsChanged::kNoLeader),
+                       static_cast<std::int32_t>(status.replicas.size()), Nodes(status.isr.begin(), status.isr.end())};
+    if (status.replicas.empty()) partitions.erase(key);
+  });
 }
 
 void apply_events(const measure::Measures& measures, State& state) {
