@@ -17,7 +17,9 @@ constexpr std::size_t kWriteIntervalMs = 250;
 
 /// Otherwise Kafka could not create the offsets topic, which the import reports.
 bool supports_groups(const cluster::ClusterSpec& spec) {
-  return keys::kOffsetsTopicReplicationFactor.number(spec.brokers.front().config) <= std::ssize(spec.brokers);
+  return std::ranges::all_of(spec.brokers, [&](const cluster::NodeSpec& broker) {
+    return keys::kOffsetsTopicReplicationFactor.number(broker.config) <= std::ssize(spec.brokers);
+  });
 }
 
 }  // namespace

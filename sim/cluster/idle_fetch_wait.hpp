@@ -10,11 +10,17 @@
 namespace kraftsim::cluster {
 
 /// How long an idle leader holds a Fetch. A NoOpRecord ends the wait early.
-[[nodiscard]] inline Duration idle_fetch_wait(const ClusterSpec& spec) {
-  const ConfigValues& leader = spec.coordinators.front().config;
+[[nodiscard]] inline Duration idle_fetch_wait(const NodeSpec& node) {
+  const ConfigValues& leader = node.config;
   const Duration wait = keys::kQuorumFetchMaxWait.duration(leader);
   const Duration idle = keys::kMetadataMaxIdleInterval.duration(leader);
   return idle > Duration{} ? std::min(wait, idle + keys::kQuorumAppendLinger.duration(leader)) : wait;
+}
+
+/// The shortest and the longest among the controllers, of which any can lead.
+[[nodiscard]] inline std::ranges::minmax_result<Duration> idle_fetch_waits(const ClusterSpec& spec) {
+  const auto [least, most] = std::ranges::minmax_element(spec.coordinators, {}, &idle_fetch_wait);
+  return {idle_fetch_wait(*least), idle_fetch_wait(*most)};
 }
 
 }  // namespace kraftsim::cluster

@@ -21,8 +21,11 @@ ExposureFinder::ExposureFinder(const Model& model, const Configuration& configur
   std::map<std::optional<std::string>, std::size_t> racks;
   for (const cluster::NodeSpec& broker : spec.brokers) racks.emplace(broker.rack, racks.size());
   bool is_rack_aware = !racks.contains(std::nullopt);
-  const std::int64_t default_min_isr = std::max(keys::kMinInsyncReplicas.number(spec.brokers.front().config),
-                                                keys::kMinInsyncReplicas.number(spec.coordinators.front().config));
+  std::int64_t default_min_isr = 1;
+  for (const auto* const nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes)
+      default_min_isr = std::max(default_min_isr, keys::kMinInsyncReplicas.number(node.config));
+  }
   for (const cluster::TopicSpec& topics : spec.topics) {
     const std::int64_t min_isr = topics.min_insync > 0 ? topics.min_insync : default_min_isr;
     replicas_ = std::min(replicas_, static_cast<std::size_t>(topics.replication));

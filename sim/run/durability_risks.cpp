@@ -18,8 +18,11 @@ std::map<cluster::Risk, std::vector<std::int64_t>> protection_levels(const clust
   const cluster::NodeSpec& controller = spec.coordinators.front();
   const bool is_kraft = spec.coordination == cluster::Coordination::kKraft;
   const bool has_elr = is_kraft && kraft_host::starts_with_elr(spec, controller);
-  const std::int64_t min_isr = has_elr ? kraft_host::controller_min_isr(spec, controller)
-                                       : keys::kMinInsyncReplicas.number(spec.brokers.front().config);
+  const auto min_isr_of = [&](const cluster::NodeSpec& broker) {
+    return has_elr ? kraft_host::controller_min_isr(spec, controller) : keys::kMinInsyncReplicas.number(broker.config);
+  };
+  const cluster::NodeSpec& weakest = *std::ranges::min_element(spec.brokers, {}, min_isr_of);
+  const std::int64_t min_isr = min_isr_of(weakest);
   levels[kNoElr] = {has_elr ? 1 : 0};
   levels[kLowerMinIsr] = {min_isr};
   for (const cluster::NodeSpec& node : is_kraft ? spec.coordinators : spec.brokers) {
@@ -27,8 +30,8 @@ std::map<cluster::Risk, std::vector<std::int64_t>> protection_levels(const clust
   }
   for (const cluster::TopicSpec& topics : spec.topics) {
     const auto stated = static_cast<std::int32_t>(topics.min_insync > 0 ? topics.min_insync : min_isr);
-    levels[kLowerMinIsr].push_back(data::replica_config(spec.brokers.front().config)
-                                       .effective_min_isr(stated, static_cast<std::size_t>(topics.replication)));
+    levels[kLowerMinIsr].push_back(
+        data::replica_config(weakest.config).effective_min_isr(stated, static_cast<std::size_t>(topics.replication)));
     levels[kFewerReplicas].push_back(topics.replication);
   }
   for (const cluster::DataClients& clients : spec.workload.data_clients) {

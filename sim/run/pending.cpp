@@ -81,8 +81,8 @@ class Nodes {
 
 /// An idle cluster may commit nothing in a migration, or without metadata.max.idle.interval.ms.
 bool may_stay_idle(const cluster::ClusterSpec& spec) {
-  return spec.coordination == Coordination::kMigration ||
-         keys::kMetadataMaxIdleInterval.number(spec.coordinators.front().config) == 0;
+  const auto is_silent = [](const auto& node) { return keys::kMetadataMaxIdleInterval.number(node.config) == 0; };
+  return spec.coordination == Coordination::kMigration || std::ranges::any_of(spec.coordinators, is_silent);
 }
 
 }  // namespace

@@ -64,7 +64,8 @@ Duration sample_for_expectations(const Scenario& scenario, const cluster::Cluste
     if (metric->client != nullptr && above >= kMillion / measure::kLatencyQuantiles) {
       interval = unsampled_tails::longest_write_interval(spec.workload.data_clients);
     } else if (metric->per == "batch" && above > 0 && spec.coordination == Coordination::kKraft) {
-      interval = keys::kMetadataMaxIdleInterval.duration(spec.coordinators.front().config);
+      for (const cluster::NodeSpec& controller : spec.coordinators)
+        interval = std::max(interval, keys::kMetadataMaxIdleInterval.duration(controller.config));
     }
     if (interval == Duration{}) continue;
     const Duration needed(cluster::scaled(interval.count(), kValuesAbove * kMillion, above));

@@ -239,7 +239,7 @@ std::string Liveness::excuse(const std::vector<Candidate>& now) const {
 }
 
 std::string Liveness::instability(const cluster::ClusterSpec& spec) const {
-  const Duration wait = cluster::idle_fetch_wait(spec);
+  const Duration wait = cluster::idle_fetch_waits(spec).min;
   Duration timeout{};
   for (const cluster::NodeSpec& node : spec.coordinators) {
     timeout = std::max(timeout, keys::kQuorumFetchTimeout.duration(node.config));

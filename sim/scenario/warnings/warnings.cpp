@@ -106,7 +106,7 @@ struct Wrong {
 
 /// Followers and observers hear of their leader by the answers to their fetches alone.
 Wrong fetch_timeout(const Cluster& cluster, const NodeSpec& node) {
-  const Duration silence = cluster::idle_fetch_wait(cluster.spec());
+  const Duration silence = cluster::idle_fetch_waits(cluster.spec()).max;
   const Duration timeout = keys::kQuorumFetchTimeout.duration(node.config);
   const Duration needed = silence + cluster.round_trip(node);
   if (timeout > needed) return {};
@@ -148,7 +148,7 @@ Wrong request_timeout(const Cluster& cluster, const NodeSpec& node) {
 
 /// A Fetch that times out closes its connection, and the reconnect backoff can outlast the fetch timeout.
 Wrong idle_fetch(const Cluster& cluster, const NodeSpec& node) {
-  const Duration needed = cluster::idle_fetch_wait(cluster.spec()) + cluster.round_trip(node);
+  const Duration needed = cluster::idle_fetch_waits(cluster.spec()).max + cluster.round_trip(node);
   const Duration timeout = keys::kQuorumRequestTimeout.duration(node.config);
   if (timeout > needed) return {};
   return {fmt::format("{} has a request timeout of {}, but an idle leader's Fetch response takes {}, so it keeps "
@@ -161,7 +161,10 @@ Wrong idle_fetch(const Cluster& cluster, const NodeSpec& node) {
 Wrong heartbeats(const Cluster& cluster, const NodeSpec& node) {
   if (!cluster::is_broker(node.id)) return {};
   const Duration interval = keys::kBrokerHeartbeatInterval.duration(node.config);
-  const Duration session = keys::kBrokerSessionTimeout.duration(cluster.spec().coordinators.front().config);
+  Duration session = Duration::max();  // any controller can be the active one
+  for (const NodeSpec& controller : cluster.spec().coordinators) {
+    session = std::min(session, keys::kBrokerSessionTimeout.duration(controller.config));
+  }
   if (2 * interval <= session) return {};
   return {fmt::format("one lost heartbeat is enough to fence {}: two heartbeat intervals take {} and the session "
                       "timeout is {}; set broker.heartbeat.interval.ms to at most {}",
@@ -198,9 +201,14 @@ Wrong session(const Cluster& cluster, const NodeSpec& node) {
 
 /// ZooKeeperServer.processConnectRequest.
 Wrong zookeeper_session(const Cluster& cluster, const NodeSpec& broker) {
-  const zookeeper::ServerConfig server = zookeeper::server_config(cluster.spec().coordinators.front().config);
   const Duration asked = keys::kZookeeperSessionTimeout.duration(broker.config);
-  const Duration granted = std::max(server.min_session, std::min(asked, server.max_session));
+  zookeeper::ServerConfig server;
+  Duration granted = asked;
+  for (const NodeSpec& node : cluster.spec().coordinators) {  // the broker can connect to any of them
+    if (granted != asked) break;
+    server = zookeeper::server_config(node.config);
+    granted = std::max(server.min_session, std::min(asked, server.max_session));
+  }
   if (asked == granted) return {};
   return {fmt::format("{} requests a session timeout of {} but is granted {}; ZooKeeper allows {} to {} (by default 2 "
                       "to 20 times tickTime)",

@@ -353,5 +353,19 @@ def test_a_key_has_an_effect_or_is_reported(mode, role, key):
     assert reported, "neither an effect nor a warning"
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+@pytest.mark.parametrize("key", sorted({each["key"] for each in KEYS if each["of"] == "brokers"}))
+def test_without_clients_a_key_that_is_reported_has_no_effect(mode, key):
+    value = (CASES.get((key, "brokers")) or CASES[key])[0]
+    pointer = f"{PLACES['brokers']}/{key}"
+    for situation in ("replication cut", "broker restart"):
+        scenario = build(mode, situation, with_kraft=False) | {"workload": []}
+        before = results(json.dumps(scenario))
+        put(scenario, pointer, value[0] if isinstance(value, tuple) else value)
+        if "has no effect" in warnings(scenario).get(pointer, ""):
+            assert results(json.dumps(scenario)) == before, situation
+
+
 def test_every_case_is_of_a_known_key():
     assert {case if isinstance(case, str) else case[0] for case in CASES} == {each["key"] for each in KEYS}

@@ -1,0 +1,72 @@
+"""Both metadata modes derive the partition metrics by Kafka's rules, with the settings of each partition's leader."""
+
+import json
+import os
+import random
+import subprocess
+
+import pytest
+
+MODES = ["kraft", "zookeeper"]
+LAG = "replica.lag.time.max.ms"
+
+
+def run(scenario):
+    words = [os.environ["KRAFTSIM_BIN"], "run", "/dev/stdin", "--format", "json"]
+    text = json.dumps({"version": 1, "description": ""} | scenario)
+    done = subprocess.run(words, input=text, capture_output=True, text=True, check=False)
+    assert done.stdout, done.stderr
+    return json.loads(done.stdout)["runs"][0], done.stderr
+
+
+def fires(metric, scenario):
+    result, _ = run(scenario | {"expect": [{"no_alert": {"metric": metric, "above": 0, "for": "5s"}}]})
+    return result["verdict"] == "failed"
+
+
+@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize(("release", "is_capped"), [("3.6", False), ("3.9", True)])
+def test_the_minimum_isr_is_capped_only_where_kafka_caps_it(mode, release, is_capped):
+    topics = [{"partitions": 3, "replication": 1, "min_insync_replicas": 2}]
+    scenario = {"coordination": mode, "kafka": release, "duration": "20s", "cluster": {"topics": topics}}
+    assert fires("UnderMinIsrPartitionCount", scenario) != is_capped
+
+
+@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize("faults", [[], [{"at": "3s", "stop": {"node": "broker:2"}}]], ids=["healthy", "broker down"])
+def test_a_replica_that_is_being_added_is_not_missed(mode, faults):
+    topics = [{"partitions": 3, "replication": 3, "size": "300MB", "assignment": "1:2:3,2:3:1,3:1:2"}]
+    scenario = {
+        "coordination": mode,
+        "kafka": "3.9",
+        "duration": "30s",
+        "cluster": {"brokers": {"count": 4}, "topics": topics},
+        "workload": [{"reassign": {"at": "1s", "from": 1, "to": 4, "throttle": "10MB/s"}}],
+        "faults": faults,
+    }
+    assert fires("UnderReplicatedPartitions", scenario) == bool(faults)
+
+
+def cut_between(mode, first, second, lag_ms, **more):
+    nodes = {f"broker:{number}": {"config": {LAG: lag_ms}} for number in (first, second)}
+    return {
+        "coordination": mode,
+        "duration": "60s",
+        "cluster": {"topics": [{"partitions": 6, "replication": 3}], "nodes": nodes},
+        "faults": [{"at": "1s", "cut": {"from": f"broker:{first}", "to": f"broker:{second}", "both": True, "for": "40s"}}],
+    } | more
+
+
+def longest_outage(result):
+    return max(outage["duration_ns"] for outage in result["timeline"] if "acks=all" in outage["text"])
+
+
+@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize("seed", range(4))
+def test_the_lower_bound_of_an_outage_does_not_exceed_the_simulated_outage(mode, seed):
+    dice = random.Random(seed)
+    cut = (mode, *dice.sample([1, 2, 3], 2), dice.randint(2, 12) * 1000)
+    bounded, warnings = run(cut_between(*cut))
+    simulated, _ = run(cut_between(*cut, recovery={}))
+    assert longest_outage(bounded) == cut[-1] * 10**6 <= longest_outage(simulated)
+    assert "no effect" not in warnings
