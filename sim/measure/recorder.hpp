@@ -103,6 +103,8 @@ class Recorder {
   [[nodiscard]] const ReasonLog& reasons() const { return reasons_; }
   [[nodiscard]] const RunInputs& inputs() const { return inputs_; }
 
+  /// The part of `finish` that shows what is going on at `end`: the failovers, the outages and the unfinished waits.
+  [[nodiscard]] Recording outages(Time end, std::vector<NodeId> behind) const;
   /// Closes what is open and hands everything over. `behind`: the voters that run and have not caught up.
   /// `cut_short`: see Measures.
   [[nodiscard]] Recording finish(Time end, std::vector<NodeId> behind = {}, bool cut_short = false,
@@ -121,6 +123,7 @@ class Recorder {
   Episode& record(Kind kind, const cluster::Observation& observation, std::any payload);
 
   [[nodiscard]] When when() const;
+  [[nodiscard]] Recording close_outages(Time end, std::vector<NodeId> behind) const;
   [[nodiscard]] Unfinished unfinished(const Measures& measures, Time end) const;
   [[nodiscard]] Time last_working(NodeId node, Time now) const;
   [[nodiscard]] bool has_blocked_appends(NodeId broker) const {

@@ -110,16 +110,14 @@ void measure_client_stalls(const std::vector<DataStandstill>& data_standstills, 
 
 }  // namespace
 
-Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, WatchedFaults watched) const {
+/// Its times are still those of the simulation's clock.
+Recording Recorder::close_outages(Time end, std::vector<NodeId> behind) const {
   Measures measures = measures_;
   measures.coordination = inputs_.coordination;
   measures.ids = inputs_.ids;
   measures.end = end - began_.time_since_epoch();
-  measures.cut_short = cut_short;
   measures.failovers = failovers_.finish(end, context());
   measures.ensemble = ensemble_.decided();
-  rounds_.assign(measures.failovers, /*of_ensemble=*/false);
-  rounds_.assign(measures.ensemble, /*of_ensemble=*/true);
 
   std::vector<Outage> outages = measure_controller_outages(command_, began_, end, measures);
 
@@ -143,6 +141,37 @@ Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short,
   std::vector<GroupOutage> groups = groups_.since(began_);
   measure_client_impacts(data_standstills, groups, causes_, began_, end, measures.data);
 
+  measures.voters_behind = std::ssize(behind);
+  measures.unfinished = unfinished(measures, end);
+  return {.measures = std::move(measures),
+          .facts = {.inputs = inputs_,
+                    .reasons = reasons_,
+                    .causes = causes_,
+                    .outages = std::move(outages),
+                    .unserved = std::move(partitions.unserved),
+                    .standstills = changes.standstills(),
+                    .hangs = changes.hangs(),
+                    .data = std::move(data_standstills),
+                    .watched = {},
+                    .voters_behind = std::move(behind),
+                    .began = began_,
+                    .end = end,
+                    .groups = std::move(groups)}};
+}
+
+Recording Recorder::outages(Time end, std::vector<NodeId> behind) const {
+  Recording recording = close_outages(end, std::move(behind));
+  count_from_zero(recording.measures, began_.time_since_epoch());
+  add_acks_all_outages(recording.measures);
+  return recording;
+}
+
+Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, WatchedFaults watched) const {
+  Recording recording = close_outages(end, std::move(behind));
+  Measures& measures = recording.measures;
+  measures.cut_short = cut_short;
+  rounds_.assign(measures.failovers, /*of_ensemble=*/false);
+  rounds_.assign(measures.ensemble, /*of_ensemble=*/true);
   for (const Term& term : command_.terms()) {
     if (term.to && *term.to <= began_) continue;
     measures.terms.push_back({term.controller, std::max(term.from, began_), term.to});
@@ -157,28 +186,14 @@ Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short,
   }
   measures.roles = roles_.since(began_);
   measures.processes = processes_.since(began_);
-  measures.voters_behind = std::ssize(behind);
-  measures.unfinished = unfinished(measures, end);
   measure_episodes(episodes(), inputs_.is_supervised, end, measures);
   measures.not_modelled = model_gaps(inputs_, episodes(), command_.needed_slow_parts(), end);
   add_to_measures(watched, began_, measures);
+  recording.facts.watched = std::move(watched);
 
   count_from_zero(measures, began_.time_since_epoch());
   add_acks_all_outages(measures);
-  return {.measures = std::move(measures),
-          .facts = {.inputs = inputs_,
-                    .reasons = reasons_,
-                    .causes = causes_,
-                    .outages = std::move(outages),
-                    .unserved = std::move(partitions.unserved),
-                    .standstills = changes.standstills(),
-                    .hangs = changes.hangs(),
-                    .data = std::move(data_standstills),
-                    .watched = std::move(watched),
-                    .voters_behind = std::move(behind),
-                    .began = began_,
-                    .end = end,
-                    .groups = std::move(groups)}};
+  return recording;
 }
 
 Unfinished Recorder::unfinished(const Measures& measures, Time end) const {

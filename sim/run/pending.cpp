@@ -1,4 +1,4 @@
-// Nodes are judged by their own state, partitions by the committed metadata, and clients by the measures.
+// Nodes are judged by their own state, partitions by the committed metadata, and clients by their open outages.
 // The final state of a result is the same list, with descriptions.
 #include "sim/run/pending.hpp"
 
@@ -94,8 +94,11 @@ std::vector<Pending> Run::pending(PendingScope scope) const {
   if (!strokes_.over() || strokes_.watchers().is_active() || strokes_.watchers().has_delayed_request()) {
     pending.push_back({.kind = Kind::kFault});
   }
-  if (std::optional state = scope == PendingScope::kAll ? measures().final_state : std::nullopt) {
-    std::ranges::move(state->degraded, std::back_inserter(pending));
+  if (scope == PendingScope::kAll && began_ && broken_assumption_.empty()) {
+    std::optional<measure::Recorder> completed;
+    measure::Recording recording = up_to_date(completed).outages(plane_->world().now(), recovery_.behind(*plane_));
+    recording.facts.actions = actions_.results(*plane_);
+    std::ranges::move(present_state(recording).degraded, std::back_inserter(pending));
     return pending;
   }
   const pending_nodes::Nodes nodes(*plane_, *spec_);
@@ -116,18 +119,36 @@ std::vector<Pending> Run::pending(PendingScope scope) const {
   return pending;
 }
 
-void Run::add_final_state(measure::Measures& measures) const {
-  const world::World& world = plane_->world();
+measure::FinalState Run::present_state(const measure::Recording& recording) const {
   const pending_nodes::Nodes nodes(*plane_, *spec_);
   measure::FinalState state;
+  for (const kraft::NodeId node : nodes.all()) state.nodes.push_back(nodes.final_node(node));
+  for (const auto& [name, level] : nodes.members().features) state.features.push_back({name, level});
+  state.partitions = measure::collect_partitions([&](const auto& each) { plane_->visit_partitions(each); });
+  state.degraded = pending(PendingScope::kNodes);
+  std::erase_if(state.degraded, [](const Pending& item) { return item.kind == Pending::Kind::kFault; });
+  if (const std::optional<kraft::NodeId> active = nodes.health().active_controller()) {
+    const std::int64_t outdated = plane_->outdated_partitions(*active);
+    if (outdated > 0)
+      state.degraded.push_back({.kind = Pending::Kind::kOutdatedIsr, .nodes = {*active}, .partitions = outdated});
+  }
+  const Time quiet_since =
+      std::max(strokes_.last_end().value_or(Time{}), healing_.result().value_or(LivenessResult{}).began);
+  add_measured_pending({.spec = *spec_,
+                        .recording = recording,
+                        .recurring = recorder_.reasons().recurring(quiet_since, plane_->world().now())},
+                       state);
+  return state;
+}
+
+void Run::add_final_state(measure::FinalState state, measure::Measures& measures) const {
+  const world::World& world = plane_->world();
+  const pending_nodes::Nodes nodes(*plane_, *spec_);
   measure::NodeWaits waits;
   for (const kraft::NodeId node : nodes.all()) {
-    state.nodes.push_back(nodes.final_node(node));
     waits.obstacles[node] = nodes.health().serving(node).kind;
     if (world.awaits_restart(node)) waits.supervised.insert(node);
   }
-  for (const auto& [name, level] : nodes.members().features) state.features.push_back({name, level});
-  state.partitions = measure::collect_partitions([&](const auto& each) { plane_->visit_partitions(each); });
   for (std::int64_t index = 0; const measure::FaultSeen& fault : recorder_.inputs().faults) {
     const bool lasts = fault.lasts || (fault.action && (cluster::degrades_until_healed(*fault.action) ||
                                                         holds_alternative<cluster::FailDiskFault>(*fault.action)));
@@ -143,20 +164,6 @@ void Run::add_final_state(measure::Measures& measures) const {
     }
     ++index;
   }
-  state.degraded = pending(PendingScope::kNodes);
-  std::erase_if(state.degraded, [](const Pending& item) { return item.kind == Pending::Kind::kFault; });
-  if (const std::optional<kraft::NodeId> active = nodes.health().active_controller()) {
-    const std::int64_t outdated = plane_->outdated_partitions(*active);
-    if (outdated > 0)
-      state.degraded.push_back({.kind = Pending::Kind::kOutdatedIsr, .nodes = {*active}, .partitions = outdated});
-  }
-  const Time quiet_since =
-      std::max(strokes_.last_end().value_or(Time{}), healing_.result().value_or(LivenessResult{}).began);
-  add_measured_pending({.spec = *spec_,
-                        .measures = measures,
-                        .actions = actions_.results(*plane_),
-                        .recurring = recorder_.reasons().recurring(quiet_since, world.now())},
-                       state);
   measure::narrate_final_state(std::move(state), waits, measures);
 }
 

@@ -15,7 +15,7 @@ using measure::Pending;
 
 enum class PendingScope : std::uint8_t {
   kNodes,  // takes time in proportion to the nodes
-  kAll,    // also lists the partitions, and computes the measures of the run so far
+  kAll,    // also lists the partitions, and finds the outages that are open
 };
 
 /// "a node was down (broker 1); replicas were out of sync (broker 2)".

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/measure/causes/payloads.hpp"
 #include "sim/run/reaction_time.hpp"
 
 namespace kraftsim::scenario {
@@ -36,7 +37,7 @@ Nodes electable(const ReplicaSet& set) {
 class Finder {
  public:
   Finder(const RunEvidence& evidence, measure::FinalState& state)
-      : evidence_(evidence), measures_(evidence.measures), state_(state) {}
+      : evidence_(evidence), measures_(evidence.recording.measures), facts_(evidence.recording.facts), state_(state) {}
 
   void add_all() {
     add_controller();
@@ -68,8 +69,17 @@ class Finder {
   [[nodiscard]] bool serves(NodeId node) const {
     return find(node) != nullptr && !find(node)->role.empty() && !is_missing(node);
   }
-  [[nodiscard]] bool has_open_event(measure::Kind kind) const {
-    return std::ranges::any_of(measures_.events, [&](const auto& entry) { return entry.kind == kind && entry.open; });
+  [[nodiscard]] measure::EpisodeList episodes(measure::Kind kind) const { return facts_.causes.episodes().of(kind); }
+  /// A recovery also stays open if its broker has died.
+  [[nodiscard]] bool is_recovering() const {
+    const auto goes_on = [&](const measure::Episode& episode) {
+      return episode.is_open() && find(episode.node) != nullptr && !find(episode.node)->role.empty();
+    };
+    const auto loads_logs = [&](const measure::Episode& episode) {
+      return goes_on(episode) && episode.as<measure::Progress<cluster::LogLoading>>().last.logs > 0;
+    };
+    return std::ranges::any_of(episodes(measure::Kind::kCatchUp), goes_on) ||
+           std::ranges::any_of(episodes(measure::Kind::kLogLoading), loads_logs);
   }
 
   /// `nodes_of` gives the item's nodes for a partition that belongs to it, and none for any other.
@@ -160,13 +170,7 @@ class Finder {
       std::erase_if(nodes, [&](NodeId replica) { return is_listed(replica, Kind::kDown); });
       return unless_empty(std::move(nodes));
     });
-    // A recovery also stays open if its broker has died.
-    const auto is_recovering = [&](const measure::Entry& entry) {
-      const auto runs = [&](NodeId node) { return find(node) != nullptr && !find(node)->role.empty(); };
-      const bool is_recovery = entry.kind == measure::Kind::kCatchUp || entry.kind == measure::Kind::kLogLoading;
-      return is_recovery && entry.open && std::ranges::any_of(entry.nodes, runs);
-    };
-    if (behind.partitions > 0 || std::ranges::any_of(measures_.events, is_recovering)) add(std::move(behind));
+    if (behind.partitions > 0 || is_recovering()) add(std::move(behind));
   }
 
   void add_clients() {
@@ -187,14 +191,13 @@ class Finder {
   void add_operations() {
     const auto is_open = [](const measure::ActionResult& action) { return !action.completed && !action.has_failed(); };
     const bool is_unanswered = measures_.operations.unanswered > 0 && !has_item(Kind::kMetadataWrites);
-    if (is_unanswered || std::ranges::any_of(evidence_.actions, is_open) ||
-        has_open_event(measure::Kind::kDeletionWaiting)) {
-      add({.kind = Kind::kOperation});
-    }
-    const bool awaits_first_step =
-        measures_.coordination == cluster::Coordination::kMigration &&
-        std::ranges::count(measures_.events, measure::Kind::kMove, &measure::Entry::kind) == 0;
-    if (awaits_first_step || has_open_event(measure::Kind::kMove) || measures_.unfinished.zookeeper_lags) {
+    const bool is_deleting =
+        std::ranges::any_of(facts_.inputs.deletions.until(facts_.end), &measure::DeletionWaits::Wait::open);
+    if (is_unanswered || std::ranges::any_of(facts_.actions, is_open) || is_deleting) add({.kind = Kind::kOperation});
+    const measure::EpisodeList steps = episodes(measure::Kind::kMove);
+    const bool has_further_steps = steps.empty() ? measures_.coordination == cluster::Coordination::kMigration
+                                                 : !steps.back().get().as<cluster::OperatorActed>().done;
+    if (has_further_steps || measures_.unfinished.zookeeper_lags) {
       add({.kind = Kind::kMigration});
     }
   }
@@ -237,6 +240,7 @@ class Finder {
 
   const RunEvidence& evidence_;
   const measure::Measures& measures_;
+  const measure::Facts& facts_;
   measure::FinalState& state_;
 };
 

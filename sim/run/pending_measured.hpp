@@ -1,18 +1,15 @@
-// The pending items that only the partitions and the measures of a run show.
+// The pending items that only the partitions and the outages of a run show. They never depend on its timeline.
 // pending.cpp has those of the nodes.
 #pragma once
 
-#include "sim/measure/action_result.hpp"
-#include "sim/measure/measures.hpp"
-#include "sim/measure/reason_log.hpp"
+#include "sim/measure/recording.hpp"
 
 namespace kraftsim::scenario {
 
 /// What a run has recorded up to now.
 struct RunEvidence {
   const cluster::ClusterSpec& spec;
-  const measure::Measures& measures;
-  std::vector<measure::ActionResult> actions;
+  const measure::Recording& recording;  // as of Recorder::outages at least, with the results of the actions
   std::vector<measure::ReasonLog::Occurrence> recurring;  // since the last fault began or ended
 };
 

@@ -484,16 +484,20 @@ void Run::observe() {
   }
 }
 
-measure::Measures Run::measures() const {
-  const bool cut_short =
-      interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
-  std::optional<measure::Recorder> completed;
+const measure::Recorder& Run::up_to_date(std::optional<measure::Recorder>& completed) const {
   for (const auto& failed :
        skipper_.is_active() ? skipper_.unreported(*plane_) : std::vector<cluster::RecordsFailed>()) {
     if (!completed) completed.emplace(recorder_);
     completed->observe({.at = plane_->world().now(), .node = cluster::kClientNode, .fact = failed});
   }
-  measure::Recording recording = (completed ? *completed : recorder_)
+  return completed ? *completed : recorder_;
+}
+
+measure::Measures Run::measures() const {
+  const bool cut_short =
+      interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
+  std::optional<measure::Recorder> completed;
+  measure::Recording recording = up_to_date(completed)
                                      .finish(plane_->world().now(), recovery_.behind(*plane_), cut_short,
                                              strokes_.watchers().results(*plane_, recorder_));
   recording.facts.actions = actions_.results(*plane_);
@@ -506,9 +510,11 @@ measure::Measures Run::measures() const {
   if (began_) measure::add_pending_propagations(plane_->unpropagated(), *began_, recording.measures);
   measure::note_stopped_load(spec_->workload, recording.measures);
   note_state_gaps(*spec_, recording);
-  measure::Measures measures = measure::narrate(std::move(recording));
   // A failed assertion may have left an event half done.
-  if (began_ && broken_assumption_.empty()) add_final_state(measures);
+  std::optional<measure::FinalState> state;
+  if (began_ && broken_assumption_.empty()) state = present_state(recording);
+  measure::Measures measures = measure::narrate(std::move(recording));
+  if (state) add_final_state(std::move(*state), measures);
   return measures;
 }
 

@@ -119,6 +119,7 @@ class Run {
   /// count as over once they are injected.
   [[nodiscard]] bool faults_are_over() const { return strokes_.over(); }
   /// What the cluster has not finished; empty once it has settled. Requires that the run has begun.
+  /// Only the items of a final state have descriptions.
   [[nodiscard]] std::vector<Pending> pending(PendingScope scope) const;
   /// Increases whenever processes have started, exited, paused or resumed.
   [[nodiscard]] std::uint64_t process_changes() const { return process_changes_; }
@@ -150,8 +151,12 @@ class Run {
   void action_due(std::size_t index);
   void carry_out(const OperatorActions::Steps& steps);
   // pending.cpp
-  /// Adds the final state, with what is pending, to measures that have their events.
-  void add_final_state(measure::Measures& measures) const;
+  /// The nodes, the partitions and what is pending, without descriptions.
+  [[nodiscard]] measure::FinalState present_state(const measure::Recording& recording) const;
+  /// Describes that state, and adds it to measures that have their events.
+  void add_final_state(measure::FinalState state, measure::Measures& measures) const;
+  /// The recorder, or a copy in `completed` that also has what failed during skipped time.
+  [[nodiscard]] const measure::Recorder& up_to_date(std::optional<measure::Recorder>& completed) const;
   [[nodiscard]] measure::Measures measures() const;
 
   void finish_safety();

@@ -83,6 +83,10 @@ TEST_CASE("the initial state and the events give the final state") {
     }
     const measure::Measures measures = run.result().measures;
     if (initial.voters.empty() || measures.cut_short) continue;
+    std::vector<Pending> pending = run.pending(PendingScope::kAll);
+    std::erase_if(pending, [](const Pending& item) { return item.kind == Pending::Kind::kFault; });
+    const auto essence = [](const Pending& item) { return std::tie(item.kind, item.nodes, item.partitions); };
+    CHECK_MESSAGE(std::ranges::equal(pending, measures.final_state.value().degraded, {}, essence, essence), seed);
     apply_events(measures, state);
     std::erase_if(state.unfenced, [&](NodeId node) {
       return std::ranges::count(scenario.clusters.front().brokers, node, &cluster::NodeSpec::id) == 0;
