@@ -131,7 +131,7 @@ kraftsim_modules(cluster IN sim HOT MODULES sim/engine sim/world sim/cluster sim
 kraftsim_modules(kraft IN sim HOT MODULES sim/kraft)
 kraftsim_modules(check IN sim HOT MODULES sim/check)
 kraftsim_modules(zookeeper IN sim HOT MODULES sim/zookeeper)
-kraftsim_modules(run IN sim WARM MODULES sim/migration sim/run)
+kraftsim_modules(run IN sim WARM MODULES sim/migration sim/model sim/run)
 kraftsim_modules(measure IN sim WARM MODULES sim/narrative sim/measure)
 kraftsim_modules(external IN sim MODULES sim/external sim/differential)
 kraftsim_modules(scenario IN sim MODULES sim/support sim/stats sim/scenario)

@@ -28,7 +28,8 @@ MAY_INCLUDE_VERSION = ("sim/report",)
 # An edit of these headers recompiles every unit that reaches them, so only the code that simulates or steps a run may.
 WORLD_HEADERS = ("sim/world/world.hpp", "sim/engine/queue.hpp")
 MAY_REACH_WORLD = ("sim/engine/", "sim/world/", "sim/cluster/", "sim/data/", "sim/kraft/", "sim/zookeeper/",
-                   "sim/migration/", "sim/check/", "sim/run/", "sim/explore/", "sim/explain/", "sim/assess/",
+                   "sim/migration/", "sim/model/",
+                   "sim/check/", "sim/run/", "sim/explore/", "sim/explain/", "sim/assess/",
                    "sim/forecast/",
                    "sim/web/", "sim/report/html/series.cpp")
 

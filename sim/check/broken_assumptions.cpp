@@ -17,7 +17,7 @@ bool voters_may_change(const cluster::ClusterSpec& spec) {
          std::ranges::any_of(spec.workload.quorum_changes, &cluster::QuorumChange::is_for_raft);
 }
 
-std::optional<std::string> conflicting_voters(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+std::optional<std::string> conflicting_voters(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
   if (cluster::disagree_about_voters(spec)) {
     std::string why;
     for (const cluster::Problem& mistake : cluster::mistakes_in_files(spec)) {
@@ -26,21 +26,21 @@ std::optional<std::string> conflicting_voters(const cluster::ControlPlane& plane
     return why;
   }
   if (spec.coordination != cluster::Coordination::kKraft) return std::nullopt;
-  const auto& changed = static_cast<const kraft_host::KraftCluster&>(plane).upgrades().other_voters;
+  const auto& changed = cluster.kraft()->upgrades().other_voters;
   if (changed.empty()) return std::nullopt;
   return cluster::names(changed, spec.naming()) +
          " ran with other ids in controller.quorum.voters than the quorum was created with; "
          "a static voter set cannot be changed safely";
 }
 
-std::optional<std::string> stale_migration_znode(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+std::optional<std::string> stale_migration_znode(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
   if (spec.coordination != cluster::Coordination::kMigration || !spec.migration.forget_migration) return std::nullopt;
-  if (static_cast<const migration::MigrationCluster&>(plane).quorums() <= 1) return std::nullopt;
+  if (cluster.migration()->quorums() <= 1) return std::nullopt;
   return "unrecoverable by design: the rollback did not delete /migration, and the new quorum reused the stale znode";
 }
 
-std::optional<std::string> undetected_corruption(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
-  const std::vector<cluster::NodeId> misled = plane.misled();
+std::optional<std::string> undetected_corruption(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
+  const std::vector<cluster::NodeId> misled = cluster.control().misled();
   if (misled.empty()) return std::nullopt;
   return "unrecoverable by design: " + cluster::names(misled, spec.naming()) + " did not detect corruption on " +
          (misled.size() == 1 ? "its disk" : "their disks");
@@ -48,11 +48,11 @@ std::optional<std::string> undetected_corruption(const cluster::ControlPlane& pl
 
 /// A quorum that commits and one that elects share at least 2 * majority - voters voters, or at least one if the voter
 /// set can change.
-std::optional<std::string> quorum_lost_writes(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
-  std::vector<cluster::NodeId> forgetful = plane.forgetful();
+std::optional<std::string> quorum_lost_writes(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
+  std::vector<cluster::NodeId> forgetful = cluster.control().forgetful();
   std::size_t voters = spec.coordinators.size();
   std::size_t shared = 1;
-  if (!voters_may_change(spec) && !plane.membership().has_dynamic_quorum()) {
+  if (!voters_may_change(spec) && !cluster.control().membership().has_dynamic_quorum()) {
     voters -= static_cast<std::size_t>(spec.observers);
     std::erase_if(forgetful, [&](cluster::NodeId node) {
       return node > cluster::coordinator_id(static_cast<std::int32_t>(voters));
@@ -65,10 +65,10 @@ std::optional<std::string> quorum_lost_writes(const cluster::ControlPlane& plane
          (forgetful.size() == 1 ? "its disk" : "their disks");
 }
 
-std::optional<std::string> deleted_quorum_state(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+std::optional<std::string> deleted_quorum_state(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
   if (spec.coordination != cluster::Coordination::kKraft) return std::nullopt;
   std::vector<cluster::NodeId> deleted;
-  for (const kraft_host::Host& host : static_cast<const kraft_host::KraftCluster&>(plane).hosts()) {
+  for (const kraft_host::Host& host : cluster.kraft()->hosts()) {
     if (cluster::is_coordinator(host.id) && host.installation.deleted_quorum_states > 0) deleted.push_back(host.id);
   }
   if (deleted.empty()) return std::nullopt;
@@ -78,19 +78,19 @@ std::optional<std::string> deleted_quorum_state(const cluster::ControlPlane& pla
 
 }  // namespace
 
-std::vector<BrokenAssumption> broken_assumptions(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+std::vector<BrokenAssumption> broken_assumptions(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
   std::vector<BrokenAssumption> broken;
   const auto add = [&](Assumption assumption, std::optional<std::string> message) {
     if (message) broken.push_back({.assumption = assumption, .message = *std::move(message)});
   };
-  add(Assumption::kSameVoters, conflicting_voters(plane, spec));
-  add(Assumption::kFreshMigrationZnode, stale_migration_znode(plane, spec));
-  add(Assumption::kCorruptionDetected, undetected_corruption(plane, spec));
-  add(Assumption::kDurableQuorum, quorum_lost_writes(plane, spec));
-  add(Assumption::kQuorumStateKept, deleted_quorum_state(plane, spec));
-  if (!plane.forgetful().empty()) add(Assumption::kDurableControllers, "a disk lost synced writes");
+  add(Assumption::kSameVoters, conflicting_voters(cluster, spec));
+  add(Assumption::kFreshMigrationZnode, stale_migration_znode(cluster, spec));
+  add(Assumption::kCorruptionDetected, undetected_corruption(cluster, spec));
+  add(Assumption::kDurableQuorum, quorum_lost_writes(cluster, spec));
+  add(Assumption::kQuorumStateKept, deleted_quorum_state(cluster, spec));
+  if (!cluster.control().forgetful().empty()) add(Assumption::kDurableControllers, "a disk lost synced writes");
   if (spec.coordination == cluster::Coordination::kZookeeper) {
-    const auto& wiped = static_cast<const zookeeper::ZookeeperCluster&>(plane).wiped();
+    const auto& wiped = cluster.zookeeper()->wiped();
     std::vector<cluster::NodeId> servers;
     std::ranges::copy_if(wiped, std::back_inserter(servers), cluster::is_coordinator);
     if (!servers.empty()) {
@@ -104,7 +104,7 @@ std::vector<BrokenAssumption> broken_assumptions(const cluster::ControlPlane& pl
 /// A broker can append in an earlier leader epoch than its log has, which the simulated log cannot represent. It checks
 /// the broker epoch of a request only once it has one (ZkBrokerEpochManager), and a follower cannot detect that logs
 /// diverge within one epoch. Records are appended only when a Produce request or a Fetch response arrives.
-std::vector<BrokenAssumption> broken_for_event(const world::Happening& event, const cluster::ControlPlane& plane,
+std::vector<BrokenAssumption> broken_for_event(const world::Happening& event, const model::Cluster& cluster,
                                                const cluster::ClusterSpec& spec,
                                                std::optional<kraft::NodeId> returned_leader) {
   const auto* arrived = get_if<world::Arrived>(&event.what);
@@ -117,13 +117,13 @@ std::vector<BrokenAssumption> broken_for_event(const world::Happening& event, co
                         " lost records and then led again in the same leader epoch"}};
   }
   if (spec.coordination != cluster::Coordination::kMigration) return {};
-  const auto& migration = static_cast<const migration::MigrationCluster&>(plane);
+  const auto& migration = *cluster.migration();
   if (migration.has_rolled_back_behind()) {
     return {
         {.assumption = Assumption::kCurrentLeaderEpochs,
          .message = "not modelled: leader epochs went back, because ZooKeeper had missed updates when it took over"}};
   }
-  const auto& zookeeper = migration.zookeeper_part();
+  const auto& zookeeper = *cluster.zookeeper();
   const auto epoch = zookeeper.broker(arrived->node).unverified_controller_epoch();
   if (!epoch || *epoch >= zookeeper.truth().controller_epoch()) return {};
   return {{.assumption = Assumption::kCurrentLeaderEpochs,

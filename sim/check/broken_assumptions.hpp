@@ -6,17 +6,17 @@
 #include <vector>
 
 #include "sim/check/assumption.hpp"
-#include "sim/cluster/control_plane.hpp"
+#include "sim/model/cluster.hpp"
 
 namespace kraftsim::check {
 
 /// The assumptions that are broken for the whole cluster.
-[[nodiscard]] std::vector<BrokenAssumption> broken_assumptions(const cluster::ControlPlane& plane,
+[[nodiscard]] std::vector<BrokenAssumption> broken_assumptions(const model::Cluster& cluster,
                                                                const cluster::ClusterSpec& spec);
 /// The assumptions that are broken only for the code that handles this event. `returned_leader` has reused a
 /// leader epoch after losing records.
 [[nodiscard]] std::vector<BrokenAssumption> broken_for_event(const world::Happening& event,
-                                                             const cluster::ControlPlane& plane,
+                                                             const model::Cluster& cluster,
                                                              const cluster::ClusterSpec& spec,
                                                              std::optional<kraft::NodeId> returned_leader);
 

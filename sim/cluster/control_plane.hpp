@@ -1,12 +1,11 @@
 // ControlPlane: the port that both coordinations implement, so that scenarios, faults, workloads, measures and reports
-// are written once. An implementation owns a World and all its nodes, and is a value behind `clone`.
+// are written once. An implementation hosts its nodes on a World, which model::Cluster owns.
 //
 // Who calls: the runner takes one Happening at a time from `world()` and gives it to `handle`; faults resolve their
 // targets here and acts on the world; a workload submits operations. Who must not be known: which protocol coordinates.
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -79,11 +78,9 @@ enum class StartupPhase : std::uint8_t {
 class ControlPlane {
  public:
   virtual ~ControlPlane() = default;
-  /// A copy with a future of its own.
-  [[nodiscard]] virtual std::unique_ptr<ControlPlane> clone() const = 0;
 
-  [[nodiscard]] virtual world::World& world() = 0;
-  [[nodiscard]] virtual const world::World& world() const = 0;
+  [[nodiscard]] world::World& world() { return *world_; }
+  [[nodiscard]] const world::World& world() const { return *world_; }
 
   /// Starts every node at the present time.
   virtual void boot() = 0;
@@ -96,12 +93,6 @@ class ControlPlane {
   [[nodiscard]] virtual std::vector<NodeId> resolve(const Target& target, kraft::Rng& rng) const = 0;
   /// The producers and consumers. `resolve` never returns their hosts; see client_hosts.
   [[nodiscard]] virtual std::span<const DataClients> data_clients() const { return {}; }
-  /// A link or a broker may have become impaired. Replication over it is simulated until it has recovered.
-  virtual void probe_replication() {}
-  /// Only the records that are written from then on count towards `write_statistics`.
-  virtual void measure_writes_from(Time) {}
-  /// For each of `data_clients`, as if the run ended now.
-  [[nodiscard]] virtual std::vector<WriteStatistics> write_statistics() const { return {}; }
   /// Asks a node's process to stop cleanly (SIGTERM); it stops when its protocol lets it.
   virtual void stop_cleanly(NodeId node) = 0;
 
@@ -195,10 +186,6 @@ class ControlPlane {
   [[nodiscard]] virtual bool ready() const = 0;
   /// Called once, when the cluster is ready: time 0 is this much later.
   virtual void begin_warm_up(Duration /*length*/) {}
-  /// Moves the selected periodic timers of the running processes and of the clients.
-  virtual void apply_phases(TimerPhases& phases) = 0;
-  /// Reseeds the streams of the nodes, the clients and the world.
-  virtual void reseed(const engine::Reseed& reseed) = 0;
 
   /// What was observed since the last call; empties the list.
   virtual void take_observations(std::vector<Observation>& out) = 0;
@@ -206,9 +193,11 @@ class ControlPlane {
   [[nodiscard]] virtual std::vector<std::string> describe() const = 0;
 
  protected:
-  ControlPlane() = default;
+  explicit ControlPlane(world::World& world) : world_(&world) {}
   ControlPlane(const ControlPlane&) = default;
   ControlPlane& operator=(const ControlPlane&) = default;
+
+  world::World* world_;  // a copy has that of the original until its owner attaches another
 
  private:
   std::set<NodeId> absent_;

@@ -125,7 +125,7 @@ class DataPlane {
   /// The recovery model requests the ISR changes of this partition.
   [[nodiscard]] bool models_catch_up(const std::string& topic, std::int32_t partition) const;
   /// Passes the cluster's observations to the recovery model, which must exist.
-  void observe(const std::vector<cluster::Observation>& observations);
+  void observe(std::span<const cluster::Observation> observations);
   /// On kDueRecovery.
   [[nodiscard]] RecoveryStep advance_recovery(cluster::ControlPlane& plane);
 

@@ -38,7 +38,7 @@ bool DataPlane::models_catch_up(const std::string& topic, std::int32_t partition
   return recovery_ && recovery_->covers(topic, partition);
 }
 
-void DataPlane::observe(const std::vector<cluster::Observation>& observations) {
+void DataPlane::observe(std::span<const cluster::Observation> observations) {
   for (const cluster::Observation& observation : observations) {
     recovery_->observe(observation);
     // A replica that a reassignment adds must not fetch before the model's next step.

@@ -206,7 +206,7 @@ class Runner {
     if (!has_failures && std::ranges::any_of(measures.disks, fills))
       outcome_.unrecovered = "a metadata disk fills up within a year";
     if (!has_failures && outcome_.unrecovered.empty() &&
-        std::ranges::any_of(run_.plane().write_statistics(), has_rising_latency)) {
+        std::ranges::any_of(run_.write_statistics(), has_rising_latency)) {
       outcome_.unrecovered = "the latency of records keeps rising, because their rate exceeds a capacity";
     }
     const bool has_settled = outcome_.unrecovered.empty();
@@ -257,7 +257,7 @@ class Runner {
                                                    harm.growth[kLateWrites] * in_seconds(end - measures.end));
     };
     Writes together;
-    for (std::size_t next = 0; const cluster::WriteStatistics& statistics : run_.plane().write_statistics()) {
+    for (std::size_t next = 0; const cluster::WriteStatistics& statistics : run_.write_statistics()) {
       const std::size_t client = next++;
       if (run_.plane().data_clients()[client].reads) continue;
       together.add(statistics, model_.settings.objective);

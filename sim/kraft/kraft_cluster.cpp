@@ -56,33 +56,17 @@ raft::Durable initial_disk(const ClusterSpec& spec, std::size_t index) {
 
 }  // namespace
 
-world::WorldOptions KraftCluster::prepare(const ClusterSpec& spec, world::WorldOptions options) {
-  options = cluster::with_network(options, spec);
+void KraftCluster::route(world::WorldOptions& options) {
   for (const world::Channel channel : kNodeChannels) options.served_by[channel] = kMainThread;
   options.served_by[cluster::channel::kKraftAdmin] = kMainThread;
-  data::DataPlane::route(options);
-  return options;
 }
 
-KraftCluster::KraftCluster(const ClusterSpec& spec, const world::WorldOptions& options)
-    : KraftCluster(spec, options.seed, cluster::Common(world::World(prepare(spec, options))),
-                   cluster::Common(data::DataPlane(spec, options.seed))) {
-  for (const Host& host : hosts_) {
-    const auto partner = cluster::partner_of(*spec_, host.id);
-    if (partner && cluster::is_broker(host.id)) world_->share_process(host.id, *partner);
-  }
-  cluster::place(*world_, spec_->machines);
-  set_clocks();
-  for (const cluster::LinkSpec& link : spec_->links) world_->set_link(link.from, link.to, link.link);
-}
-
-KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster::Common<world::World> world,
-                           cluster::Common<data::DataPlane> data)
-    : spec_(std::make_shared<const ClusterSpec>(spec)),
-      world_(std::move(world)),
+KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, world::World& world, data::DataPlane& data)
+    : ControlPlane(world),
+      spec_(std::make_shared<const ClusterSpec>(spec)),
       seed_(seed),
       clients_(*spec_, seed),
-      data_(std::move(data)),
+      data_(&data),
       in_use_(*spec_, *data_) {
   // Kafka's controller rejects a registration without a log directory.
   const bool has_kafka_controller = std::ranges::any_of(
@@ -94,7 +78,7 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
       host.spec = &spec_of_node;
       host.service = ServiceTimer(spec_of_node.service, Rng::stream(seed_, host.id.value(), "service"));
       host.start_rng = Rng::stream(seed_, host.id.value(), "start");
-      host.names_log_dir = !world_.is_own() || has_kafka_controller || spec_of_node.engine == cluster::Engine::kKafka;
+      host.names_log_dir = is_migrating() || has_kafka_controller || spec_of_node.engine == cluster::Engine::kKafka;
       if (nodes == &spec_->coordinators) host.disk = StoredReplica(initial_disk(*spec_, hosts_.size()));
       world_->add_node(host.id, spec_of_node.disk);
       index_of_.resize(static_cast<std::size_t>(host.id.value()) + 1, SIZE_MAX);
@@ -106,6 +90,10 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
   for (const raft::ReplicaKey& voter : first_voters(*spec_)) voters_.push_back(voter.id);
   if (cluster::uses_external_engine(*spec_)) open_engine();
   if (spec_->kafka_replication) attach_kafka_replicas();
+  for (const Host& host : hosts_) {
+    const auto partner = cluster::partner_of(*spec_, host.id);
+    if (partner && cluster::is_broker(host.id)) world_->share_process(host.id, *partner);
+  }
 }
 
 /// Two in one process have one clock. If something is said of both, the controller's counts.
@@ -123,8 +111,6 @@ void KraftCluster::set_clocks() {
 
 KraftCluster::KraftCluster(const KraftCluster& other) = default;
 KraftCluster::~KraftCluster() = default;
-
-std::unique_ptr<cluster::ControlPlane> KraftCluster::clone() const { return std::make_unique<KraftCluster>(*this); }
 
 raft::VoterSet KraftCluster::configured_voters() const {
   if (spec_->kraft_version > 0) return {};
@@ -358,7 +344,7 @@ void KraftCluster::start_process(Host& host) {
                                                               std::move(lifecycle))};
   } else {
     node::ControllerConfig config = controller_config(*spec_, *host.spec);
-    if (!world_.is_own()) {
+    if (is_migrating()) {
       const auto enabled = host.spec->config.find(keys::kMigrationEnable.name);
       config.migration = enabled != host.spec->config.end() && enabled->second != 0;
     }
@@ -546,7 +532,7 @@ void KraftCluster::carry_out(Clients::Effects&& effects) {
 
 /// Of what happened, the brokers' other threads hear which ISRs their partitions are to have.
 void KraftCluster::settle_data() {
-  if (!data_.is_own()) return;  // its owner does
+  if (is_migrating()) return;
   if (engine_) settle_kafka_replicas();
   for (auto& [id, reason] : data_->take_reasons()) emit(id, std::move(reason));
   for (cluster::Fact& fact : data_->take_facts()) emit(cluster::kClientNode, std::move(fact));
@@ -777,7 +763,6 @@ std::vector<NodeId> KraftCluster::resolve(const cluster::Target& target, Rng& rn
 }
 
 void KraftCluster::take_observations(std::vector<cluster::Observation>& out) {
-  if (spec_->recovery && data_.is_own()) data_->observe(observations_);
   if (observations_.empty()) return;
   if (out.empty()) return out.swap(observations_);
   out.insert(out.end(), std::make_move_iterator(observations_.begin()), std::make_move_iterator(observations_.end()));
@@ -803,8 +788,6 @@ void KraftCluster::reseed(const engine::Reseed& reseed) {
       controller->reseed(host.start_rng.next());
   }
   clients_.reseed(reseed);
-  if (world_.is_own()) world_->reseed(reseed);
-  if (data_.is_own()) data_->reseed(reseed);
 }
 
 }  // namespace kraftsim::kraft_host

@@ -16,7 +16,6 @@
 
 #include "core/metadata/apply_cache.hpp"
 #include "core/node/migration_driver.hpp"
-#include "sim/cluster/common.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/propagation.hpp"
 #include "sim/cluster/reason_throttle.hpp"
@@ -51,29 +50,23 @@ struct VoteCast {
 
 class KraftCluster final : public cluster::ControlPlane {
  public:
-  KraftCluster(const ClusterSpec& spec, const world::WorldOptions& options);
-  /// As a part of a larger cluster, which owns the world and whatever else is in it.
-  KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster::Common<world::World> world,
-               cluster::Common<data::DataPlane> data);
+  /// Adds its nodes to the world.
+  KraftCluster(const ClusterSpec& spec, std::uint64_t seed, world::World& world, data::DataPlane& data);
   // Not inline, because they are large and every user would compile them.
   KraftCluster(const KraftCluster& other);
   ~KraftCluster() override;
-  KraftCluster(KraftCluster&&) = default;
-  /// What a world must be like for this coordination.
-  [[nodiscard]] static world::WorldOptions prepare(const ClusterSpec& spec, world::WorldOptions options);
+  /// Assigns its channels to the threads that serve them.
+  static void route(world::WorldOptions& options);
 
-  [[nodiscard]] std::unique_ptr<cluster::ControlPlane> clone() const override;
-  [[nodiscard]] world::World& world() override { return *world_; }
-  [[nodiscard]] const world::World& world() const override { return *world_; }
+  /// A copy must be given the copies of the world and the data plane.
+  void attach(world::World& world, data::DataPlane& data) {
+    world_ = &world;
+    data_ = &data;
+  }
   void boot() override;
   void handle(const world::Happening& happening) override;
   void submit(const cluster::Operation& operation) override;
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
-  void probe_replication() override { data_->probe_replication(*world_); }
-  void measure_writes_from(kraft::Time from) override { data_->measure_from(from); }
-  [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics() const override {
-    return data_->write_statistics(world_->now());
-  }
   [[nodiscard]] std::span<const cluster::DataClients> data_clients() const override {
     return spec_->workload.data_clients;
   }
@@ -98,24 +91,18 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] cluster::Membership membership() const override;
   /// Of every partition.
   [[nodiscard]] cluster::LeadershipsChanged leaderships();
-  [[nodiscard]] const data::DataPlane& data_plane() const { return *data_; }
-  [[nodiscard]] data::DataPlane& data_plane() { return *data_; }
   [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override;
   void configure(NodeId id, const cluster::ConfigValues& settings) override;
   void reinstall(NodeId id, const cluster::NodeChange& change) override;
   void give_up_quorum_changes() override;
   [[nodiscard]] bool ready() const override;
-  void apply_phases(cluster::TimerPhases& phases) override;
-  void reseed(const engine::Reseed& reseed) override;
+  /// Moves the selected periodic timers of the running processes and of the admin clients.
+  void apply_phases(cluster::TimerPhases& phases);
+  void reseed(const engine::Reseed& reseed);
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 
   // ---- for a larger cluster, of which this is a part ----
-  /// The world and the data plane are there now.
-  void is_at(world::World* world, data::DataPlane* data) {
-    world_.is_at(world);
-    data_.is_at(data);
-  }
   /// Of a broker that is about to start: it runs with ZooKeeper as well, or no longer.
   void run_beside_zookeeper(NodeId broker, bool beside) { find(broker)->beside_zookeeper = beside; }
   /// Gives a controller that is down an empty disk: kafka-storage format.
@@ -356,10 +343,11 @@ class KraftCluster final : public cluster::ControlPlane {
 
   // ---- the data plane ----
   void settle_data();
+  /// Both metadata modes then run on the world, and sim/migration passes on what the data plane asks for.
+  [[nodiscard]] bool is_migrating() const { return spec_->coordination == cluster::Coordination::kMigration; }
 
   std::shared_ptr<const ClusterSpec> spec_;
   Upgrades upgrades_{*spec_};
-  cluster::Common<world::World> world_;
   std::uint64_t seed_;
   external::Unforkable<external::Session> engine_;  // empty if every node is native
   external::LogLevel engine_log_level_ = external::LogLevel::kOff;
@@ -403,7 +391,7 @@ class KraftCluster final : public cluster::ControlPlane {
   std::optional<Time> disk_growth_since_;
 
   Clients clients_;
-  cluster::Common<data::DataPlane> data_;
+  data::DataPlane* data_;
   PartitionsInUse in_use_;
 };
 

@@ -30,7 +30,7 @@ std::int32_t default_min_isr(const kraft::metadata::Image& image, const ClusterS
 
 }  // namespace
 
-bool KraftCluster::has_metadata_version() const { return cluster::tracks_releases(*spec_) || !world_.is_own(); }
+bool KraftCluster::has_metadata_version() const { return cluster::tracks_releases(*spec_) || is_migrating(); }
 
 cluster::Membership KraftCluster::membership() const {
   const kraft::metadata::Image& image = *partition_events_.committed_image();

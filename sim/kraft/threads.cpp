@@ -335,7 +335,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
   const bool starts = data_->exists() && host.broker() != nullptr && !host.beside_zookeeper &&
                       host.broker()->state() == node::BrokerState::kStarting;
   std::optional<node::RaftNews> news;
-  if (const auto* heard = get_if<node::RaftNews>(&input); heard != nullptr && !world_.is_own()) news = *heard;
+  if (const auto* heard = get_if<node::RaftNews>(&input); heard != nullptr && is_migrating()) news = *heard;
   if (auto* controller = get_if<HostedController>(&host.process.above)) {
     step_controller(host, *controller, std::move(input));
     if (news) {
@@ -373,7 +373,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
 /// Also records the step for the invariants. `settle` adds its responses.
 void KraftCluster::step_controller(Host& host, HostedController& controller, node::Input&& input) {
   const Time now = world_->local_now({host.id, kMainThread});
-  if (!world_.is_own()) return controller.step(now, std::move(input), applied_, effects_);
+  if (is_migrating()) return controller.step(now, std::move(input), applied_, effects_);
   const auto* received = get_if<node::Receive>(&input);
   ControllerStep step{.node = host.id,
                       .now = now,
@@ -524,7 +524,7 @@ void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
     const NodeId to = rpc.to;
     const kraft::CorrelationId id = rpc.correlation_id;
     world::PayloadRef payload = kraft::share<KraftPayload>(std::move(rpc));
-    if (host.controller() != nullptr && world_.is_own()) controller_steps_.back().responses.push_back(payload);
+    if (host.controller() != nullptr && !is_migrating()) controller_steps_.back().responses.push_back(payload);
     answer(host, thread, to, id, std::move(payload));
   }
   if (thread == kMainThread) world_->set_timer({host.id, kMainThread}, effects_.wake_at);

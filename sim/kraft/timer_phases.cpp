@@ -26,7 +26,6 @@ void KraftCluster::apply_phases(cluster::TimerPhases& phases) {
     }
   }
   clients_.reschedule(phases.tasks(cluster::kClientNode));
-  if (data_.is_own()) data_->apply_phases(*world_, phases);
 }
 
 }  // namespace kraftsim::kraft_host

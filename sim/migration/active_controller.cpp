@@ -150,8 +150,8 @@ void MigrationCluster::sort_observations() {
 }
 
 void MigrationCluster::observe(NodeId id, cluster::Fact fact) {
-  observations_.push_back({world_.now(), world_.current_event(), id, std::move(fact)});
-  if (world_.trace().enabled()) world_.note(id, line(observations_.back().fact));
+  observations_.push_back({world_->now(), world_->current_event(), id, std::move(fact)});
+  if (world_->trace().enabled()) world_->note(id, line(observations_.back().fact));
 }
 
 void MigrationCluster::say(cluster::OperatorActed act) {
@@ -159,7 +159,6 @@ void MigrationCluster::say(cluster::OperatorActed act) {
 }
 
 void MigrationCluster::take_observations(std::vector<cluster::Observation>& out) {
-  if (spec_->recovery) data_.observe(observations_);
   out.insert(out.end(), std::make_move_iterator(observations_.begin()), std::make_move_iterator(observations_.end()));
   observations_.clear();
 }

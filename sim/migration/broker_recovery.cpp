@@ -10,7 +10,7 @@ cluster::StartupPhase MigrationCluster::startup_phase(NodeId node) const {
 }
 
 void MigrationCluster::advance_recovery() {
-  data::RecoveryStep step = data_.advance_recovery(*this);
+  data::RecoveryStep step = data_->advance_recovery(*this);
   for (auto& [broker, fact] : step.facts) observe(broker, std::move(fact));
   for (const NodeId broker : step.loaded) {
     modes_.at(broker) == Mode::kKraft ? kraft_.logs_loaded(broker) : zookeeper_.logs_loaded(broker);

@@ -32,14 +32,6 @@ cluster::ClusterSpec part_of(const cluster::ClusterSpec& spec, bool ensemble) {
   return part;
 }
 
-world::WorldOptions prepare(const cluster::ClusterSpec& spec, const world::WorldOptions& options) {
-  world::WorldOptions prepared = kraft_host::KraftCluster::prepare(spec, options);
-  for (world::Channel channel = 0; channel < world::kChannels; ++channel) {
-    if (cluster::channel::is_zookeeper(channel)) prepared.served_by[channel] = kAbove.first_thread;
-  }
-  return prepared;
-}
-
 std::vector<zookeeper::PartitionKey> in_use(const data::DataPlane& data) {
   std::vector<zookeeper::PartitionKey> keys;
   for (const data::DataPlane::Place& place : data.partitions()) {
@@ -102,69 +94,56 @@ bool is_enabled(const cluster::NodeSpec& node) {
 
 }  // namespace
 
-Parts::Parts(const cluster::ClusterSpec& spec, const world::WorldOptions& options)
-    : spec_(std::make_shared<const cluster::ClusterSpec>(spec)),
-      world_(prepare(spec, options)),
-      data_(spec, options.seed),
-      kraft_(part_of(spec, false), options.seed, cluster::Common<world::World>(&world_),
-             cluster::Common<data::DataPlane>(&data_)),
-      zookeeper_(part_of(spec, true), options.seed, cluster::Common<world::World>(&world_),
-                 cluster::Common<data::DataPlane>(&data_), kAbove),
-      names_(spec),
-      shell_(kShell, ensemble_of(spec), client_config(spec).session_timeout, client_config(spec).max_in_flight,
-             options.seed),
-      operator_(spec, options.seed) {}
+void MigrationCluster::route(world::WorldOptions& options) {
+  kraft_host::KraftCluster::route(options);
+  for (world::Channel channel = 0; channel < world::kChannels; ++channel) {
+    if (cluster::channel::is_zookeeper(channel)) options.served_by[channel] = kAbove.first_thread;
+  }
+}
 
-MigrationCluster::MigrationCluster(const cluster::ClusterSpec& cluster, const world::WorldOptions& options)
-    : Parts(cluster, options) {
-  world_.add_node(kShell, {});
+MigrationCluster::MigrationCluster(const cluster::ClusterSpec& cluster, std::uint64_t seed, world::World& world,
+                                   data::DataPlane& data)
+    : ControlPlane(world),
+      spec_(std::make_shared<const cluster::ClusterSpec>(cluster)),
+      data_(&data),
+      kraft_(part_of(cluster, false), seed, world, data),
+      zookeeper_(part_of(cluster, true), seed, world, data, kAbove),
+      names_(cluster),
+      shell_(kShell, ensemble_of(cluster), client_config(cluster).session_timeout, client_config(cluster).max_in_flight,
+             seed),
+      operator_(cluster, seed) {
+  world_->add_node(kShell, {});
   const zookeeper::BrokerConfig config = client_config(cluster);
   for (const cluster::NodeSpec& each : cluster.coordinators) {
     if (!is_controller(each.id)) continue;
     drivers_.try_emplace(each.id, each.id, ensemble_of(cluster), config.session_timeout, config.max_in_flight,
-                        in_use(data_), each.service, options.seed);
+                        in_use(data), each.service, seed);
   }
   for (const cluster::NodeSpec& broker : cluster.brokers) {
     modes_[broker.id] = next_modes_[broker.id] = Mode::kZookeeper;
   }
-  cluster::place(world_, cluster.machines);
-  for (const auto* nodes : {&cluster.coordinators, &cluster.brokers}) {
-    for (const cluster::NodeSpec& each : *nodes) world_.drift_clock(each.id, each.clock_drift_ppm);
-  }
-  for (const cluster::LinkSpec& link : cluster.links) world_.set_link(link.from, link.to, link.link);
 }
 
-MigrationCluster::MigrationCluster(const MigrationCluster& other)
-    : ControlPlane(other), Parts(other) {
-  bind();
-}
-
-void MigrationCluster::bind() {
-  kraft_.is_at(&world_, &data_);
-  zookeeper_.is_at(&world_, &data_);
-}
-
-std::unique_ptr<cluster::ControlPlane> MigrationCluster::clone() const {
-  return std::make_unique<MigrationCluster>(*this);
+void MigrationCluster::attach(world::World& world, data::DataPlane& data) {
+  world_ = &world;
+  data_ = &data;
+  kraft_.attach(world, data);
+  zookeeper_.attach(world, data);
 }
 
 void MigrationCluster::boot() {
   zookeeper_.boot();
-  world_.start(kShell);
-  world_.schedule(world_.now() + kLookEvery, kDueLook, 0);
+  world_->start(kShell);
+  world_->schedule(world_->now() + kLookEvery, kDueLook, 0);
   sort_observations();
 }
 
 void MigrationCluster::apply_phases(cluster::TimerPhases& phases) {
   kraft_.apply_phases(phases);
   zookeeper_.apply_phases(phases);
-  data_.apply_phases(world_, phases);
-  phases_ = phases;
 }
 
 void MigrationCluster::reseed(const engine::Reseed& reseed) {
-  world_.reseed(reseed);
-  data_.reseed(reseed);
   kraft_.reseed(reseed);
   zookeeper_.reseed(reseed);
   for (auto& [id, driver] : drivers_) driver.reseed(reseed);
@@ -186,7 +165,7 @@ void MigrationCluster::handle(const world::Happening& happening) {
   kraft_.forget_last_event();
   zookeeper_.forget_last_event();
   noticed_.clear();
-  if (!data_.handle(*this, happening)) {
+  if (!data_->handle(*this, happening)) {
     const auto by_thread = [&](NodeId id, world::ThreadNumber thread) {
       thread >= kAbove.first_thread ? above(happening, id) : kraft_.handle(happening);
     };
@@ -204,9 +183,9 @@ void MigrationCluster::handle(const world::Happening& happening) {
               [&](const world::Due& h) {
                 if (h.kind == kDueLook) {
                   if (zookeeper_.ready()) operator_.look(*this);
-                  if (!operator_.is_done()) world_.schedule(world_.now() + kLookEvery, kDueLook, 0);
+                  if (!operator_.is_done()) world_->schedule(world_->now() + kLookEvery, kDueLook, 0);
                 } else if (h.kind == kDueRestart) {
-                  cluster::start_when_possible(world_, NodeId(static_cast<std::int32_t>(h.value)));
+                  cluster::start_when_possible(*world_, NodeId(static_cast<std::int32_t>(h.value)));
                 } else if (h.kind == data::kDueRecovery) {
                   advance_recovery();
                 } else if (h.value == 0) {
@@ -238,7 +217,7 @@ void MigrationCluster::above(const world::Happening& happening, NodeId id) {
     return;
   }
   DriverHost& driver = found->second;
-  const Time now = world_.local_now(id);
+  const Time now = world_->local_now(id);
   DriverHost::Output out;
   visit(overloaded{
             [&](const world::Arrived& h) {
@@ -272,13 +251,13 @@ void MigrationCluster::start(const world::Happening& happening, NodeId id) {
     zookeeper_.handle(happening);
   } else if (id == kShell) {
     zookeeper::Effects fx;
-    shell_.start(world_.local_now(id), fx);
+    shell_.start(world_->local_now(id), fx);
     settle_shell(fx);
   } else if (is_controller(id) && operator_.has_deprovisioned()) {
     // It was down during the rollback, and a fault's restart was still due.
     observe(id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .error = "deprovisioned"});
-    world_.hold(id);
-    world_.crash(id);
+    world_->hold(id);
+    world_->crash(id);
   } else if (is_controller(id)) {
     const cluster::NodeSpec& about = *std::ranges::find(kraft_.spec().coordinators, id, &cluster::NodeSpec::id);
     if (!is_enabled(about)) return kraft_.handle(happening);
@@ -289,7 +268,7 @@ void MigrationCluster::start(const world::Happening& happening, NodeId id) {
       for (const cluster::NodeSpec& each : kraft_.spec().coordinators) config.controllers.push_back(each.id);
     }
     DriverHost::Output out;
-    drivers_.at(id).start(world_.local_now(id), config, client_config(*spec_).connection_timeout, out, names_);
+    drivers_.at(id).start(world_->local_now(id), config, client_config(*spec_).connection_timeout, out, names_);
     apply(id, std::move(out));
   } else if (cluster::is_broker(id)) {
     const Mode mode = modes_[id] = next_modes_[id];
@@ -305,7 +284,7 @@ void MigrationCluster::start(const world::Happening& happening, NodeId id) {
 
 void MigrationCluster::start_kraft_halves() {
   std::erase_if(first_zookeeper_, [&](NodeId id) {
-    const bool is_up = world_.process(id) != world::ProcessState::kDown;
+    const bool is_up = world_->process(id) != world::ProcessState::kDown;
     const bool has_answered = is_controller(id) ? drivers_.at(id).has_reached_zookeeper()
                                                 : zookeeper_.broker(id).is_registered();
     if (is_up && has_answered) kraft_.start(id);
@@ -333,27 +312,27 @@ void MigrationCluster::settle() {
     more = false;
     for (auto& [controller, what] : kraft_.take_for_migration()) {
       more = true;
-      const bool gone = world_.process(controller) == world::ProcessState::kDown;
+      const bool gone = world_->process(controller) == world::ProcessState::kDown;
       if (gone || drivers_.at(controller).driver() == nullptr) continue;
       visit([&, to = controller](auto&& one) { hear(to, std::forward<decltype(one)>(one)); }, std::move(what));
     }
     for (const NodeId broker : kraft_.take_left()) {
       more = true;
-      if (world_.process(broker) != world::ProcessState::kDown) zookeeper_.end(broker);
+      if (world_->process(broker) != world::ProcessState::kDown) zookeeper_.end(broker);
     }
-    for (data::DataPlane::WantedIsr& wanted : data_.take_isrs()) {
+    for (data::DataPlane::WantedIsr& wanted : data_->take_isrs()) {
       more = true;
       obeys_kraft(wanted.leader) ? kraft_.want_isr(std::move(wanted)) : zookeeper_.want_isr(wanted);
     }
   }
-  for (auto& [broker, reason] : data_.take_reasons()) observe(broker, std::move(reason));
-  for (cluster::Fact& fact : data_.take_facts()) observe(cluster::kClientNode, std::move(fact));
+  for (auto& [broker, reason] : data_->take_reasons()) observe(broker, std::move(reason));
+  for (cluster::Fact& fact : data_->take_facts()) observe(cluster::kClientNode, std::move(fact));
   // Processes that have ended by themselves, in one of their parts.
   for (const auto& [broker, mode] : modes_) {
-    if (mode == Mode::kMigrating && world_.process(broker) == world::ProcessState::kDown) kraft_.end(broker);
+    if (mode == Mode::kMigrating && world_->process(broker) == world::ProcessState::kDown) kraft_.end(broker);
   }
   for (auto& [controller, driver] : drivers_) {
-    if (driver.driver() == nullptr || world_.process(controller) != world::ProcessState::kDown) continue;
+    if (driver.driver() == nullptr || world_->process(controller) != world::ProcessState::kDown) continue;
     driver.end();
     inboxes_[controller].clear();
     timers_[controller] = kNever;
@@ -362,18 +341,18 @@ void MigrationCluster::settle() {
 }
 
 void MigrationCluster::hear(NodeId controller, node::MigrationInput&& input) {
-  if (!world_.take_over({controller, kAbove.first_thread}, kraft_host::kMainThread)) {
+  if (!world_->take_over({controller, kAbove.first_thread}, kraft_host::kMainThread)) {
     inboxes_[controller].push_back(std::move(input));
     return;
   }
   DriverHost::Output out;
-  drivers_.at(controller).hear(world_.local_now(controller), std::move(input), out, names_);
+  drivers_.at(controller).hear(world_->local_now(controller), std::move(input), out, names_);
   apply(controller, std::move(out));
 }
 
 void MigrationCluster::apply(NodeId controller, DriverHost::Output&& out) {
   const world::ThreadOf thread{controller, kAbove.first_thread};
-  world_.occupy(thread, out.compute);
+  world_->occupy(thread, out.compute);
   zookeeper_.speak(controller, out.fx);
   for (const node::MigrationNotice& notice : out.notices) {
     noticed_.emplace_back(controller, notice);
@@ -386,14 +365,14 @@ void MigrationCluster::apply(NodeId controller, DriverHost::Output&& out) {
   const Time wake = drivers_.at(controller).wake_at();
   if (const auto timer = timers_.try_emplace(controller, kNever).first; timer->second != wake) {
     timer->second = wake;
-    world_.set_timer(thread, wake);
+    world_->set_timer(thread, wake);
   }
   if (out.fault.empty()) return;
   observe(controller, cluster::GaveUp{out.fault});
-  world_.crash(controller);
-  if (world_.is_supervised(controller)) return;
-  world_.plan_start(controller, world_.now() + kSupervisor);
-  world_.schedule(world_.now() + kSupervisor, kDueRestart, static_cast<std::uint64_t>(controller.value()));
+  world_->crash(controller);
+  if (world_->is_supervised(controller)) return;
+  world_->plan_start(controller, world_->now() + kSupervisor);
+  world_->schedule(world_->now() + kSupervisor, kDueRestart, static_cast<std::uint64_t>(controller.value()));
 }
 
 void MigrationCluster::note(NodeId controller, const node::MigrationNotice& notice) {
@@ -435,7 +414,7 @@ void MigrationCluster::format_controllers() {
 // ---- the port's other half ----
 
 void MigrationCluster::submit(const cluster::Operation& operation) {
-  asked_.insert_or_assign(operation.id, std::pair(operation, world_.now()));
+  asked_.insert_or_assign(operation.id, std::pair(operation, world_->now()));
   if (operation.kind == cluster::Operation::Kind::kDeleteTopic) unwanted_.insert(operation.topic);
   send_on(operation);
 }
@@ -449,14 +428,14 @@ void MigrationCluster::send_on(const cluster::Operation& operation) {
 std::vector<NodeId> MigrationCluster::resolve(const cluster::Target& target, kraft::Rng& rng) const {
   using Kind = cluster::Target::Kind;
   if (auto fixed = cluster::fixed_nodes(target, *spec_)) return *std::move(fixed);
-  if (target.kind == Kind::kGroupCoordinator) return resolve(data_.coordinator_target(target), rng);
+  if (target.kind == Kind::kGroupCoordinator) return resolve(data_->coordinator_target(target), rng);
   if (target.kind == Kind::kActiveController) return active_ ? std::vector<NodeId>{*active_} : std::vector<NodeId>{};
   if (target.kind == Kind::kEnsembleLeader) return zookeeper_.resolve(target, rng);
   if (target.kind == Kind::kPartitionLeader) return cluster::partition_leader(target, partitions());
   if (target.kind == Kind::kAnyBroker) {
     std::vector<NodeId> up;
     for (const auto& [broker, mode] : modes_) {
-      if (world_.process(broker) != world::ProcessState::kDown) up.push_back(broker);
+      if (world_->process(broker) != world::ProcessState::kDown) up.push_back(broker);
     }
     return up.empty() ? up : std::vector<NodeId>{up[rng.below(up.size())]};
   }
@@ -468,7 +447,7 @@ cluster::ClusterMetadata MigrationCluster::metadata_at(NodeId broker) const {
 }
 
 void MigrationCluster::stop_cleanly(NodeId id) {
-  if (is_controller(id) && first_zookeeper_.contains(id)) return world_.stop(id);
+  if (is_controller(id) && first_zookeeper_.contains(id)) return world_->stop(id);
   if (is_controller(id)) return kraft_.stop_cleanly(id);
   if (!cluster::is_broker(id)) return zookeeper_.stop_cleanly(id);
   const bool by_kraft = modes_[id] == Mode::kKraft ||

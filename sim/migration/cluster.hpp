@@ -33,66 +33,19 @@ enum class Mode : std::uint8_t {
   kKraft,
 };
 
-/// What a MigrationCluster consists of, so that it can be copied; the parts point to world and data.
-struct Parts {
-  Parts(const cluster::ClusterSpec& spec, const world::WorldOptions& options);
-
-  std::shared_ptr<const cluster::ClusterSpec> spec_;
-  world::World world_;
-  data::DataPlane data_;
-  kraft_host::KraftCluster kraft_;
-  zookeeper::ZookeeperCluster zookeeper_;
-  Names names_;
-  std::map<NodeId, DriverHost> drivers_;
-  std::map<NodeId, std::deque<kraft::node::MigrationInput>> inboxes_;  // of drivers that are busy
-  std::map<NodeId, Mode> modes_;       // of brokers, as they run or did last
-  std::map<NodeId, Mode> next_modes_;  // as they start next
-  std::set<NodeId> first_zookeeper_;   // processes whose KRaft half waits until ZooKeeper has answered
-  std::map<NodeId, Time> timers_;      // of drivers and the shell, as the world has them
-  Session shell_;                      // of the operator
-  bool shell_asks_ = false;
-  Operator operator_;
-  std::optional<cluster::TimerPhases> phases_;  // the last ones that were applied; none if the phase is fixed
-  std::optional<NodeId> active_;       // the controller that clients are served by
-  std::optional<NodeId> zookeepers_;   // the one of ZooKeeper's side that says that it is
-  bool kraft_commands_ = false;        // kraft_is_named(), as it was after the last event
-  bool brokers_know_ = false;          // that it does: some broker
-  bool has_ended_ = false;             // the move
-  // Each side counts epochs of its own. In what is told, those of who takes over go on from the other's.
-  std::int64_t kraft_epoch_ = 0;      // of its last election
-  std::int64_t zookeeper_epoch_ = 0;  // of its last election
-  std::int64_t told_epoch_ = 0;       // of the last election that was told
-  std::int64_t epochs_before_ = 0;    // are added to those of who is in command
-  std::int64_t behind_ = 0;            // ZooKeeper, in records
-  kraft::Ref<kraft::metadata::Image> last_image_;  // of KRaft's controllers, while both were written to
-  std::optional<kraft::Offset> unwritten_change_;  // the last change of settings or topic names, until ZooKeeper has it
-  bool rolled_back_behind_ = false;  // ZooKeeper took over although it had missed records
-  int quorums_ = 1;
-  std::map<std::uint64_t, std::pair<cluster::Operation, Time>> asked_;  // by clients, not answered yet; and when
-  std::set<std::string> unwanted_;  // topics that clients have asked to delete
-  std::vector<cluster::Observation> observations_;
-  std::vector<cluster::Observation> heard_;  // from a part, in the event under way
-  std::vector<std::pair<NodeId, kraft::node::MigrationNotice>> noticed_;
-};
-
-class MigrationCluster final : public cluster::ControlPlane, private Parts {
+class MigrationCluster final : public cluster::ControlPlane {
  public:
-  MigrationCluster(const cluster::ClusterSpec& spec, const world::WorldOptions& options);
-  MigrationCluster(const MigrationCluster& other);
-  MigrationCluster& operator=(const MigrationCluster&) = delete;
+  /// Adds its nodes to the world.
+  MigrationCluster(const cluster::ClusterSpec& spec, std::uint64_t seed, world::World& world, data::DataPlane& data);
+  /// Assigns its channels to the threads that serve them.
+  static void route(world::WorldOptions& options);
 
-  [[nodiscard]] std::unique_ptr<ControlPlane> clone() const override;
-  [[nodiscard]] world::World& world() override { return world_; }
-  [[nodiscard]] const world::World& world() const override { return world_; }
+  /// A copy must be given the copies of the world and the data plane.
+  void attach(world::World& world, data::DataPlane& data);
   void boot() override;
   void handle(const world::Happening& happening) override;
   void submit(const cluster::Operation& operation) override;
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
-  void probe_replication() override { data_.probe_replication(world_); }
-  void measure_writes_from(kraft::Time from) override { data_.measure_from(from); }
-  [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics() const override {
-    return data_.write_statistics(world_.now());
-  }
   [[nodiscard]] std::span<const cluster::DataClients> data_clients() const override {
     return spec_->workload.data_clients;
   }
@@ -114,8 +67,11 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] bool administers() const override { return kraft_commands_ && active_; }
   [[nodiscard]] bool ready() const override { return zookeeper_.ready(); }
   void begin_warm_up(Duration length) override { operator_.postpone(length); }
-  void apply_phases(cluster::TimerPhases& phases) override;
-  void reseed(const engine::Reseed& reseed) override;
+  /// Moves the selected periodic timers of the running processes and of the admin clients.
+  void apply_phases(cluster::TimerPhases& phases);
+  /// Processes that the operator restarts get further phases from these.
+  void keep_phases(const cluster::TimerPhases& phases) { phases_ = phases; }
+  void reseed(const engine::Reseed& reseed);
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 
@@ -152,7 +108,6 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] const std::vector<std::pair<NodeId, kraft::node::MigrationNotice>>& noticed() const { return noticed_; }
 
  private:
-  void bind();
   void start(const world::Happening& happening, NodeId node);
   void start_kraft_halves();
   void end(const world::Happening& happening, NodeId node);
@@ -177,6 +132,42 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   void sort_observations();
   void observe(NodeId node, cluster::Fact fact);
   [[nodiscard]] kraft::Ref<kraft::metadata::Image> latest_image() const;  // nullptr: no KRaft controller is active
+
+  std::shared_ptr<const cluster::ClusterSpec> spec_;
+  data::DataPlane* data_;
+  kraft_host::KraftCluster kraft_;
+  zookeeper::ZookeeperCluster zookeeper_;
+  Names names_;
+  std::map<NodeId, DriverHost> drivers_;
+  std::map<NodeId, std::deque<kraft::node::MigrationInput>> inboxes_;  // of drivers that are busy
+  std::map<NodeId, Mode> modes_;       // of brokers, as they run or did last
+  std::map<NodeId, Mode> next_modes_;  // as they start next
+  std::set<NodeId> first_zookeeper_;   // processes whose KRaft half waits until ZooKeeper has answered
+  std::map<NodeId, Time> timers_;      // of drivers and the shell, as the world has them
+  Session shell_;                      // of the operator
+  bool shell_asks_ = false;
+  Operator operator_;
+  std::optional<cluster::TimerPhases> phases_;  // the last ones that were applied; none if the phase is fixed
+  std::optional<NodeId> active_;       // the controller that clients are served by
+  std::optional<NodeId> zookeepers_;   // the one of ZooKeeper's side that says that it is
+  bool kraft_commands_ = false;        // kraft_is_named(), as it was after the last event
+  bool brokers_know_ = false;          // that it does: some broker
+  bool has_ended_ = false;             // the move
+  // Each side counts epochs of its own. In what is told, those of who takes over go on from the other's.
+  std::int64_t kraft_epoch_ = 0;      // of its last election
+  std::int64_t zookeeper_epoch_ = 0;  // of its last election
+  std::int64_t told_epoch_ = 0;       // of the last election that was told
+  std::int64_t epochs_before_ = 0;    // are added to those of who is in command
+  std::int64_t behind_ = 0;            // ZooKeeper, in records
+  kraft::Ref<kraft::metadata::Image> last_image_;  // of KRaft's controllers, while both were written to
+  std::optional<kraft::Offset> unwritten_change_;  // the last change of settings or topic names, until ZooKeeper has it
+  bool rolled_back_behind_ = false;  // ZooKeeper took over although it had missed records
+  int quorums_ = 1;
+  std::map<std::uint64_t, std::pair<cluster::Operation, Time>> asked_;  // by clients, not answered yet; and when
+  std::set<std::string> unwanted_;  // topics that clients have asked to delete
+  std::vector<cluster::Observation> observations_;
+  std::vector<cluster::Observation> heard_;  // from a part, in the event under way
+  std::vector<std::pair<NodeId, kraft::node::MigrationNotice>> noticed_;
 };
 
 }  // namespace kraftsim::migration

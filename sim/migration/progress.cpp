@@ -21,7 +21,7 @@ bool is_current(const zookeeper::PartitionState& state, const metadata::Partitio
 }  // namespace
 
 bool MigrationCluster::serves(NodeId broker) const {
-  if (world_.process(broker) != world::ProcessState::kUp) return false;
+  if (world_->process(broker) != world::ProcessState::kUp) return false;
   const bool registered = zookeeper_.broker(broker).is_registered();
   if (modes_.at(broker) == Mode::kZookeeper) return registered;
   const auto host = std::ranges::find(kraft_.hosts(), broker, &kraft_host::Host::id);

@@ -31,12 +31,12 @@ void MigrationCluster::delete_controller() {
   }
   shell_asks_ = true;
   zookeeper::Effects fx;
-  shell_.ask(world_.local_now(kShell), std::move(requests), fx);
+  shell_.ask(world_->local_now(kShell), std::move(requests), fx);
   settle_shell(fx);
 }
 
 void MigrationCluster::at_shell(const world::Happening& happening) {
-  const Time now = world_.local_now(kShell);
+  const Time now = world_->local_now(kShell);
   zookeeper::Effects fx;
   visit(overloaded{
             [&](const world::Arrived& h) {
@@ -64,7 +64,7 @@ void MigrationCluster::settle_shell(zookeeper::Effects& fx) {
   const Time wake = shell_.wake_at();
   if (const auto timer = timers_.try_emplace(kShell, kNever).first; timer->second != wake) {
     timer->second = wake;
-    world_.set_timer({kShell, kAbove.first_thread}, wake);
+    world_->set_timer({kShell, kAbove.first_thread}, wake);
   }
 }
 

@@ -18,10 +18,6 @@ namespace {
 
 constexpr Duration kLookEvery = std::chrono::milliseconds(100);
 
-const kraft_host::KraftCluster& kraft(const cluster::ControlPlane& plane) {
-  return static_cast<const kraft_host::KraftCluster&>(plane);
-}
-
 /// The oracle counts them like controllers without an intact disk.
 std::string incompatible_controllers(const kraft_host::KraftCluster& kraft) {
   std::vector<cluster::NodeId> nodes;
@@ -63,34 +59,35 @@ std::vector<cluster::NodeId> filled_disks(const kraft_host::KraftCluster& cluste
 
 }  // namespace
 
-std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed, cluster::ControlPlane& plane,
+std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed, model::Cluster& cluster,
                                    Judge& judge) {
   const cluster::ClusterSpec& spec = scenario.spec(Coordination::kKraft);
-  world::World& world = plane.world();
+  world::World& world = cluster.world();
   result_.began = world.now();
   // A process that is starting may exit once more.
-  const Duration starts = 2 * (world.start_delay() + cluster::log_recovery_allowance(kraft(plane).spec()));
-  const Duration replication = check::isr_recovery_allowance(kraft(plane).spec());
-  result_.bound = scenario.liveness->bound.value_or(check::liveness_bound(kraft(plane).spec()) + starts + replication);
+  const Duration starts = 2 * (world.start_delay() + cluster::log_recovery_allowance(cluster.kraft()->spec()));
+  const Duration replication = check::isr_recovery_allowance(cluster.kraft()->spec());
+  result_.bound =
+      scenario.liveness->bound.value_or(check::liveness_bound(cluster.kraft()->spec()) + starts + replication);
   std::vector<cluster::NodeId> all;
   std::vector<cluster::NodeId> brokers;
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
     for (const cluster::NodeSpec& node : *nodes) {
       all.push_back(node.id);
-      if (cluster::is_broker(node.id) && plane.is_member(node.id)) brokers.push_back(node.id);
+      if (cluster::is_broker(node.id) && cluster.control().is_member(node.id)) brokers.push_back(node.id);
     }
   }
   // Whoever may not start on its disk can be asked for nothing. (Of controllers the oracle knows.)
-  for (const kraft_host::Host& host : kraft(plane).hosts()) {
-    if (!kraft(plane).disk_is_sound(host) || kraft(plane).refuses_to_start(host)) std::erase(brokers, host.id);
+  for (const kraft_host::Host& host : cluster.kraft()->hosts()) {
+    if (!cluster.kraft()->disk_is_sound(host) || cluster.kraft()->refuses_to_start(host)) std::erase(brokers, host.id);
   }
   auto rng = kraft::Rng::stream(seed, 0, "liveness");
   const check::CommittedHistory& committed = judge.committed();
-  auto candidates = check::candidates(kraft(plane), committed);
+  auto candidates = check::candidates(*cluster.kraft(), committed);
   check::Core core = check::choose_core(scenario.liveness->core, candidates, brokers, rng);
   if (!core.unrecoverable.empty()) {
     judge.end_inconclusive(ReasonCode::kUnrecoverable,
-                           "unrecoverable: " + incompatible_controllers(kraft(plane)) + core.unrecoverable);
+                           "unrecoverable: " + incompatible_controllers(*cluster.kraft()) + core.unrecoverable);
     return std::nullopt;
   }
   // A broker in a controller's process is healed, or stays away, with it.
@@ -107,7 +104,7 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
     return partner && std::ranges::binary_search(core.nodes, *partner) &&
            !std::ranges::binary_search(core.nodes, node);
   });
-  cluster::heal_only(plane, core.nodes, all);
+  cluster::heal_only(cluster.control(), core.nodes, all);
   result_.core = core.nodes;
   liveness_ = kraft::Boxed<check::Liveness>(std::in_place, std::move(core.nodes), committed.end(),
                                             std::move(candidates));
@@ -115,24 +112,24 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   return result_.began + result_.bound;
 }
 
-void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
-  world::World& world = plane.world();
+void Healing::look(model::Cluster& cluster, Judge& judge) {
+  world::World& world = cluster.world();
   for (const cluster::NodeId node : liveness_->core()) {
     // Whoever was asked to stop before it was healed has ended since: a service manager would start it.
     if (world.process(node) == world::ProcessState::kDown) world.start(node);
   }
-  has_control_plane_ = has_control_plane_ || liveness_->look(kraft(plane), judge.known_bugs());
-  const bool replicates = has_control_plane_ && kraft(plane).spec().kafka_replication;
+  has_control_plane_ = has_control_plane_ || liveness_->look(*cluster.kraft(), judge.known_bugs());
+  const bool replicates = has_control_plane_ && cluster.kraft()->spec().kafka_replication;
   const auto replication =
-      replicates ? judge.pending_replication(able_to_start(kraft(plane), liveness_->core())) : std::nullopt;
+      replicates ? judge.pending_replication(able_to_start(*cluster.kraft(), liveness_->core())) : std::nullopt;
   if (has_control_plane_ && !replication) {
     result_.took = world.now() - result_.began;
     return;
   }
-  if (const std::vector<cluster::NodeId> full = filled_disks(kraft(plane), liveness_->core()); !full.empty()) {
+  if (const std::vector<cluster::NodeId> full = filled_disks(*cluster.kraft(), liveness_->core()); !full.empty()) {
     judge.end_inconclusive(ReasonCode::kUnrecoverable,
                            "unrecoverable: after the faults ended, the metadata disk filled up on " +
-                           cluster::names(full, kraft(plane).spec().naming()));
+                           cluster::names(full, cluster.kraft()->spec().naming()));
     return;
   }
   if (world.now() + kLookEvery <= result_.began + result_.bound) {
@@ -140,13 +137,13 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     return;
   }
   if (replication) {
-    judge.violated(*replication, plane);
+    judge.violated(*replication, cluster);
     return judge.end();
   }
-  const auto candidates = check::candidates(kraft(plane), judge.committed());
-  std::string why = why_incompatible(kraft(plane), liveness_->core(), candidates);
+  const auto candidates = check::candidates(*cluster.kraft(), judge.committed());
+  std::string why = why_incompatible(*cluster.kraft(), liveness_->core(), candidates);
   if (why.empty()) why = liveness_->excuse(candidates);
-  if (why.empty()) why = liveness_->instability(kraft(plane).spec());
+  if (why.empty()) why = liveness_->instability(cluster.kraft()->spec());
   check::Violation violation = liveness_->missing();
   if (why.empty()) {
     violation.detail += "; a healthy, connected majority was available for " + kraft::line(result_.bound);
@@ -157,7 +154,7 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     violation.broken_locally.push_back(
         {.assumption = check::Assumption::kElectableCore, .message = "unrecoverable: " + why});
   }
-  judge.violated(violation, plane);
+  judge.violated(violation, cluster);
   judge.end();
 }
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/boxed.hpp"
-#include "sim/cluster/control_plane.hpp"
+#include "sim/model/cluster.hpp"
 #include "sim/run/judge.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -22,9 +22,9 @@ class Healing {
  public:
   [[nodiscard]] bool has_begun() const { return static_cast<bool>(liveness_); }
   /// Heals a core; returns when it must live. None: there is no core, and the run ends inconclusive.
-  std::optional<Time> begin(const Scenario& scenario, std::uint64_t seed, cluster::ControlPlane& plane, Judge& judge);
+  std::optional<Time> begin(const Scenario& scenario, std::uint64_t seed, model::Cluster& cluster, Judge& judge);
   /// Whether it lives; ends the run if it does, or has had its time.
-  void look(cluster::ControlPlane& plane, Judge& judge);
+  void look(model::Cluster& cluster, Judge& judge);
   /// It lives: nothing more is to be seen.
   [[nodiscard]] bool lives() const { return result_.took.has_value(); }
   /// Of the core, a process that ends is started again, as a service manager would. One that keeps exiting

@@ -8,26 +8,26 @@ namespace kraftsim::scenario {
 using cluster::TimerPhases;
 using kraft::Duration;
 
-void HeartbeatPace::begin(cluster::ControlPlane& plane) {
+void HeartbeatPace::begin(model::Cluster& cluster) {
   first_due_.clear();
   TimerPhases probe({}, [&](TimerPhases::Sender sender, Duration, Duration remaining) {
-    first_due_[sender] = plane.world().now() + remaining;
+    first_due_[sender] = cluster.world().now() + remaining;
     return std::nullopt;
   });
-  plane.apply_phases(probe);
+  cluster.apply_phases(probe);
 }
 
-Duration HeartbeatPace::end(cluster::ControlPlane& plane) {
+Duration HeartbeatPace::end(model::Cluster& cluster) {
   schedules_.clear();
   TimerPhases probe({}, [&](TimerPhases::Sender sender, Duration period, Duration remaining) {
-    const kraft::Time due = plane.world().now() + remaining;
+    const kraft::Time due = cluster.world().now() + remaining;
     const auto first = first_due_.find(sender);
     const Duration elapsed = first == first_due_.end() ? Duration{} : due - first->second;
     const std::int64_t cycles = (elapsed + period / 2) / period;
     schedules_[sender] = {due, cycles > 0 ? elapsed / cycles : period};
     return std::nullopt;
   });
-  plane.apply_phases(probe);
+  cluster.apply_phases(probe);
   return probe.longest_heartbeat();
 }
 

@@ -5,17 +5,17 @@
 
 #include <map>
 
-#include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/timer_phases.hpp"
+#include "sim/model/cluster.hpp"
 
 namespace kraftsim::scenario {
 
 /// A copyable value. No time may be skipped between `begin` and `end`.
 class HeartbeatPace {
  public:
-  void begin(cluster::ControlPlane& plane);
+  void begin(model::Cluster& cluster);
   /// Returns the longest interval, which is how long the senders need to return to their schedule after a skip.
-  kraft::Duration end(cluster::ControlPlane& plane);
+  kraft::Duration end(model::Cluster& cluster);
   /// For senders whose clocks were suspended until `now`. This object must outlive the result.
   [[nodiscard]] cluster::TimerPhases::NextHeartbeat resumed_at(kraft::Time now) const;
 

@@ -37,44 +37,44 @@ const check::CommittedHistory& Judge::committed() const { return promises_->kraf
 
 check::KnownBugDetector& Judge::known_bugs() { return promises_->kraft.known_bugs(); }
 
-void Judge::after_event(const cluster::ControlPlane& plane, const world::Happening& happening) {
+void Judge::after_event(const model::Cluster& cluster, const world::Happening& happening) {
   const auto holds = [&](const std::optional<check::Violation>& broken) {
-    if (broken) violated(*broken, plane);
+    if (broken) violated(*broken, cluster);
     return !broken;
   };
   if (judges()) {
-    const auto& cluster = static_cast<const kraft_host::KraftCluster&>(plane);
-    if (!holds(promises_->kraft.after_event(cluster, happening))) return;
-    if (!cluster.engine_findings().empty() &&
-        !holds(check::check_engine_findings(cluster, promises_->replication, known_bugs()))) {
+    const auto& kraft = *cluster.kraft();
+    if (!holds(promises_->kraft.after_event(kraft, happening))) return;
+    if (!kraft.engine_findings().empty() &&
+        !holds(check::check_engine_findings(kraft, promises_->replication, known_bugs()))) {
       return;
     }
     if (!spec_->kafka_replication) return;
-    const auto finding = promises_->replication.after_event(cluster.replica_updates(), committed());
-    if (finding) violated(*finding, plane);
+    const auto finding = promises_->replication.after_event(kraft.replica_updates(), committed());
+    if (finding) violated(*finding, cluster);
   } else if (spec_->coordination == cluster::Coordination::kMigration) {
-    const auto& cluster = static_cast<const migration::MigrationCluster&>(plane);
-    if (std::exchange(promises_->quorum, cluster.quorums()) != cluster.quorums()) promises_->restart_kraft();
-    if (holds(promises_->kraft.after_event(cluster.kraft_part(), happening)) &&
-        holds(promises_->ensemble.after_event(cluster.zookeeper_part(), happening))) {
-      std::optional<check::Violation> violation = promises_->migration.after_event(cluster);
-      const auto bug = violation ? promises_->migration.signature(*violation, cluster) : std::nullopt;
+    const auto& migration = *cluster.migration();
+    if (std::exchange(promises_->quorum, migration.quorums()) != migration.quorums()) promises_->restart_kraft();
+    if (holds(promises_->kraft.after_event(*cluster.kraft(), happening)) &&
+        holds(promises_->ensemble.after_event(*cluster.zookeeper(), happening))) {
+      std::optional<check::Violation> violation = promises_->migration.after_event(migration);
+      const auto bug = violation ? promises_->migration.signature(*violation, migration) : std::nullopt;
       // A known bug ends the run, and is never the second violation, so that it cannot hide an unexplained one.
       if (bug && verdict_ != Verdict::kViolated) {
-        known_bugs().attribute(*bug, *violation, plane.world().now());
+        known_bugs().attribute(*bug, *violation, cluster.world().now());
         end();
       }
       holds(violation);
     }
   } else {
-    holds(promises_->ensemble.after_event(static_cast<const zookeeper::ZookeeperCluster&>(plane), happening));
+    holds(promises_->ensemble.after_event(*cluster.zookeeper(), happening));
   }
 }
 
-[[gnu::cold]] void Judge::violated(const check::Finding& finding, const cluster::ControlPlane& plane) {
+[[gnu::cold]] void Judge::violated(const check::Finding& finding, const model::Cluster& cluster) {
   check::Violation violation = check::violation_of(*finding.card, finding.detail);
-  if (finding.signature) known_bugs().attribute(*finding.signature, violation, plane.world().now());
-  violated(violation, plane);
+  if (finding.signature) known_bugs().attribute(*finding.signature, violation, cluster.world().now());
+  violated(violation, cluster);
 }
 
 std::optional<check::Finding> Judge::pending_replication(const std::vector<cluster::NodeId>& healed) {
@@ -85,24 +85,24 @@ void Judge::asked(const cluster::Operation& operation, Time now) {
   if (judges()) promises_->clients.call(operation, now);
 }
 
-void Judge::answered(const cluster::OperationDone& done, Time at, const cluster::ControlPlane& plane) {
+void Judge::answered(const cluster::OperationDone& done, Time at, const model::Cluster& cluster) {
   if (!judges()) return;
   const auto broken = promises_->clients.answer(done.operation, done.error, at, committed());
-  if (broken) violated(*broken, plane);
+  if (broken) violated(*broken, cluster);
 }
 
-void Judge::observed(const cluster::Fact& fact, const cluster::ControlPlane& plane) {
-  if (const auto broken = promises_->data.judge(fact, plane, *spec_)) violated(*broken, plane);
+void Judge::observed(const cluster::Fact& fact, const model::Cluster& cluster) {
+  if (const auto broken = promises_->data.judge(fact, cluster, *spec_)) violated(*broken, cluster);
 }
 
-void Judge::at_the_end(const cluster::ControlPlane& plane) {
+void Judge::at_the_end(const model::Cluster& cluster) {
   if (safety_violated_) return;
-  if (const auto broken = promises_->migration.at_the_end()) violated(*broken, plane);
+  if (const auto broken = promises_->migration.at_the_end()) violated(*broken, cluster);
   if (!judges() || safety_violated_) return;
   const auto broken = promises_->clients.judge(committed(), [&](const auto& topic, const auto& violation) {
     return known_bugs().tolerates_rejected_deletion(topic, violation);
   });
-  if (broken) violated(*broken, plane);
+  if (broken) violated(*broken, cluster);
 }
 
 void Judge::end_inconclusive(ReasonCode code, std::string detail) {
@@ -113,18 +113,19 @@ void Judge::end_inconclusive(ReasonCode code, std::string detail) {
   reason_ = {code};
 }
 
-void Judge::failed_to_handle(const world::Happening& event, const cluster::ControlPlane& plane) {
-  promises_->broken_for_failed_event = check::broken_for_event(event, plane, *spec_, promises_->data.returned_leader());
+void Judge::failed_to_handle(const world::Happening& event, const model::Cluster& cluster) {
+  promises_->broken_for_failed_event =
+      check::broken_for_event(event, cluster, *spec_, promises_->data.returned_leader());
 }
 
-void Judge::assertion_failed(std::string detail, const cluster::ControlPlane& plane) {
+void Judge::assertion_failed(std::string detail, const model::Cluster& cluster) {
   check::Violation violation = check::violation_of(check::kAssertion, std::move(detail));
   violation.broken_locally = promises_->broken_for_failed_event;
-  violated(violation, plane);
+  violated(violation, cluster);
 }
 
-[[gnu::cold]] void Judge::violated(const check::Violation& violation, const cluster::ControlPlane& plane) {
-  std::vector<check::BrokenAssumption> broken = check::broken_assumptions(plane, *spec_);
+[[gnu::cold]] void Judge::violated(const check::Violation& violation, const model::Cluster& cluster) {
+  std::vector<check::BrokenAssumption> broken = check::broken_assumptions(cluster, *spec_);
   broken.insert(broken.end(), violation.broken_locally.begin(), violation.broken_locally.end());
   const auto exemption = check::exemption(violation.assumptions, broken);
   if (exemption && exemption->effect == check::Exemption::Effect::kDataLoss) return;
@@ -135,7 +136,7 @@ void Judge::assertion_failed(std::string detail, const cluster::ControlPlane& pl
   const bool is_worse = verdict_ == Verdict::kHeld || (!exemption && verdict_ == Verdict::kInconclusive);
   if (is_worse || (verdict == verdict_ && verdict_is_of_safety_)) {
     verdict_ = verdict;
-    violated_at_ = plane.world().now();
+    violated_at_ = cluster.world().now();
     if (!exemption) invariant_ = violation.invariant;
     reason_ = {};
     if (exemption) reason_ = {ReasonCode::kExemption, check::assumption_names({exemption->assumption})};

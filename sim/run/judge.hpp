@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/base/boxed.hpp"
-#include "sim/cluster/control_plane.hpp"
+#include "sim/model/cluster.hpp"
 #include "sim/run/run.hpp"
 #include "sim/check/finding.hpp"
 
@@ -23,21 +23,21 @@ class Judge {
   /// `spec` must outlive it.
   explicit Judge(const cluster::ClusterSpec& spec);
 
-  void after_event(const cluster::ControlPlane& plane, const world::Happening& happening);
+  void after_event(const model::Cluster& cluster, const world::Happening& happening);
   /// The next two are for KRaft only, whose committed history says what answers were right.
   void asked(const cluster::Operation& operation, Time now);
-  void answered(const cluster::OperationDone& done, Time at, const cluster::ControlPlane& plane);
+  void answered(const cluster::OperationDone& done, Time at, const model::Cluster& cluster);
   /// What was observed, under either coordination.
-  void observed(const cluster::Fact& fact, const cluster::ControlPlane& plane);
+  void observed(const cluster::Fact& fact, const model::Cluster& cluster);
   /// The run is over: unless a safety violation ended it, whether what clients saw fits together.
-  void at_the_end(const cluster::ControlPlane& plane);
+  void at_the_end(const model::Cluster& cluster);
 
   /// Applies the exemptions. A safety violation ends the run, unless it is an allowed loss. A liveness violation does
   /// not, so that it cannot hide a later loss. The verdict comes from the first event that is not exempt.
-  void violated(const check::Violation& violation, const cluster::ControlPlane& plane);
+  void violated(const check::Violation& violation, const model::Cluster& cluster);
   /// Precedes `assertion_failed` if the cluster was handling an event.
-  void failed_to_handle(const world::Happening& event, const cluster::ControlPlane& plane);
-  void assertion_failed(std::string detail, const cluster::ControlPlane& plane);
+  void failed_to_handle(const world::Happening& event, const model::Cluster& cluster);
+  void assertion_failed(std::string detail, const model::Cluster& cluster);
   void end() { over_ = true; }
   /// The remaining checks cannot be made. An earlier violation still decides the verdict.
   void end_inconclusive(ReasonCode code, std::string detail);
@@ -51,7 +51,7 @@ class Judge {
   /// See ReplicationChecker::pending_recovery. None with native replication.
   [[nodiscard]] std::optional<check::Finding> pending_replication(const std::vector<cluster::NodeId>& healed);
   /// A violation that ends the run even if a known bug explains it.
-  void violated(const check::Finding& finding, const cluster::ControlPlane& plane);
+  void violated(const check::Finding& finding, const model::Cluster& cluster);
   /// Fills in the verdict and what belongs to it; times as the world has them.
   void report(RunResult& result) const;
 

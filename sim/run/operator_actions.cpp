@@ -32,10 +32,10 @@ cluster::Operation::Kind operation_kind(const OperatorAction& action) {
   }
 }
 
-std::vector<NodeId> serving_brokers(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
-  const cluster::NodeHealth health(plane);
+std::vector<NodeId> serving_brokers(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
+  const cluster::NodeHealth health(cluster.control());
   std::vector<NodeId> brokers = cluster::ids_of(spec.brokers);
-  std::erase_if(brokers, [&](NodeId broker) { return !plane.is_member(broker) || health.serving(broker); });
+  std::erase_if(brokers, [&](NodeId broker) { return !cluster.control().is_member(broker) || health.serving(broker); });
   return brokers;
 }
 
@@ -45,13 +45,13 @@ bool needs_election(const OperatorAction& action, const cluster::PartitionStatus
 }
 
 /// The committed metadata of the active KRaft controller; nullptr if there is none.
-const kraft::metadata::Image* active_image(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+const kraft::metadata::Image* active_image(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
   if (spec.coordination != cluster::Coordination::kKraft) return nullptr;
-  const auto& cluster = static_cast<const kraft_host::KraftCluster&>(plane);
-  const auto active = std::ranges::find_if(cluster.hosts(), [&](const kraft_host::Host& host) {
-    return host.id == cluster.active_controller() && host.controller() != nullptr;
+  const auto& kraft = *cluster.kraft();
+  const auto active = std::ranges::find_if(kraft.hosts(), [&](const kraft_host::Host& host) {
+    return host.id == kraft.active_controller() && host.controller() != nullptr;
   });
-  return active == cluster.hosts().end() ? nullptr : &*active->controller()->committed_image();
+  return active == kraft.hosts().end() ? nullptr : &*active->controller()->committed_image();
 }
 
 const kraft::metadata::Reassignment* reassignment_in(const kraft::metadata::Image& image,
@@ -62,18 +62,18 @@ const kraft::metadata::Reassignment* reassignment_in(const kraft::metadata::Imag
 
 /// The replicas already equal the target while a reassignment that only adds replicas is in progress. A KRaft
 /// controller records its end. ZooKeeper's controller ends it when every replica is in sync.
-bool is_adding_replicas(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec,
+bool is_adding_replicas(const model::Cluster& cluster, const cluster::ClusterSpec& spec,
                         const cluster::PartitionStatus& status) {
   if (status.isr.size() == status.replicas.size()) return false;
-  const kraft::metadata::Image* const image = active_image(plane, spec);
+  const kraft::metadata::Image* const image = active_image(cluster, spec);
   return image == nullptr || reassignment_in(*image, status) != nullptr;
 }
 
 /// A reassignment that adds nothing keeps the adding replicas of the one that it replaces
 /// (ReplicationControlManager.changePartitionReassignment). One that it removes never counts as in sync.
-bool adds_and_removes_replica(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec,
+bool adds_and_removes_replica(const model::Cluster& cluster, const cluster::ClusterSpec& spec,
                               const cluster::PartitionStatus& status) {
-  const kraft::metadata::Image* const image = active_image(plane, spec);
+  const kraft::metadata::Image* const image = active_image(cluster, spec);
   const auto* const moving = image != nullptr ? reassignment_in(*image, status) : nullptr;
   return moving != nullptr && std::ranges::find_first_of(moving->adding, moving->removing) != moving->adding.end();
 }
@@ -99,8 +99,8 @@ std::set<std::string> topics_of(const OperatorAction& change, const cluster::Clu
 /// The errors that no simulated server would return, because the ZooKeeper model knows topics only by number, and a
 /// broker without replicas is retired without a request.
 std::optional<kraft::Error> refusal(const OperatorAction& action, const cluster::ClusterSpec& spec,
-                                    const cluster::ControlPlane& plane) {
-  if (action.kind == OperatorAction::Kind::kRetireBroker && !plane.is_member(action.from)) {
+                                    const model::Cluster& cluster) {
+  if (action.kind == OperatorAction::Kind::kRetireBroker && !cluster.control().is_member(action.from)) {
     return kraft::Error::kBrokerIdNotRegistered;
   }
   if (action.kind != OperatorAction::Kind::kCreateTopic || spec.coordination != cluster::Coordination::kZookeeper) {
@@ -110,18 +110,18 @@ std::optional<kraft::Error> refusal(const OperatorAction& action, const cluster:
     const auto unified = [](char letter) { return letter == '.' ? '_' : letter; };  // Topic.unifyCollisionChars
     return status.topic != action.topic && std::ranges::equal(status.topic, action.topic, {}, unified, unified);
   };
-  if (std::ranges::any_of(plane.partitions(), collides)) return kraft::Error::kInvalidTopicException;
+  if (std::ranges::any_of(cluster.control().partitions(), collides)) return kraft::Error::kInvalidTopicException;
   return std::nullopt;
 }
 
 }  // namespace
 
-std::vector<cluster::ReplicaAssignment> OperatorActions::assignments(const cluster::ControlPlane& plane,
+std::vector<cluster::ReplicaAssignment> OperatorActions::assignments(const model::Cluster& cluster,
                                                                      Request& request) const {
   const OperatorAction& action = request.result.change;
   const std::set<std::string> topics = topics_of(action, *spec_);
-  const std::vector<cluster::PartitionStatus> partitions = plane.partitions();
-  std::vector<NodeId> destinations = serving_brokers(plane, *spec_);
+  const std::vector<cluster::PartitionStatus> partitions = cluster.control().partitions();
+  std::vector<NodeId> destinations = serving_brokers(cluster, *spec_);
   for (const Request& other : requests_) {
     const bool retires = other.result.change.kind == OperatorAction::Kind::kRetireBroker;
     if (retires && !other.result.has_failed()) std::erase(destinations, other.result.change.from);
@@ -155,12 +155,12 @@ std::vector<cluster::ReplicaAssignment> OperatorActions::assignments(const clust
   return wanted;
 }
 
-void OperatorActions::request_partitions(const cluster::ControlPlane& plane, Request& request, Steps& steps) {
+void OperatorActions::request_partitions(const model::Cluster& cluster, Request& request, Steps& steps) {
   const OperatorAction& action = request.result.change;
   cluster::Operation operation{.id = request.operation,
                                .kind = operation_kind(action),
                                .topic = {},
-                               .assignments = assignments(plane, request),
+                               .assignments = assignments(cluster, request),
                                .throttle = action.throttle};
   if (operation.assignments.empty()) return;
   request.result.partitions += std::ssize(operation.assignments);
@@ -169,7 +169,7 @@ void OperatorActions::request_partitions(const cluster::ControlPlane& plane, Req
     if (action.moves_replicas()) targets_[request.remaining.emplace_back(topic, index)] = replicas;
   }
   if (action.replication > 0) {
-    plane.visit_partitions([&](const cluster::PartitionStatus& status, const cluster::EligibleReplicas&) {
+    cluster.control().visit_partitions([&](const cluster::PartitionStatus& status, const cluster::EligibleReplicas&) {
       const auto target = targets_.find({status.topic, status.index});
       if (target != targets_.end() && target->second.size() > status.replicas.size()) growing_.insert(target->first);
     });
@@ -178,23 +178,23 @@ void OperatorActions::request_partitions(const cluster::ControlPlane& plane, Req
 }
 
 OperatorActions::Steps OperatorActions::begin(const OperatorAction& action, const NextId& next_id,
-                                              cluster::ControlPlane& plane) {
+                                              model::Cluster& cluster) {
   Steps steps;
-  requests_.push_back({.operation = next_id(), .result = {.change = action, .at = plane.world().now()}});
+  requests_.push_back({.operation = next_id(), .result = {.change = action, .at = cluster.world().now()}});
   Request& request = requests_.back();
-  if (const std::optional<kraft::Error> error = refusal(action, *spec_, plane)) {
+  if (const std::optional<kraft::Error> error = refusal(action, *spec_, cluster)) {
     request.result.error = line(*error);
     return steps;
   }
   if (action.kind == OperatorAction::Kind::kRetireBroker) {
-    continue_retirement(next_id, plane, request, steps);
+    continue_retirement(next_id, cluster, request, steps);
     return steps;
   }
   if (action.kind == OperatorAction::Kind::kAddBroker) {
-    plane.add_member(action.to);
-    plane.world().start(action.to);
+    cluster.control().add_member(action.to);
+    cluster.world().start(action.to);
   } else if (action.moves_replicas() || action.elects()) {
-    request_partitions(plane, request, steps);
+    request_partitions(cluster, request, steps);
   } else {
     steps.operations.push_back({.id = request.operation,
                                 .kind = operation_kind(action),
@@ -208,22 +208,22 @@ OperatorActions::Steps OperatorActions::begin(const OperatorAction& action, cons
 }
 
 /// The broker may have received new replicas while its former ones moved.
-void OperatorActions::continue_retirement(const NextId& next_id, cluster::ControlPlane& plane, Request& request,
+void OperatorActions::continue_retirement(const NextId& next_id, model::Cluster& cluster, Request& request,
                                           Steps& steps) {
   const NodeId broker = request.result.change.from;
   if (request.result.obstacle != Obstacle::kShutdown) {
     request.operation = next_id();
-    request_partitions(plane, request, steps);
+    request_partitions(cluster, request, steps);
     if (!request.remaining.empty() || request.result.obstacle == Obstacle::kNoDestination) return;
     request.result.obstacle = Obstacle::kShutdown;
     request.result.awaited = {broker};
     steps.to_stop.push_back(broker);
   }
-  if (plane.world().exists(broker)) return schedule_check(plane.world());
-  if (spec_->coordination == cluster::Coordination::kKraft && plane.membership().brokers.contains(broker)) {
+  if (cluster.world().exists(broker)) return schedule_check(cluster.world());
+  if (spec_->coordination == cluster::Coordination::kKraft && cluster.control().membership().brokers.contains(broker)) {
     steps.to_unregister.push_back(broker);
   }
-  request.result.completed = plane.world().now();
+  request.result.completed = cluster.world().now();
 }
 
 void OperatorActions::schedule_check(world::World& world) {
@@ -245,14 +245,14 @@ void OperatorActions::observe(const cluster::Observation& observation, world::Wo
 }
 
 /// A deleted partition counts as complete.
-void OperatorActions::note_completions(const cluster::ControlPlane& plane) {
-  const kraft::Time at = std::exchange(changed_at_, std::nullopt).value_or(plane.world().now());
+void OperatorActions::note_completions(const model::Cluster& cluster) {
+  const kraft::Time at = std::exchange(changed_at_, std::nullopt).value_or(cluster.world().now());
   if (targets_.empty()) return;
   decltype(targets_) incomplete;
-  plane.visit_partitions([&](const cluster::PartitionStatus& status, const cluster::EligibleReplicas&) {
+  cluster.control().visit_partitions([&](const cluster::PartitionStatus& status, const cluster::EligibleReplicas&) {
     auto target = targets_.extract({status.topic, status.index});
     if (!target) return;
-    const bool is_adding = growing_.contains(target.key()) && is_adding_replicas(plane, *spec_, status);
+    const bool is_adding = growing_.contains(target.key()) && is_adding_replicas(cluster, *spec_, status);
     if (is_adding || !std::ranges::is_permutation(target.mapped(), status.replicas))
       incomplete.insert(std::move(target));
   });
@@ -268,33 +268,33 @@ void OperatorActions::note_completions(const cluster::ControlPlane& plane) {
   }
 }
 
-OperatorActions::Steps OperatorActions::check(const NextId& next_id, cluster::ControlPlane& plane) {
-  note_completions(plane);
+OperatorActions::Steps OperatorActions::check(const NextId& next_id, model::Cluster& cluster) {
+  note_completions(cluster);
   Steps steps;
   for (Request& request : requests_) {
     const measure::ActionResult& result = request.result;
     if (result.change.kind == OperatorAction::Kind::kRetireBroker && request.remaining.empty() && !result.completed &&
         !result.has_failed()) {
-      continue_retirement(next_id, plane, request, steps);
+      continue_retirement(next_id, cluster, request, steps);
     }
   }
   return steps;
 }
 
-void OperatorActions::find_obstacle(const cluster::ControlPlane& plane, Request& request) const {
+void OperatorActions::find_obstacle(const model::Cluster& cluster, Request& request) const {
   const std::set<Partition> remaining(request.remaining.begin(), request.remaining.end());
   std::set<NodeId> missing;  // target replicas outside the ISR
   bool has_begun = false;
   bool lacks_leader = false;
   bool is_stuck = false;
-  for (const cluster::PartitionStatus& status : plane.partitions()) {
+  for (const cluster::PartitionStatus& status : cluster.control().partitions()) {
     if (!remaining.contains({status.topic, status.index})) continue;
     const std::vector<NodeId>& target = targets_.at({status.topic, status.index});
     const auto is_replica = [&](NodeId broker) { return std::ranges::count(status.replicas, broker) > 0; };
     if (!std::ranges::all_of(target, is_replica)) continue;
     has_begun = true;
     lacks_leader = lacks_leader || !status.leader;
-    is_stuck = is_stuck || adds_and_removes_replica(plane, *spec_, status);
+    is_stuck = is_stuck || adds_and_removes_replica(cluster, *spec_, status);
     for (const NodeId broker : target) {
       if (std::ranges::count(status.isr, broker) == 0) missing.insert(broker);
     }
@@ -302,7 +302,7 @@ void OperatorActions::find_obstacle(const cluster::ControlPlane& plane, Request&
   measure::ActionResult& result = request.result;
   if (!has_begun && result.error != "") return;
   for (const NodeId broker : missing) {
-    if (plane.world().process(broker) != world::ProcessState::kUp) result.awaited.push_back(broker);
+    if (cluster.world().process(broker) != world::ProcessState::kUp) result.awaited.push_back(broker);
   }
   result.obstacle = Obstacle::kBrokerDown;
   if (!result.awaited.empty()) return;
@@ -321,14 +321,14 @@ void OperatorActions::find_obstacle(const cluster::ControlPlane& plane, Request&
   }
 }
 
-std::vector<measure::ActionResult> OperatorActions::results(const cluster::ControlPlane& plane) const {
+std::vector<measure::ActionResult> OperatorActions::results(const model::Cluster& cluster) const {
   OperatorActions last = *this;
-  last.note_completions(plane);
+  last.note_completions(cluster);
   std::vector<measure::ActionResult> results;
   results.reserve(requests_.size());
   for (Request& request : last.requests_) {
     request.result.remaining = std::ssize(request.remaining);
-    if (!request.remaining.empty()) last.find_obstacle(plane, request);
+    if (!request.remaining.empty()) last.find_obstacle(cluster, request);
     if (request.remaining.empty() && !request.result.completed && !request.result.has_failed()) {
       request.result.obstacle = Obstacle::kShutdown;
       request.result.awaited = {request.result.change.from};

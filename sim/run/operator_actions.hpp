@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/cluster/control_plane.hpp"
 #include "sim/measure/action_result.hpp"
+#include "sim/model/cluster.hpp"
 
 namespace kraftsim::scenario {
 
@@ -31,11 +31,11 @@ class OperatorActions {
 
   [[nodiscard]] bool is_active() const { return !requests_.empty(); }
 
-  [[nodiscard]] Steps begin(const cluster::OperatorAction& action, const NextId& next_id, cluster::ControlPlane& plane);
+  [[nodiscard]] Steps begin(const cluster::OperatorAction& action, const NextId& next_id, model::Cluster& cluster);
   /// Schedules Due::kReassignmentCheck after a change of partitions.
   void observe(const cluster::Observation& observation, world::World& world);
-  [[nodiscard]] Steps check(const NextId& next_id, cluster::ControlPlane& plane);
-  [[nodiscard]] std::vector<measure::ActionResult> results(const cluster::ControlPlane& plane) const;
+  [[nodiscard]] Steps check(const NextId& next_id, model::Cluster& cluster);
+  [[nodiscard]] std::vector<measure::ActionResult> results(const model::Cluster& cluster) const;
 
  private:
   using Partition = std::pair<std::string, std::int32_t>;
@@ -46,13 +46,13 @@ class OperatorActions {
   };
 
   /// The partitions to request; none if they are as requested already, or the action is impossible.
-  [[nodiscard]] std::vector<cluster::ReplicaAssignment> assignments(const cluster::ControlPlane& plane,
+  [[nodiscard]] std::vector<cluster::ReplicaAssignment> assignments(const model::Cluster& cluster,
                                                                     Request& request) const;
-  void request_partitions(const cluster::ControlPlane& plane, Request& request, Steps& steps);
-  void note_completions(const cluster::ControlPlane& plane);
-  void continue_retirement(const NextId& next_id, cluster::ControlPlane& plane, Request& request, Steps& steps);
+  void request_partitions(const model::Cluster& cluster, Request& request, Steps& steps);
+  void note_completions(const model::Cluster& cluster);
+  void continue_retirement(const NextId& next_id, model::Cluster& cluster, Request& request, Steps& steps);
   void schedule_check(world::World& world);
-  void find_obstacle(const cluster::ControlPlane& plane, Request& request) const;
+  void find_obstacle(const model::Cluster& cluster, Request& request) const;
 
   const cluster::ClusterSpec* spec_;
   std::vector<Request> requests_;

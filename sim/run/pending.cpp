@@ -96,19 +96,20 @@ std::vector<Pending> Run::pending(PendingScope scope) const {
   }
   if (scope == PendingScope::kAll && began_ && broken_assumption_.empty()) {
     std::optional<measure::Recorder> completed;
-    measure::Recording recording = up_to_date(completed).outages(plane_->world().now(), recovery_.behind(*plane_));
-    recording.facts.actions = actions_.results(*plane_);
+    measure::Recording recording =
+        up_to_date(completed).outages(cluster_.world().now(), recovery_.behind(cluster_.control()));
+    recording.facts.actions = actions_.results(cluster_);
     std::ranges::move(present_state(recording).degraded, std::back_inserter(pending));
     return pending;
   }
-  const pending_nodes::Nodes nodes(*plane_, *spec_);
+  const pending_nodes::Nodes nodes(cluster_.control(), *spec_);
   if (2 * nodes.members().empty_servers.size() > nodes.members().voters.size()) {
     pending.push_back({.kind = Kind::kEmptyEnsemble, .nodes = nodes.members().empty_servers});
   }
   if (!nodes.health().active_controller()) {
     pending.push_back({.kind = Kind::kNoController});
-  } else if (strokes_.over() && !recovery_.live_at(*plane_) && !pending_nodes::may_stay_idle(*spec_)) {
-    pending.push_back({.kind = Kind::kCommit, .nodes = recovery_.behind(*plane_)});
+  } else if (strokes_.over() && !recovery_.live_at(cluster_.control()) && !pending_nodes::may_stay_idle(*spec_)) {
+    pending.push_back({.kind = Kind::kCommit, .nodes = recovery_.behind(cluster_.control())});
   }
   if (load_.awaits_quorum_change()) pending.push_back({.kind = Kind::kQuorumChange});
   std::map<Kind, std::vector<kraft::NodeId>> found;
@@ -120,15 +121,15 @@ std::vector<Pending> Run::pending(PendingScope scope) const {
 }
 
 measure::FinalState Run::present_state(const measure::Recording& recording) const {
-  const pending_nodes::Nodes nodes(*plane_, *spec_);
+  const pending_nodes::Nodes nodes(cluster_.control(), *spec_);
   measure::FinalState state;
   for (const kraft::NodeId node : nodes.all()) state.nodes.push_back(nodes.final_node(node));
   for (const auto& [name, level] : nodes.members().features) state.features.push_back({name, level});
-  state.partitions = measure::collect_partitions([&](const auto& each) { plane_->visit_partitions(each); });
+  state.partitions = measure::collect_partitions([&](const auto& each) { cluster_.control().visit_partitions(each); });
   state.degraded = pending(PendingScope::kNodes);
   std::erase_if(state.degraded, [](const Pending& item) { return item.kind == Pending::Kind::kFault; });
   if (const std::optional<kraft::NodeId> active = nodes.health().active_controller()) {
-    const std::int64_t outdated = plane_->outdated_partitions(*active);
+    const std::int64_t outdated = cluster_.control().outdated_partitions(*active);
     if (outdated > 0)
       state.degraded.push_back({.kind = Pending::Kind::kOutdatedIsr, .nodes = {*active}, .partitions = outdated});
   }
@@ -136,14 +137,14 @@ measure::FinalState Run::present_state(const measure::Recording& recording) cons
       std::max(strokes_.last_end().value_or(Time{}), healing_.result().value_or(LivenessResult{}).began);
   add_measured_pending({.spec = *spec_,
                         .recording = recording,
-                        .recurring = recorder_.reasons().recurring(quiet_since, plane_->world().now())},
+                        .recurring = recorder_.reasons().recurring(quiet_since, cluster_.world().now())},
                        state);
   return state;
 }
 
 void Run::add_final_state(measure::FinalState state, measure::Measures& measures) const {
-  const world::World& world = plane_->world();
-  const pending_nodes::Nodes nodes(*plane_, *spec_);
+  const world::World& world = cluster_.world();
+  const pending_nodes::Nodes nodes(cluster_.control(), *spec_);
   measure::NodeWaits waits;
   for (const kraft::NodeId node : nodes.all()) {
     waits.obstacles[node] = nodes.health().serving(node).kind;

@@ -51,20 +51,15 @@ class BrokenAssumption : public std::exception {
 };
 [[noreturn]] void throw_broken_assumption(const kraft::CheckFailure& failure) { throw BrokenAssumption(line(failure)); }
 
-std::unique_ptr<cluster::ControlPlane> build(const cluster::ClusterSpec& spec, std::uint64_t seed,
-                                             const RunOptions& options) {
+model::Cluster build(const cluster::ClusterSpec& spec, std::uint64_t seed, const RunOptions& options) {
   kraft::set_check_handler(&throw_broken_assumption);
   world::WorldOptions world;
   world.seed = seed;
   world.shuffle_ties = options.shuffle_ties;
   world.trace = options.trace;
-  if (spec.coordination == Coordination::kKraft) {
-    auto kraft = std::make_unique<kraft_host::KraftCluster>(spec, world);
-    kraft->keep_engine_log(options.engine_log);
-    return kraft;
-  }
-  if (spec.coordination == Coordination::kMigration) return std::make_unique<migration::MigrationCluster>(spec, world);
-  return std::make_unique<zookeeper::ZookeeperCluster>(spec, world);
+  model::Cluster built(spec, world);
+  if (spec.coordination == Coordination::kKraft) built.keep_engine_log(options.engine_log);
+  return built;
 }
 
 /// The warm-up determines the roles and the timer phases, so a reseeding at time 0 applies before it.
@@ -108,7 +103,7 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
       spec_(&scenario.spec(coordination)),
       seed_(seed),
       stream_seed_(initial_seed(scenario, seed)),
-      plane_(build(*spec_, stream_seed_, options)),
+      cluster_(build(*spec_, stream_seed_, options)),
       recorder_(*spec_),
       judge_(*spec_),
       strokes_(scenario.faults, *spec_, stream_seed_),
@@ -117,18 +112,18 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
       verdict_only_(options.verdict_only),
       has_mistakes_(!cluster::mistakes_in_files(*spec_).empty()),
       ends_at_(Time{} + (has_mistakes_ ? kMistakenStartLimit : kStartLimit)) {
-  supervisor_.attach(*spec_, plane_->world());
+  supervisor_.attach(*spec_, cluster_.world());
   for (const auto* nodes : {&spec_->coordinators, &spec_->brokers}) {
     for (const cluster::NodeSpec& node : *nodes) {
-      if (node.new_address) plane_->world().use_new_addresses(node.id);
+      if (node.new_address) cluster_.world().use_new_addresses(node.id);
     }
   }
-  if (!verdict_only_ || !scenario.expect.empty()) plane_->world().note_obstructions();
+  if (!verdict_only_ || !scenario.expect.empty()) cluster_.world().note_obstructions();
   for (const cluster::NodeSpec& added : std::span(spec_->brokers).subspan(spec_->initial_brokers().size())) {
-    plane_->remove_member(added.id);
+    cluster_.control().remove_member(added.id);
   }
-  plane_->boot();
-  if (spec_->recovery) plane_->world().set_start_delay(spec_->recovery->process_start);
+  cluster_.control().boot();
+  if (spec_->recovery) cluster_.world().set_start_delay(spec_->recovery->process_start);
   if (starts_cold()) begin();
 }
 
@@ -145,32 +140,32 @@ Run::Run(std::shared_ptr<const Scenario> scenario, Coordination coordination, st
 bool Run::can_continue_as(const Scenario& variant) const {
   if (!began_ || is_over() || is_healing() || !are_variants(*scenario_, variant, spec_->coordination)) return false;
   const Time diverges = std::min({*first_fault_time(*scenario_), *first_fault_time(variant), Time(variant.duration)});
-  return plane_->world().now() < *began_ + diverges.time_since_epoch();
+  return cluster_.world().now() < *began_ + diverges.time_since_epoch();
 }
 
 void Run::continue_as(const Scenario& variant) {
   scenario_ = &variant;
-  if (!variant.expect.empty()) plane_->world().note_obstructions();
+  if (!variant.expect.empty()) cluster_.world().note_obstructions();
   ends_at_ = *began_ + variant.duration;
   Strokes strokes(variant.faults, *spec_, stream_seed_);
-  strokes.begin_in_place_of(strokes_, plane_->world());
+  strokes.begin_in_place_of(strokes_, cluster_.world());
   strokes_ = std::move(strokes);
 }
 
 void Run::set_duration(Duration duration) {
-  ENSURE(began_ && !is_healing() && *began_ + duration >= plane_->world().now());
+  ENSURE(began_ && !is_healing() && *began_ + duration >= cluster_.world().now());
   ends_at_ = *began_ + duration;
 }
 
 void Run::begin() {
-  world::World& world = plane_->world();
-  const Time start = world.now() + begin_warm_up(*scenario_, *spec_, stream_seed_, *plane_);
+  world::World& world = cluster_.world();
+  const Time start = world.now() + begin_warm_up(*scenario_, *spec_, stream_seed_, cluster_);
   if (scenario_->timer_phase == TimerPhase::kRandom) schedule(world, start, Due::kTaskPhases, 0);
   began_ = start;
   ends_at_ = start + scenario_->duration;
   recorder_.begin(start);
-  plane_->measure_writes_from(start);
-  plane_->probe_replication();
+  cluster_.data().measure_from(start);
+  cluster_.data().probe_replication(cluster_.world());
   world.age_lookups(start, spec_->uptime);
   // Connections that are in regular use but happen to be idle then are reopened in the rest of the warm-up.
   world.age_connections(world.now() + (start - world.now()) / 2, spec_->uptime);
@@ -178,7 +173,7 @@ void Run::begin() {
   if (starts_cold() && start == world.now()) recorder_.cold_start(start);
   strokes_.begin(world, start);
   pauses_.begin(world);
-  page_caches_.begin(*spec_, *plane_);
+  page_caches_.begin(*spec_, cluster_.control());
   disk_growth_from_ = start;
   load_.begin(world, start, task_phases(*scenario_, *spec_, stream_seed_));
   supervisor_.begin(world, start, stream_seed_);
@@ -189,13 +184,13 @@ void Run::begin() {
 }
 
 void Run::add(cluster::Fault fault) {
-  if (skipper_.is_active() && plane_->world().now() >= *began_ + kFirstSkipCheck) skipper_.disturb(*plane_);
-  strokes_.add(plane_->world(), std::move(fault));
+  if (skipper_.is_active() && cluster_.world().now() >= *began_ + kFirstSkipCheck) skipper_.disturb(cluster_);
+  strokes_.add(cluster_.world(), std::move(fault));
 }
 
 void Run::add(const Reseeding& reseeding) {
   ENSURE(began_ && reseeding.at > Time{});
-  ENSURE_GT(reseeding.at.time_since_epoch(), plane_->world().now() - *began_);
+  ENSURE_GT(reseeding.at.time_since_epoch(), cluster_.world().now() - *began_);
   reseedings_.insert(std::ranges::upper_bound(reseedings_, reseeding.at, {}, &Reseeding::at), reseeding);
   plan_next_reseeding();
 }
@@ -211,7 +206,7 @@ bool Run::go_on_reseeding(Time until) {
     if (go_on_measuring(reseed_after_)) return true;
     const engine::Reseed reseed(reseedings_.front().seed);
     reseed.apply(stream_seed_);
-    plane_->reseed(reseed);
+    cluster_.reseed(reseed);
     strokes_.reseed(reseed);
     load_.reseed(reseed);
     skipper_.reseed(reseed);
@@ -229,7 +224,7 @@ bool Run::step_until(Time until) {
     return disk_growth_from_ < until || next_sample() < until ? go_on_measuring(until) : go_on(until);
   } catch (const BrokenAssumption& broken) {
     broken_assumption_ = broken.what();
-    judge_.assertion_failed(broken.what(), *plane_);
+    judge_.assertion_failed(broken.what(), cluster_);
     over_ = true;
     return true;
   }
@@ -238,12 +233,12 @@ bool Run::step_until(Time until) {
 bool Run::go_on_measuring(Time until) {
   if (disk_growth_from_ < until) {
     if (go_on(disk_growth_from_)) return true;
-    plane_->measure_disk_growth();
+    cluster_.control().measure_disk_growth();
     disk_growth_from_ = kraft::kNever;
   }
   for (Time due = next_sample(); due < until; due = next_sample()) {
     if (go_on(due)) return true;
-    measure::sample(plane_->states(), due, jmx_);
+    measure::sample(cluster_.control().states(), due, jmx_);
     ++samples_;
   }
   return go_on(until);
@@ -255,7 +250,7 @@ Time Run::next_sample() const {
 }
 
 bool Run::go_on(Time until) {
-  world::World& world = plane_->world();
+  world::World& world = cluster_.world();
   const Time before = world.now();
   const world::Happening* happening = world.advance(std::min(until, ends_at_));
   at_once_ = world.now() == before ? at_once_ + 1 : 0;
@@ -265,33 +260,33 @@ bool Run::go_on(Time until) {
   if (world.has_process_changes()) note_processes();  // a pause may have ended, of which nobody is told
   if (happening == nullptr) return ran_out_of_events(until);
   const auto* const due_now = get_if<world::Due>(&happening->what);
-  if (due_now != nullptr && skipper_.is_active()) skipper_.before_due(due_now->kind, *plane_);
+  if (due_now != nullptr && skipper_.is_active()) skipper_.before_due(due_now->kind, cluster_);
   if (due_now != nullptr && due_now->kind < cluster::kFirstCoordinationDue) {
     due(static_cast<Due>(due_now->kind), static_cast<std::size_t>(due_now->value));
-    page_caches_.update(*plane_, observations_);
+    page_caches_.update(cluster_.control(), observations_);
   } else {
     try {
-      plane_->handle(*happening);
+      cluster_.control().handle(*happening);
     } catch (const BrokenAssumption&) {
-      judge_.failed_to_handle(*happening, *plane_);
+      judge_.failed_to_handle(*happening, cluster_);
       throw;
     }
-    judge_.after_event(*plane_, *happening);
+    judge_.after_event(cluster_, *happening);
   }
   if (world.has_process_changes()) note_processes();
-  plane_->take_observations(observations_);
+  cluster_.take_observations(observations_);
   if (!observations_.empty()) observe();
-  if (skipper_.is_active()) skipper_.after_event(observations_, recorder_.inputs().faults.size(), *plane_);
+  if (skipper_.is_active()) skipper_.after_event(observations_, recorder_.inputs().faults.size(), cluster_);
   if (spec_->coordination == Coordination::kZookeeper && began_ && strokes_.over()) {
-    recovery_.look_without_commit(*plane_);
+    recovery_.look_without_commit(cluster_.control());
   }
-  if (!began_ && !healing_.has_begun() && plane_->ready()) begin();
+  if (!began_ && !healing_.has_begun() && cluster_.control().ready()) begin();
   if (scenario_->stop_at_first_failover && began_ && strokes_.over() && recorder_.settled() &&
       !recorder_.failovers().empty()) {
     finish_safety();
   }
   if (demands_liveness() && scenario_->liveness->after_last_fault && began_ && strokes_.over()) finish_safety();
-  if (is_over()) judge_.at_the_end(*plane_);
+  if (is_over()) judge_.at_the_end(cluster_);
   return true;
 }
 
@@ -306,20 +301,20 @@ bool Run::ran_out_of_events(Time until) {
     judge_.end_inconclusive(ReasonCode::kNotReady, "the cluster was not ready within " + kraft::line(kStartLimit));
   }
   finish_safety();
-  if (is_over()) judge_.at_the_end(*plane_);
+  if (is_over()) judge_.at_the_end(cluster_);
   return true;
 }
 
 /// The faults have done what they could: the run is over, or turns to liveness.
 void Run::finish_safety() {
-  if (healing_.has_begun() && plane_->world().now() < ends_at_) return;
+  if (healing_.has_begun() && cluster_.world().now() < ends_at_) return;
   over_ = is_over() || healing_.has_begun() || !demands_liveness();
   if (over_) return;
-  supervisor_.detach(plane_->world());
-  strokes_.watchers().abandon(*plane_, recorder_);
-  if (const auto until = healing_.begin(*scenario_, stream_seed_, *plane_, judge_)) {
+  supervisor_.detach(cluster_.world());
+  strokes_.watchers().abandon(cluster_.control(), recorder_);
+  if (const auto until = healing_.begin(*scenario_, stream_seed_, cluster_, judge_)) {
     ends_at_ = *until;
-    recorder_.healed(healing_.result()->core, plane_->world().now());
+    recorder_.healed(healing_.result()->core, cluster_.world().now());
   }
   note_processes();
   std::vector<cluster::NodeId> nodes;
@@ -332,7 +327,8 @@ void Run::finish_safety() {
       if (from != to) links.emplace_back(from, to);
     }
     if (!cluster::is_broker(from)) continue;
-    for (const cluster::NodeId client : client_hosts({cluster::Target::Kind::kAllClients}, plane_->data_clients())) {
+    for (const cluster::NodeId client :
+         client_hosts({cluster::Target::Kind::kAllClients}, cluster_.control().data_clients())) {
       links.insert(links.end(), {{from, client}, {client, from}});
     }
   }
@@ -341,60 +337,61 @@ void Run::finish_safety() {
 
 void Run::due(Due what, std::size_t value) {
   if (what == Due::kLook) {
-    healing_.look(*plane_, judge_);
+    healing_.look(cluster_, judge_);
     over_ = over_ || healing_.lives();
     return;
   }
   if (what == Due::kSkip) {
-    return skipper_.check(*plane_, {.awaits_condition = strokes_.watchers().awaits_condition(),
+    return skipper_.check(cluster_, {.awaits_condition = strokes_.watchers().awaits_condition(),
                                     .may_cut_power_by = [this](Time time) { return strokes_.may_cut_power_by(time); },
                                     .pending = [this] { return pending(PendingScope::kAll); }});
   }
   if (what == Due::kTaskPhases) {
     cluster::TimerPhases phases = task_phases(*scenario_, *spec_, stream_seed_);
-    plane_->apply_phases(phases);
+    cluster_.apply_phases(phases);
     return;
   }
   if (what == Due::kCreateTopic) {
-    for (const cluster::Operation& operation : load_.create_topic(value, *plane_)) submit(operation);
+    for (const cluster::Operation& operation : load_.create_topic(value, cluster_.control())) submit(operation);
     return;
   }
   if (what == Due::kDeleteTopic) {
-    for (const cluster::Operation& operation : load_.delete_topic(value, plane_->world().now())) submit(operation);
+    for (const cluster::Operation& operation : load_.delete_topic(value, cluster_.world().now())) submit(operation);
     return;
   }
   if (what == Due::kReassignmentCheck) {
-    return carry_out(actions_.check([this] { return load_.next_operation(); }, *plane_));
+    return carry_out(actions_.check([this] { return load_.next_operation(); }, cluster_));
   }
   if (healing_.has_begun()) return;  // after that, whatever stands stands for good
   switch (what) {
     case Due::kFault:
-      if (const cluster::Injected* injected = strokes_.strike(value, *plane_, recorder_)) {
+      if (const cluster::Injected* injected = strokes_.strike(value, cluster_.control(), recorder_)) {
         note_links(*injected);
-        if (cluster::degrades_until_healed(injected->action)) plane_->probe_replication();
+        if (cluster::degrades_until_healed(injected->action)) cluster_.data().probe_replication(cluster_.world());
         if (holds_alternative<cluster::StallDiskFault>(injected->action)) {
           for (const kraft::NodeId node : injected->nodes) page_caches_.stalled(*spec_, node, stream_seed_);
         }
-        supervisor_.fault_injected(*injected, plane_->world());
+        supervisor_.fault_injected(*injected, cluster_.world());
       }
       break;
     case Due::kWatch:
       if (strokes_.over()) return watch();  // only an operator's request waits
       watch();
       break;
-    case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_)); break;
+    case Due::kFaultEnd: note_links(strokes_.end(value, cluster_.control(), recorder_)); break;
     case Due::kFaultToggle:
-      note_links(strokes_.toggle(value, *plane_, recorder_));
-      return plane_->probe_replication();
-    case Due::kSupervisor: supervisor_.timer_fired(value, *plane_, recorder_); return;
+      note_links(strokes_.toggle(value, cluster_.control(), recorder_));
+      return cluster_.data().probe_replication(cluster_.world());
+    case Due::kSupervisor: supervisor_.timer_fired(value, cluster_.control(), recorder_); return;
     case Due::kPageCache: return;  // page caches are updated after every Due
-    case Due::kPause: pauses_.strike(value, plane_->world()); return;
+    case Due::kPause: pauses_.strike(value, cluster_.world()); return;
     case Due::kQuorumChange: return quorum_change_due(value);
     case Due::kKraftVersion:
       change_quorum({.kind = cluster::QuorumChange::Kind::kFinalizeVersion, .kraft_version = 1});
       return;
     case Due::kAdminister:
-      if (const auto operation = load_.administer(value, *plane_); operation && plane_->administers()) {
+      if (const auto operation = load_.administer(value, cluster_.control());
+          operation && cluster_.control().administers()) {
         submit(*operation);
       }
       return;
@@ -410,48 +407,49 @@ void Run::due(Due what, std::size_t value) {
 }
 
 void Run::watch() {
-  strokes_.watch(*plane_, recorder_, [this](const cluster::QuorumChange& change) { return change_quorum(change); });
+  strokes_.watch(cluster_.control(), recorder_,
+                 [this](const cluster::QuorumChange& change) { return change_quorum(change); });
 }
 
 void Run::submit(const cluster::Operation& operation) {
-  const Time now = plane_->world().now();
+  const Time now = cluster_.world().now();
   using Kind = cluster::Operation::Kind;
   if (operation.kind == Kind::kCreateTopic || operation.kind == Kind::kDeleteTopic) judge_.asked(operation, now);
   recorder_.operation_asked(now);
-  plane_->submit(operation);
+  cluster_.control().submit(operation);
 }
 
 // ---- what the recorder cannot see by itself: which processes run, which links carry ----
 
 void Run::note_name_failures() {
-  for (const world::NameFailure& failure : plane_->world().take_name_failures()) recorder_.name_failure(failure);
+  for (const world::NameFailure& failure : cluster_.world().take_name_failures()) recorder_.name_failure(failure);
 }
 
 void Run::note_obstructions() {
-  for (const world::Obstruction& obstruction : plane_->world().obstructions()) recorder_.obstructed(obstruction);
-  plane_->world().obstructions().clear();
+  for (const world::Obstruction& obstruction : cluster_.world().obstructions()) recorder_.obstructed(obstruction);
+  cluster_.world().obstructions().clear();
 }
 
 void Run::note_processes() {
   note_obstructions();
   ++process_changes_;
-  if (skipper_.is_active()) skipper_.disturb(*plane_);
-  if (strokes_.watchers().is_active()) strokes_.watchers().processes_changed(plane_->world());
-  for (const world::ProcessChange& change : plane_->world().take_process_changes()) {
+  if (skipper_.is_active()) skipper_.disturb(cluster_);
+  if (strokes_.watchers().is_active()) strokes_.watchers().processes_changed(cluster_.world());
+  for (const world::ProcessChange& change : cluster_.world().take_process_changes()) {
     if (cluster::is_data_client(change.node)) continue;  // their stalls are observed instead
     using Change = world::ProcessChange::Kind;
-    supervisor_.process_changed(change, plane_->world(), recorder_);
-    if (change.kind == Change::kLaunched && plane_->world().is_starting(change.node)) {
-      recorder_.launched(change.node, plane_->world().start_delay(), change.at);
+    supervisor_.process_changed(change, cluster_.world(), recorder_);
+    if (change.kind == Change::kLaunched && cluster_.world().is_starting(change.node)) {
+      recorder_.launched(change.node, cluster_.world().start_delay(), change.at);
     }
     if (change.kind != Change::kState) continue;
     recorder_.process(change.node, change.state, change.at);
-    if (change.state == world::ProcessState::kDown) healing_.ended(change.node, plane_->world());
+    if (change.state == world::ProcessState::kDown) healing_.ended(change.node, cluster_.world());
   }
 }
 
 void Run::note_links(const std::vector<cluster::DirectedLink>& links) {
-  const world::World& world = plane_->world();
+  const world::World& world = cluster_.world();
   recorder_.links(links, [&](cluster::NodeId a, cluster::NodeId b) { return world.is_cut(a, b); }, world.now(),
                   [&](cluster::NodeId a, cluster::NodeId b) { return world.is_blocked(a, b); });
 }
@@ -464,31 +462,35 @@ void Run::note_links(const cluster::Stroke& stroke) {
 void Run::observe() {
   for (const cluster::Observation& observation : observations_) {
     recorder_.observe(observation);
-    if (strokes_.watchers().is_active()) strokes_.watchers().observe(observation, plane_->world());
-    if (actions_.is_active()) actions_.observe(observation, plane_->world());
-    judge_.observed(observation.fact, *plane_);
+    if (strokes_.watchers().is_active()) strokes_.watchers().observe(observation, cluster_.world());
+    if (actions_.is_active()) actions_.observe(observation, cluster_.world());
+    judge_.observed(observation.fact, cluster_);
     if (const auto* entered = get_if<cluster::MigrationEntered>(&observation.fact)) {
-      strokes_.reached(plane_->world(), entered->state);
+      strokes_.reached(cluster_.world(), entered->state);
     }
     if (const auto* done = get_if<cluster::OperationDone>(&observation.fact)) {
       load_.answered(done->operation, observation.at);
       if (!release_upgrades_.empty()) continue_release_upgrade(*done);
-      judge_.answered(*done, observation.at, *plane_);
+      judge_.answered(*done, observation.at, cluster_);
     }
     if (holds_alternative<cluster::CommitAdvanced>(observation.fact)) {
       // In a migration, the ensemble and the quorum also commit while no controller is active.
       const bool is_quiet = began_ && strokes_.over();
-      recovery_.committed(*plane_, is_quiet && (spec_->coordination != Coordination::kMigration ||
-                                                has_active_controller(*plane_)));
+      recovery_.committed(cluster_.control(), is_quiet && (spec_->coordination != Coordination::kMigration ||
+                                                has_active_controller(cluster_.control())));
     }
   }
 }
 
+std::vector<cluster::WriteStatistics> Run::write_statistics() const {
+  return cluster_.data().write_statistics(cluster_.world().now());
+}
+
 const measure::Recorder& Run::up_to_date(std::optional<measure::Recorder>& completed) const {
   for (const auto& failed :
-       skipper_.is_active() ? skipper_.unreported(*plane_) : std::vector<cluster::RecordsFailed>()) {
+       skipper_.is_active() ? skipper_.unreported(cluster_) : std::vector<cluster::RecordsFailed>()) {
     if (!completed) completed.emplace(recorder_);
-    completed->observe({.at = plane_->world().now(), .node = cluster::kClientNode, .fact = failed});
+    completed->observe({.at = cluster_.world().now(), .node = cluster::kClientNode, .fact = failed});
   }
   return completed ? *completed : recorder_;
 }
@@ -498,16 +500,16 @@ measure::Measures Run::measures() const {
       interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
   std::optional<measure::Recorder> completed;
   measure::Recording recording = up_to_date(completed)
-                                     .finish(plane_->world().now(), recovery_.behind(*plane_), cut_short,
-                                             strokes_.watchers().results(*plane_, recorder_));
-  recording.facts.actions = actions_.results(*plane_);
+                                     .finish(cluster_.world().now(), recovery_.behind(cluster_.control()), cut_short,
+                                             strokes_.watchers().results(cluster_.control(), recorder_));
+  recording.facts.actions = actions_.results(cluster_);
   recording.measures.admin_changes_failed +=
       std::ranges::count_if(recording.facts.actions, &measure::ActionResult::has_failed);
 
-  recording.facts.writes = plane_->write_statistics();
+  recording.facts.writes = write_statistics();
   measure::add_write_statistics(recording.facts.writes, recording.measures.end, recording.measures.data);
-  recording.measures.disks = plane_->disk_usage();
-  if (began_) measure::add_pending_propagations(plane_->unpropagated(), *began_, recording.measures);
+  recording.measures.disks = cluster_.control().disk_usage();
+  if (began_) measure::add_pending_propagations(cluster_.control().unpropagated(), *began_, recording.measures);
   measure::note_stopped_load(spec_->workload, recording.measures);
   note_state_gaps(*spec_, recording);
   // A failed assertion may have left an event half done.
@@ -519,7 +521,7 @@ measure::Measures Run::measures() const {
 }
 
 RunResult Run::result() const {
-  const world::World& world = plane_->world();
+  const world::World& world = cluster_.world();
   const Duration zero = began_.value_or(Time{}).time_since_epoch();
   RunResult result;
   result.coordination = result.measures.coordination = spec_->coordination;
@@ -533,18 +535,18 @@ RunResult Run::result() const {
   result.events = world.events();
   result.simulated = world.now().time_since_epoch();
   if (!verdict_only_ || !scenario_->expect.empty()) result.measures = measures();
-  if (skipper_.is_active()) skipper_.complete(*plane_, result.measures);
+  if (skipper_.is_active()) skipper_.complete(cluster_, result.measures);
   result.measures.jmx = jmx_;
   for (measure::JmxSample& sample : result.measures.jmx) sample.at -= zero;
   result.liveness = healing_.result();
   result.trace = world.trace();
   std::optional<Duration> recovery;
-  if (const auto live_at = recovery_.live_at(*plane_); live_at && strokes_.last_end()) {
+  if (const auto live_at = recovery_.live_at(cluster_.control()); live_at && strokes_.last_end()) {
     recovery = *live_at - *strokes_.last_end();
   }
   // A KRaft leader commits even if nobody asks for anything, and an idle ensemble is judged by its state.
-  const bool would_commit =
-      spec_->coordination != Coordination::kMigration || recovery_.commits() || !has_active_controller(*plane_);
+  const bool would_commit = spec_->coordination != Coordination::kMigration || recovery_.commits() ||
+                            !has_active_controller(cluster_.control());
   const Duration watched = would_commit && strokes_.over() ? world.now() - *strokes_.last_end() : Duration{};
   if (result.verdict == Verdict::kHeld && !spec_->rejected_setting.empty()) {
     result.set_inconclusive({ReasonCode::kRejectedSetting}, spec_->rejected_setting);
@@ -559,12 +561,12 @@ RunResult Run::result() const {
                             fmt::format("not simulated: {}", fmt::join(scenario_->doubts, "; ")));
   }
   if (result.invariant == "Expectation" && !recovery && spec_->coordination == Coordination::kZookeeper) {
-    result.epoch_lockout = epoch_lockout(static_cast<const zookeeper::ZookeeperCluster&>(*plane_));
+    result.epoch_lockout = epoch_lockout(*cluster_.zookeeper());
     if (result.epoch_lockout) result.detail += "; " + *result.epoch_lockout;
   }
   if (!broken_assumption_.empty()) judge_.report(result);  // a failed assertion overrides the expectations
   if (cluster::uses_external_engine(*spec_)) {
-    const auto& kraft = static_cast<const kraft_host::KraftCluster&>(*plane_);
+    const auto& kraft = *cluster_.kraft();
     result.engine_builds = kraft.engine_builds();
     result.engine_release = result.engine_builds.front().release;
     result.engine_log = kraft.engine_log();
@@ -586,7 +588,7 @@ RunResult Run::finish(const RunOptions& options) {
   const std::uint64_t ask_mask = (cluster::uses_external_engine(*spec_) ? kAskEveryOnEngine : kAskEvery) - 1;
   while (step()) {
     if ((++steps & ask_mask) != 0 || !options.keep_going) continue;
-    const world::World& world = plane_->world();
+    const world::World& world = cluster_.world();
     if (options.keep_going(world.events(), world.now())) continue;
     interrupted_ = true;
     RunResult result = this->result();

@@ -9,7 +9,7 @@ namespace kraftsim::scenario {
 void Run::quorum_change_due(std::size_t index) {
   const cluster::QuorumChange& change = spec_->workload.quorum_changes[index];
   if (change.when &&
-      strokes_.watchers().holds_back(Due::kQuorumChange, index, *change.when, line(change.kind), plane_->world())) {
+      strokes_.watchers().holds_back(Due::kQuorumChange, index, *change.when, line(change.kind), cluster_.world())) {
     return;
   }
   change_quorum(change);
@@ -20,41 +20,42 @@ std::uint64_t Run::change_quorum(const cluster::QuorumChange& change) {
   if (change.raises_all_features && kraft_host::release_enables_elr(change.metadata_version)) {
     release_upgrades_.insert(operation.id);
   }
-  recorder_.voters_change_asked(operation.id, change, plane_->world().now());
-  plane_->submit(operation);
+  recorder_.voters_change_asked(operation.id, change, cluster_.world().now());
+  cluster_.control().submit(operation);
   return operation.id;
 }
 
 /// Kafka's controller passes kraft.version on to its Raft client. Here it is a request of its own.
 void Run::continue_release_upgrade(const cluster::OperationDone& done) {
-  if (release_upgrades_.erase(done.operation) == 0 || !done.ok || plane_->membership().has_dynamic_quorum()) return;
-  schedule(plane_->world(), plane_->world().now(), Due::kKraftVersion, 0);
+  if (release_upgrades_.erase(done.operation) == 0 || !done.ok || cluster_.control().membership().has_dynamic_quorum())
+    return;
+  schedule(cluster_.world(), cluster_.world().now(), Due::kKraftVersion, 0);
 }
 
 void Run::action_due(std::size_t index) {
   const cluster::OperatorAction& action = spec_->workload.actions[index];
   if (action.when &&
-      strokes_.watchers().holds_back(Due::kOperatorAction, index, *action.when, line(action.kind), plane_->world())) {
+      strokes_.watchers().holds_back(Due::kOperatorAction, index, *action.when, line(action.kind), cluster_.world())) {
     return;
   }
-  carry_out(actions_.begin(action, [this] { return load_.next_operation(); }, *plane_));
+  carry_out(actions_.begin(action, [this] { return load_.next_operation(); }, cluster_));
 }
 
 void Run::carry_out(const OperatorActions::Steps& steps) {
   if (healing_.has_begun()) return;
   for (const cluster::Operation& operation : steps.operations) {
-    recorder_.action_asked(operation.id, plane_->world().now());
-    plane_->submit(operation);
+    recorder_.action_asked(operation.id, cluster_.world().now());
+    cluster_.control().submit(operation);
   }
   for (const kraft::NodeId broker : steps.to_stop) {
     const cluster::Target target = cluster::target_of(broker, spec_->coordination);
     kraft::Rng unused(0);
     cluster::TargetLabels labels;
-    const cluster::Injected stop =
-        cluster::inject(*plane_, cluster::StopFault{.node = target}, unused, labels, Duration::max(), spec_->ids);
-    if (!stop.nodes.empty()) recorder_.fault_started(stop, plane_->world().now());
-    supervisor_.fault_injected(stop, plane_->world());
-    plane_->remove_member(broker);
+    const cluster::Injected stop = cluster::inject(cluster_.control(), cluster::StopFault{.node = target}, unused,
+                                                   labels, Duration::max(), spec_->ids);
+    if (!stop.nodes.empty()) recorder_.fault_started(stop, cluster_.world().now());
+    supervisor_.fault_injected(stop, cluster_.world());
+    cluster_.control().remove_member(broker);
   }
   for (const kraft::NodeId broker : steps.to_unregister) {
     change_quorum({.kind = cluster::QuorumChange::Kind::kUnregisterBroker, .broker = broker});

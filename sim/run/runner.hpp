@@ -15,6 +15,7 @@
 #include "sim/check/broken_assumptions.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/measure/recorder.hpp"
+#include "sim/model/cluster.hpp"
 #include "sim/run/client_load.hpp"
 #include "sim/run/due.hpp"
 #include "sim/run/healing.hpp"
@@ -31,25 +32,6 @@
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
-
-/// A cluster of either coordination, as a value.
-class Plane {
- public:
-  explicit Plane(std::unique_ptr<cluster::ControlPlane> plane) : plane_(std::move(plane)) {}
-  Plane(const Plane& other) : plane_(other.plane_->clone()) {}
-  Plane(Plane&&) noexcept = default;
-  Plane& operator=(const Plane&) = delete;
-  Plane& operator=(Plane&&) noexcept = default;
-  ~Plane() = default;
-
-  cluster::ControlPlane& operator*() { return *plane_; }
-  const cluster::ControlPlane& operator*() const { return *plane_; }
-  cluster::ControlPlane* operator->() { return plane_.get(); }
-  const cluster::ControlPlane* operator->() const { return plane_.get(); }
-
- private:
-  std::unique_ptr<cluster::ControlPlane> plane_;
-};
 
 /// A run in progress. A value: a copy goes on by itself and, if nothing else is done to it, ends in the same digest.
 class Run {
@@ -89,12 +71,13 @@ class Run {
   /// Goes on to the end; what came of it. Of `options` only `keep_going` and `schema_inputs` count.
   RunResult finish(const RunOptions& options);
   /// Keeps a trace from now on, and gives away what was kept.
-  void trace() { plane_->world().trace().enable(); }
-  [[nodiscard]] std::vector<engine::TraceEntry> take_trace() { return plane_->world().trace().take(); }
+  void trace() { cluster_.world().trace().enable(); }
+  [[nodiscard]] std::vector<engine::TraceEntry> take_trace() { return cluster_.world().trace().take(); }
   /// What came of it so far.
   [[nodiscard]] RunResult result() const;
 
-  [[nodiscard]] const cluster::ControlPlane& plane() const { return *plane_; }
+  [[nodiscard]] const cluster::ControlPlane& plane() const { return cluster_.control(); }
+  [[nodiscard]] const model::Cluster& cluster() const { return cluster_; }
   [[nodiscard]] const measure::Recorder& recorder() const { return recorder_; }
   /// The observations of the last step.
   [[nodiscard]] const std::vector<cluster::Observation>& observations() const { return observations_; }
@@ -105,7 +88,7 @@ class Run {
   [[nodiscard]] const cluster::Injected* last_stroke() const { return strokes_.last(); }
   /// Why a violation of consensus would be inconclusive from now on.
   [[nodiscard]] std::optional<std::string> durability_lost() const {
-    const auto broken = check::exemption(check::assumes::kConsensus, check::broken_assumptions(*plane_, *spec_));
+    const auto broken = check::exemption(check::assumes::kConsensus, check::broken_assumptions(cluster_, *spec_));
     return broken ? std::optional(broken->message) : std::nullopt;
   }
   /// When the scenario's time 0 was; none while the cluster is still starting.
@@ -118,6 +101,8 @@ class Run {
   /// No fault is in effect, due or waiting, and every rolling restart has completed or given up. Faults without an end
   /// count as over once they are injected.
   [[nodiscard]] bool faults_are_over() const { return strokes_.over(); }
+  /// For each of the producers and consumers, as if the run ended now.
+  [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics() const;
   /// What the cluster has not finished; empty once it has settled. Requires that the run has begun.
   /// Only the items of a final state have descriptions.
   [[nodiscard]] std::vector<Pending> pending(PendingScope scope) const;
@@ -175,7 +160,7 @@ class Run {
   const cluster::ClusterSpec* spec_;
   std::uint64_t seed_;
   std::uint64_t stream_seed_;  // of the streams that are created from now on
-  Plane plane_;
+  model::Cluster cluster_;
   measure::Recorder recorder_;
   Judge judge_;
   std::map<std::string, bool>* schema_inputs_ = nullptr;  // that of `finish`

@@ -33,17 +33,6 @@ constexpr Duration kShortestSkip = 2s;
 constexpr Duration kTimerPeriods = 2s;   // a common multiple of the default fetch waits and ZooKeeper's tick
 constexpr Duration kRetryPeriods = 30s;  // likewise of the attempts to reach a node that is missing
 
-const data::DataPlane& data_of(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
-  if (spec.coordination == Coordination::kKraft)
-    return static_cast<const kraft_host::KraftCluster&>(plane).data_plane();
-  return static_cast<const zookeeper::ZookeeperCluster&>(plane).data_plane();
-}
-
-data::DataPlane& data_of(cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
-  if (spec.coordination == Coordination::kKraft) return static_cast<kraft_host::KraftCluster&>(plane).data_plane();
-  return static_cast<zookeeper::ZookeeperCluster&>(plane).data_plane();
-}
-
 /// The other Dues only observe, and what they start shows as a fault or a process change.
 bool is_change(std::uint32_t kind) {
   constexpr std::array kObserving{Due::kSkip, Due::kSupervisor, Due::kWatch, Due::kReassignmentCheck};
@@ -170,11 +159,11 @@ void TimeSkipper::check_at(world::World& world, Time at) {
   if (at != kraft::kNever) timer_ = schedule(world, timer_at_, Due::kSkip, 0);
 }
 
-void TimeSkipper::disturb(cluster::ControlPlane& plane) {
-  world::World& world = plane.world();
+void TimeSkipper::disturb(model::Cluster& cluster) {
+  world::World& world = cluster.world();
   if (world.now() < start_) return;
-  if (is_control_suspended()) resume_control(plane);
-  time_skipping::data_of(plane, *spec_).resume(world);
+  if (is_control_suspended()) resume_control(cluster);
+  cluster.data().resume(world);
   if (is_data_suspended()) data_gaps_.back().to = world.now();
   disturbed_at_ = world.now();
   sampled_since_ = confirmed_at_ = kraft::kNever;
@@ -182,37 +171,37 @@ void TimeSkipper::disturb(cluster::ControlPlane& plane) {
   if (timer_at_ > next) check_at(world, next);
 }
 
-void TimeSkipper::before_due(std::uint32_t kind, cluster::ControlPlane& plane) {
-  if (time_skipping::is_change(kind)) disturb(plane);
+void TimeSkipper::before_due(std::uint32_t kind, model::Cluster& cluster) {
+  if (time_skipping::is_change(kind)) disturb(cluster);
 }
 
 void TimeSkipper::after_event(const std::vector<cluster::Observation>& observations, std::size_t faults,
-                              cluster::ControlPlane& plane) {
-  const bool has_resumed = is_data_suspended() && !time_skipping::data_of(plane, *spec_).is_suspended();
+                              model::Cluster& cluster) {
+  const bool has_resumed = is_data_suspended() && !cluster.data().is_suspended();
   if (std::exchange(faults_, faults) != faults || has_resumed ||
       !std::ranges::all_of(observations, time_skipping::is_routine)) {
-    disturb(plane);
+    disturb(cluster);
   }
 }
 
-void TimeSkipper::check(cluster::ControlPlane& plane, const RunState& run) {
+void TimeSkipper::check(model::Cluster& cluster, const RunState& run) {
   using namespace time_skipping;
-  world::World& world = plane.world();
+  world::World& world = cluster.world();
   timer_at_ = kraft::kNever;
-  if (is_data_suspended() && world.now() >= data_resumes_at_) return disturb(plane);
+  if (is_data_suspended() && world.now() >= data_resumes_at_) return disturb(cluster);
   Time next = world.now() + 2 * kLead;  // an election has then had its effect
   if (is_control_suspended()) {
-    resume_control(plane);
+    resume_control(cluster);
   } else {
-    next = is_data_suspended() ? suspend_control(plane, run) : suspend_data(plane, run);
+    next = is_data_suspended() ? suspend_control(cluster, run) : suspend_data(cluster, run);
   }
   check_at(world, is_data_suspended() ? std::min(next, data_resumes_at_) : next);
 }
 
-Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run) {
+Time TimeSkipper::suspend_data(model::Cluster& cluster, const RunState& run) {
   using namespace time_skipping;
-  const world::World& world = plane.world();
-  data::DataPlane& data = data_of(plane, *spec_);
+  const world::World& world = cluster.world();
+  data::DataPlane& data = cluster.data();
   const Time now = world.now();
   const Duration quiet = now - disturbed_at_;
   const Time later = now + std::max(kAfterChange, quiet / 20);
@@ -227,7 +216,7 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
     sampled_since_ = now;
     busy_before_sample_ = world.link_busy_times();
     data.begin_sample(now);
-    heartbeats_.begin(plane);
+    heartbeats_.begin(cluster);
   }
 
   const world::World::Outlook outlook = world.outlook(is_change);
@@ -236,7 +225,7 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
   // A group commits before and after the suspension, so that its commits tell whether it has read the skipped records.
   Duration commit_interval{};
   Duration write_interval{};
-  for (std::int32_t index = 0; const cluster::DataClients& clients : plane.data_clients()) {
+  for (std::int32_t index = 0; const cluster::DataClients& clients : cluster.control().data_clients()) {
     if (data.exists()) nodes.push_back(cluster::data_client_id(index++));
     if (clients.commit == cluster::OffsetCommit::kAuto) {
       commit_interval = std::max(commit_interval, data::client_config(clients).group.auto_commit_interval);
@@ -256,19 +245,19 @@ Time TimeSkipper::suspend_data(cluster::ControlPlane& plane, const RunState& run
   Duration lead = kLead + commit_interval + (loses_power ? Duration(data::kWritebackDelay) : Duration{});
   lead += waits ? rng_.between(kRetryPeriods, 2 * kRetryPeriods) : rng_.between({}, kLead);
   data_resumes_at_ = before(outlook.next_change, lead);
-  if (const Duration period = common_period(data.cycle(), plane.data_clients(), *spec_);
+  if (const Duration period = common_period(data.cycle(), cluster.control().data_clients(), *spec_);
       period > Duration{} && data_resumes_at_ != kraft::kNever) {
     data_resumes_at_ -= (data_resumes_at_ - now) % period;
   }
   if (data_resumes_at_ < now + kShortestSkip) return kraft::kNever;
-  data.suspend(plane);
+  data.suspend(cluster.control());
   data_gaps_.push_back({.sample_from = sampled_since_, .sample_to = now, .from = now});
   return now + kAfterChange;
 }
 
-Time TimeSkipper::suspend_control(cluster::ControlPlane& plane, const RunState& run) {
+Time TimeSkipper::suspend_control(model::Cluster& cluster, const RunState& run) {
   using namespace time_skipping;
-  world::World& world = plane.world();
+  world::World& world = cluster.world();
   const Time now = world.now();
   const Duration quiet = now - disturbed_at_;
   const Time later = now + quiet / 4;
@@ -283,13 +272,13 @@ Time TimeSkipper::suspend_control(cluster::ControlPlane& plane, const RunState& 
     return later;
 
   if (confirmed_at_ == kraft::kNever) {
-    const bool is_recovering = data_of(plane, *spec_).is_recovering();
+    const bool is_recovering = cluster.data().is_recovering();
     for (const measure::Pending& item : run.pending())
       steadiness = std::min(steadiness, steadiness_of(item, is_recovering));
     if (steadiness == Steadiness::kChanging) return later;
     if (steadiness == Steadiness::kWaiting && quiet < longest_wait(*spec_)) return disturbed_at_ + longest_wait(*spec_);
     confirmed_at_ = now;
-    Duration lead = std::max(2 * kLead, heartbeats_.end(plane));
+    Duration lead = std::max(2 * kLead, heartbeats_.end(cluster));
     // Connection attempts all restart at the resumption, and need some rounds to drift apart.
     if (steadiness == Steadiness::kWaiting) lead = std::max(lead, 2 * kRetryPeriods);
     // The random lead gives new phases to the timers that cannot be moved.
@@ -298,7 +287,7 @@ Time TimeSkipper::suspend_control(cluster::ControlPlane& plane, const RunState& 
   }
   if (control_resumes_at_ < now + kShortestSkip) return kraft::kNever;
   if (outlook.is_busy) return now + rng_.between(10ms, 200ms);
-  const Time election = next_election(plane);
+  const Time election = next_election(cluster);
   if (election < now + kLead + kShortestSkip) return std::max(now, election) + kLead;
   world.suspend(control_threads());
   gaps_.push_back({.sample_from = sampled_since_, .sample_to = confirmed_at_, .from = now});
@@ -315,23 +304,23 @@ std::vector<world::ThreadOf> TimeSkipper::control_threads() const {
   return threads;
 }
 
-Time TimeSkipper::next_election(cluster::ControlPlane& plane) const {
+Time TimeSkipper::next_election(model::Cluster& cluster) const {
   Time first = kraft::kNever;
   cluster::TimerPhases probe([&](std::string_view task, Duration period, Duration remaining) {
-    const Time due = plane.world().now() + remaining;
+    const Time due = cluster.world().now() + remaining;
     // A task that is overdue belongs to a paused process.
     if (time_skipping::is_election(task) && remaining >= Duration{} && due - period < sampled_since_)
       first = std::min(first, due);
     return std::optional<Duration>();
   });
-  plane.apply_phases(probe);
+  cluster.apply_phases(probe);
   return first;
 }
 
-void TimeSkipper::resume_control(cluster::ControlPlane& plane) {
+void TimeSkipper::resume_control(model::Cluster& cluster) {
   Gap& gap = gaps_.back();
-  gap.to = plane.world().now();
-  plane.world().resume(control_threads(), gap.sample_to - (gap.sample_to - gap.sample_from) / 2);
+  gap.to = cluster.world().now();
+  cluster.world().resume(control_threads(), gap.sample_to - (gap.sample_to - gap.sample_from) / 2);
   cluster::TimerPhases phases(
       [&](std::string_view task, Duration period, Duration remaining) -> std::optional<Duration> {
         const bool keeps_schedule = time_skipping::is_election(task) || task == kraft::kFenceCheckTask;
@@ -339,19 +328,19 @@ void TimeSkipper::resume_control(cluster::ControlPlane& plane) {
         return cluster::TimerPhases::after_skip(period, remaining, gap.to - gap.from);
       },
       heartbeats_.resumed_at(gap.to));
-  plane.apply_phases(phases);
+  cluster.apply_phases(phases);
 }
 
-std::vector<cluster::RecordsFailed> TimeSkipper::unreported(const cluster::ControlPlane& plane) const {
-  return time_skipping::data_of(plane, *spec_).failed_while_suspended(plane.world().now());
+std::vector<cluster::RecordsFailed> TimeSkipper::unreported(const model::Cluster& cluster) const {
+  return cluster.data().failed_while_suspended(cluster.world().now());
 }
 
 /// The samples before each gap are repeated at their own rate, for at most kMostRepeated in all.
-void TimeSkipper::complete(const cluster::ControlPlane& plane, measure::Measures& measures) const {
+void TimeSkipper::complete(const model::Cluster& cluster, measure::Measures& measures) const {
   constexpr Duration kMostRepeated = std::chrono::hours(48);
-  const Time now = plane.world().now();
+  const Time now = cluster.world().now();
   const Duration zero = start_.time_since_epoch();
-  measures.skipped_data = time_skipping::data_of(plane, *spec_).skipped(now);
+  measures.skipped_data = cluster.data().skipped(now);
   for (const Gap& gap : gaps_) measures.skipped += std::min(gap.to, now) - gap.from;
 
   const measure::CommitStages simulated = std::exchange(measures.commit, {});

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
-#include "sim/cluster/control_plane.hpp"
 #include "sim/engine/reseed.hpp"
 #include "sim/measure/measures.hpp"
+#include "sim/model/cluster.hpp"
 #include "sim/run/heartbeat_pace.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -34,17 +34,16 @@ class TimeSkipper {
 
   // These require that it is active.
   /// The cluster is about to change, or has just changed.
-  void disturb(cluster::ControlPlane& plane);
-  void before_due(std::uint32_t kind, cluster::ControlPlane& plane);
+  void disturb(model::Cluster& cluster);
+  void before_due(std::uint32_t kind, model::Cluster& cluster);
   /// `faults`: the number that have been injected.
-  void after_event(const std::vector<cluster::Observation>& observations, std::size_t faults,
-                   cluster::ControlPlane& plane);
+  void after_event(const std::vector<cluster::Observation>& observations, std::size_t faults, model::Cluster& cluster);
   /// Handles Due::kSkip.
-  void check(cluster::ControlPlane& plane, const RunState& run);
+  void check(model::Cluster& cluster, const RunState& run);
   /// The facts that the present suspension has yet to report.
-  [[nodiscard]] std::vector<cluster::RecordsFailed> unreported(const cluster::ControlPlane& plane) const;
+  [[nodiscard]] std::vector<cluster::RecordsFailed> unreported(const model::Cluster& cluster) const;
   /// Adds the skipped time and commit latencies that represent it, and marks the latencies that are lower bounds.
-  void complete(const cluster::ControlPlane& plane, measure::Measures& measures) const;
+  void complete(const model::Cluster& cluster, measure::Measures& measures) const;
 
  private:
   /// A suspension, and the steady time before it that represents it.
@@ -60,11 +59,11 @@ class TimeSkipper {
   [[nodiscard]] std::vector<world::ThreadOf> control_threads() const;
   void check_at(world::World& world, Time at);
   /// These return the time of the next check.
-  [[nodiscard]] Time suspend_data(cluster::ControlPlane& plane, const RunState& run);
-  [[nodiscard]] Time suspend_control(cluster::ControlPlane& plane, const RunState& run);
-  void resume_control(cluster::ControlPlane& plane);
+  [[nodiscard]] Time suspend_data(model::Cluster& cluster, const RunState& run);
+  [[nodiscard]] Time suspend_control(model::Cluster& cluster, const RunState& run);
+  void resume_control(model::Cluster& cluster);
   /// The first run since the last change of one of the controller's periodic elections.
-  [[nodiscard]] Time next_election(cluster::ControlPlane& plane) const;
+  [[nodiscard]] Time next_election(model::Cluster& cluster) const;
 
   const cluster::ClusterSpec* spec_ = nullptr;
   kraft::Rng rng_{0};

@@ -36,18 +36,18 @@ std::set<Duration> unmovable_periods(const cluster::ClusterSpec& spec) {
 }  // namespace
 
 Duration begin_warm_up(const Scenario& scenario, const cluster::ClusterSpec& spec, std::uint64_t seed,
-                       cluster::ControlPlane& plane) {
+                       model::Cluster& cluster) {
   kraft::Rng rng = kraft::Rng::stream(seed, 0, "warm-up");
   Duration length = scenario.warm_up.sample(rng);
   if (scenario.timer_phase == TimerPhase::kRandom) {
     TimerPhases phases(seed, {.heartbeats = true});
-    plane.apply_phases(phases);
+    cluster.apply_phases(phases);
     length = std::max(length, std::min(phases.longest_heartbeat(), TimerPhases::kShortPeriod));
     for (const Duration period : unmovable_periods(spec)) {
       length += rng.between(Duration::zero(), std::min(period, TimerPhases::kShortPeriod));
     }
   }
-  plane.begin_warm_up(length);
+  cluster.control().begin_warm_up(length);
   return length;
 }
 

@@ -7,15 +7,15 @@
 
 #include <cstdint>
 
-#include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/timer_phases.hpp"
+#include "sim/model/cluster.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
 
 /// Begins the warm-up of a cluster that has just become ready, and returns its length.
 [[nodiscard]] Duration begin_warm_up(const Scenario& scenario, const cluster::ClusterSpec& spec, std::uint64_t seed,
-                                     cluster::ControlPlane& plane);
+                                     model::Cluster& cluster);
 /// The phases of the scheduled tasks and the workload at time 0. They move nothing if the scenario fixes the phase.
 [[nodiscard]] cluster::TimerPhases task_phases(const Scenario& scenario, const cluster::ClusterSpec& spec,
                                                std::uint64_t seed);

@@ -62,12 +62,6 @@ world::PayloadRef take_segment(Send& last) {
   return kraft::share<CombinedSegment>(std::move(messages));
 }
 
-world::WorldOptions with_links(world::WorldOptions options, const cluster::ClusterSpec& spec) {
-  options = cluster::with_network(options, spec);
-  data::DataPlane::route(options);
-  return options;
-}
-
 /// The data plane numbers topics from 0.
 PartitionKey key_of(const data::DataPlane::Place& place) { return {TopicNumber(place.topic + 1), place.partition}; }
 
@@ -88,15 +82,10 @@ Duration session_timeout(const cluster::ClusterSpec& spec) {
 
 }  // namespace
 
-ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, const world::WorldOptions& options)
-    : ZookeeperCluster(spec, options.seed, cluster::Common(world::World(with_links(options, spec))),
-                       cluster::Common(data::DataPlane(spec, options.seed)), {}) {}
-
-ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64_t seed,
-                                   cluster::Common<world::World> world, cluster::Common<data::DataPlane> data,
-                                   const Berth& berth)
-    : spec_(std::make_shared<const cluster::ClusterSpec>(spec)),
-      world_(std::move(world)),
+ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64_t seed, world::World& world,
+                                   data::DataPlane& data, const Berth& berth)
+    : ControlPlane(world),
+      spec_(std::make_shared<const cluster::ClusterSpec>(spec)),
       berth_(berth),
       sessions_(cluster::kClientNode, spec.workload.zookeeper_clients, cluster::ids_of(spec.coordinators),
                 session_timeout(spec), seed),
@@ -104,7 +93,7 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
       truth_(ZnodeTree(make_initial_tree(spec.topics,
                                          racks_of({spec.brokers.begin(), spec.brokers.end() - spec.added_brokers}),
                                          spec.coordination == cluster::Coordination::kMigration))),
-      data_(std::move(data)),
+      data_(&data),
       last_topic_(count_topics(spec.topics)) {
   number_named_topics();
   ENSURE(!spec.coordinators.empty());
@@ -118,7 +107,7 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
                          ServiceCosts(node.service, kraft::Rng::stream(seed, node.id.value(), "zookeeper.service")),
                          kraft::Rng::stream(seed, node.id.value(), "zookeeper.phase"));
   }
-  if (world_.is_own()) world_->add_node(cluster::kClientNode, {});
+  if (!is_migrating()) world_->add_node(cluster::kClientNode, {});
   // Clients have the connection timeouts of their release, which changed together with the brokers'.
   const cluster::ConfigValues defaults =
       cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kBroker);
@@ -127,7 +116,7 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
   const bool has_implicit_topic = !spec.topics.empty() && spec.topics.back().is_implicit;
   const world::LinkProfile loopback{.latency = engine::Quantiles(Duration::zero())};
   for (const auto& node : spec.brokers) {
-    if (world_.is_own()) world_->add_node(node.id, node.disk);
+    if (!is_migrating()) world_->add_node(node.id, node.disk);
     brokers_.try_emplace(node.id, node.id, broker_config(node.config), cluster::ids_of(spec.coordinators), racks,
                          node.service, seed, in_use(*data_));
     world_->set_link(node.id, node.id, loopback);  // a controller reaches its own broker through a socket too
@@ -137,22 +126,10 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
       brokers_.at(node.id).set_unmodelled_start_time(cluster::RecoverySpec{}.process_start);
     }
   }
-  if (!world_.is_own()) return;  // the rest is up to the larger cluster
-  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
-    for (const cluster::NodeSpec& node : *nodes) {
-      world_->drift_clock(node.id, node.clock_drift_ppm);  // a skew it would not notice: its timers are steady
-    }
-  }
-  cluster::place(*world_, spec.machines);
-  for (const auto& link : spec.links) world_->set_link(link.from, link.to, link.link);
 }
 
 ZookeeperCluster::ZookeeperCluster(const ZookeeperCluster& other) = default;
 ZookeeperCluster::~ZookeeperCluster() = default;
-
-std::unique_ptr<cluster::ControlPlane> ZookeeperCluster::clone() const {
-  return std::make_unique<ZookeeperCluster>(*this);
-}
 
 void ZookeeperCluster::boot() {
   for (const auto& [node, server] : servers_) world_->start(node);
@@ -571,7 +548,7 @@ void ZookeeperCluster::end(NodeId broker) {
 }
 
 void ZookeeperCluster::settle_data() {
-  if (!data_.is_own()) return;  // its owner does
+  if (is_migrating()) return;
   for (auto& [node, reason] : data_->take_reasons()) observe(node, std::move(reason));
   for (cluster::Fact& fact : data_->take_facts()) observe(cluster::kClientNode, std::move(fact));
   for (const data::DataPlane::WantedIsr& wanted : data_->take_isrs()) want_isr(wanted);
@@ -616,7 +593,6 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
 }
 
 void ZookeeperCluster::take_observations(std::vector<cluster::Observation>& out) {
-  if (spec_->recovery && data_.is_own()) data_->observe(observations_);
   if (observations_.empty()) return;
   if (out.empty()) return out.swap(observations_);
   for (auto& observation : observations_) out.push_back(std::move(observation));
@@ -818,8 +794,6 @@ void ZookeeperCluster::reseed(const engine::Reseed& reseed) {
   for (auto& [id, broker] : brokers_) broker.reseed(reseed);
   sessions_.reseed(reseed);
   admin_.reseed(reseed);
-  if (world_.is_own()) world_->reseed(reseed);
-  if (data_.is_own()) data_->reseed(reseed);
 }
 
 }  // namespace kraftsim::zookeeper

@@ -1,6 +1,6 @@
 // ZookeeperCluster: the same Kafka cluster coordinated by ZooKeeper, on the same world, behind the same port.
 //
-// It owns the world and all nodes, hands each happening to the protocol object it concerns, and carries out that
+// It owns all nodes, hands each happening to the protocol object it concerns, and carries out that
 // object's effects. It decides nothing of the protocol itself, but two things about the beginning of a run: the initial
 // topics lie in ZooKeeper already, and no broker runs for controller before all have registered, since a controller
 // that found most of them missing would move every leader to the first few.
@@ -12,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/common.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/propagation.hpp"
 #include "sim/cluster/reason_throttle.hpp"
@@ -34,28 +33,22 @@ struct Berth {
 
 class ZookeeperCluster final : public cluster::ControlPlane {
  public:
-  /// The links and connections of `options` are taken from the spec.
-  ZookeeperCluster(const cluster::ClusterSpec& spec, const world::WorldOptions& options);
-  /// As a part of a larger cluster, which owns the world, the brokers' nodes in it and whatever is not said here.
-  ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64_t seed, cluster::Common<world::World> world,
-                   cluster::Common<data::DataPlane> data, const Berth& berth);
+  /// Adds its nodes to the world, which in a migration has the brokers and the clients already.
+  ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64_t seed, world::World& world, data::DataPlane& data,
+                   const Berth& berth = {});
   // Not inline, because they are large and every user would compile them.
   ZookeeperCluster(const ZookeeperCluster& other);
   ~ZookeeperCluster() override;
-  ZookeeperCluster(ZookeeperCluster&&) = default;
 
-  [[nodiscard]] std::unique_ptr<ControlPlane> clone() const override;
-  [[nodiscard]] world::World& world() override { return *world_; }
-  [[nodiscard]] const world::World& world() const override { return *world_; }
+  /// A copy must be given the copies of the world and the data plane.
+  void attach(world::World& world, data::DataPlane& data) {
+    world_ = &world;
+    data_ = &data;
+  }
   void boot() override;
   void handle(const world::Happening& happening) override;
   void submit(const cluster::Operation& operation) override;
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
-  void probe_replication() override { data_->probe_replication(*world_); }
-  void measure_writes_from(kraft::Time from) override { data_->measure_from(from); }
-  [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics() const override {
-    return data_->write_statistics(world_->now());
-  }
   [[nodiscard]] std::span<const cluster::DataClients> data_clients() const override {
     return spec_->workload.data_clients;
   }
@@ -73,25 +66,19 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::int64_t outdated_partitions(NodeId controller) const override;
   /// Of every partition.
   [[nodiscard]] cluster::LeadershipsChanged leaderships() const { return partition_reader().leaderships(); }
-  [[nodiscard]] const data::DataPlane& data_plane() const { return *data_; }
-  [[nodiscard]] data::DataPlane& data_plane() { return *data_; }
   [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override {
     return brokers_.at(broker).metadata();
   }
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   void reinstall(NodeId node, const cluster::NodeChange& change) override;
   [[nodiscard]] bool ready() const override { return ready_; }
-  void apply_phases(cluster::TimerPhases& phases) override;
-  void reseed(const engine::Reseed& reseed) override;
+  /// Moves the selected periodic timers of the running processes and of the admin clients.
+  void apply_phases(cluster::TimerPhases& phases);
+  void reseed(const engine::Reseed& reseed);
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 
   // ---- for a larger cluster, of which this is a part ----
-  /// The world and the data plane are there now.
-  void is_at(world::World* world, data::DataPlane* data) {
-    world_.is_at(world);
-    data_.is_at(data);
-  }
   /// Sends what a node wants to say that is none of this cluster's own, but speaks with its servers or brokers.
   void speak(NodeId node, Effects& fx);
   /// The broker's partitions have other leaders; it closes its session and ends.
@@ -176,6 +163,8 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void reject_expansions(NodeId leader, const std::vector<IneligibleReplica>& replicas);
   void report_expiries(NodeId leader, const std::vector<SessionId>& sessions);
   void settle_data();
+  /// Both metadata modes then run on the world, and sim/migration passes on what the data plane asks for.
+  [[nodiscard]] bool is_migrating() const { return spec_->coordination == cluster::Coordination::kMigration; }
   void advance_recovery();
   void observe(NodeId node, cluster::Fact&& fact);
   struct NodeStatus {
@@ -192,14 +181,13 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   }
 
   std::shared_ptr<const cluster::ClusterSpec> spec_;
-  cluster::Common<world::World> world_;
   Berth berth_;
   DenseMap<NodeId, Server> servers_;
   DenseMap<NodeId, Broker> brokers_;
   PlainSessions sessions_;
   AdminClient admin_;
   Truth truth_;
-  cluster::Common<data::DataPlane> data_;
+  data::DataPlane* data_;
   DenseMap<NodeId, Time> timers_;             // as the world has them
   DenseMap<NodeId, std::int64_t> to_write_;  // bytes that a sync thread is about to be given
   std::map<NodeId, cluster::NodeSpec> settings_;  // of the nodes that were given others

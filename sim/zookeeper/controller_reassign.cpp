@@ -54,7 +54,7 @@ Replicas Controller::replicas_after(const WriteAssignments& job, PartitionKey ke
   return replicas;
 }
 
-/// ReplicaAssignment.reassignTo: a replica that an earlier reassignment is still adding remains one that is being added.
+/// As in ReplicaAssignment.reassignTo, a replica that an earlier reassignment is adding still counts as added.
 std::optional<Reassignment> Controller::reassignment_after(const WriteAssignments& job, PartitionKey key) const {
   const auto target = job.targets.find(key);
   const auto earlier = reassigning_.find(key);

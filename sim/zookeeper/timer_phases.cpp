@@ -35,7 +35,6 @@ void ZookeeperCluster::apply_phases(cluster::TimerPhases& phases) {
   sessions_.apply_phases(world_->local_now(cluster::kClientNode), phases);
   admin_.reschedule(phases.tasks(cluster::kClientNode));
   set_timer(cluster::kClientNode, status(cluster::kClientNode).wake_at);
-  if (data_.is_own()) data_->apply_phases(*world_, phases);
 }
 
 }  // namespace kraftsim::zookeeper

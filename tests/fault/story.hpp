@@ -101,7 +101,7 @@ class Story {
     return count;
   }
   [[nodiscard]] const kraft_host::Host& host(NodeId node) const {
-    const auto& cluster = static_cast<const kraft_host::KraftCluster&>(run_.plane());
+    const auto& cluster = *run_.cluster().kraft();
     for (const auto& each : cluster.hosts()) {
       if (each.id == node) return each;
     }

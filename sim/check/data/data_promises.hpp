@@ -13,6 +13,7 @@
 #include "sim/check/card.hpp"
 #include "sim/check/data/unclean_elections.hpp"
 #include "sim/cluster/observation.hpp"
+#include "sim/model/cluster.hpp"
 
 namespace kraftsim::check {
 
@@ -28,12 +29,12 @@ class DataPromises {
   static constexpr Card kOneLeader{"OneLeaderPerEpoch", "A partition has at most one leader in each leader epoch.",
                                    "KIP-101", PromiseKind::kHistory, assumes::kContinuousMetadata};
 
-  [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact, const cluster::ControlPlane& plane,
+  [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact, const model::Cluster& cluster,
                                                const cluster::ClusterSpec& spec) {
-    if (const auto* elected = get_if<cluster::LeadersElected>(&fact)) unclean_.observe(*elected, plane, spec);
+    if (const auto* elected = get_if<cluster::LeadersElected>(&fact)) unclean_.observe(*elected, cluster, spec);
     if (const auto* lost = get_if<cluster::RecordsLost>(&fact)) {
       if (lost->returned_leader && lost->disks_forgot) returned_leader_ = lost->returned_leader;
-      return check(*lost, plane, spec);
+      return check(*lost, cluster, spec);
     }
     if (const auto* led = get_if<cluster::PartitionLed>(&fact)) return check(*led);
     return std::nullopt;
@@ -43,14 +44,14 @@ class DataPromises {
   [[nodiscard]] std::optional<kraft::NodeId> returned_leader() const { return returned_leader_; }
 
  private:
-  std::optional<Violation> check(const cluster::RecordsLost& lost, const cluster::ControlPlane& plane,
+  std::optional<Violation> check(const cluster::RecordsLost& lost, const model::Cluster& cluster,
                                  const cluster::ClusterSpec& spec) const {
     if (lost.acks == cluster::Acks::kLeader) return std::nullopt;
     Violation violation = violation_of(
         lost.acks ? kAcknowledged : kRead,
         fmt::format("{} records of partition {} were lost in a leader change", lost.records, lost.partition));
     if (lost.disks_forgot) violation.broken_locally.push_back({Assumption::kDurableReplicas});
-    if (unclean_.explain(lost, plane, spec)) violation.broken_locally.push_back({Assumption::kCleanElections});
+    if (unclean_.explain(lost, cluster, spec)) violation.broken_locally.push_back({Assumption::kCleanElections});
     return violation;
   }
   std::optional<Violation> check(const cluster::PartitionLed& led) {

@@ -8,38 +8,31 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/kraft/config_keys.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
-#include "sim/migration/cluster.hpp"
 #include "sim/zookeeper/cluster.hpp"
 
 namespace kraftsim::check {
 namespace {
 
-std::span<const kraft_host::Host> kraft_hosts(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
-  if (spec.coordination == cluster::Coordination::kZookeeper) return {};
-  return spec.coordination == cluster::Coordination::kKraft
-             ? static_cast<const kraft_host::KraftCluster&>(plane).hosts()
-             : static_cast<const migration::MigrationCluster&>(plane).kraft_part().hosts();
+std::span<const kraft_host::Host> kraft_hosts(const model::Cluster& cluster) {
+  return cluster.kraft() == nullptr ? std::span<const kraft_host::Host>() : cluster.kraft()->hosts();
 }
 
 /// Reads the nodes' present settings, because a restart can change them.
-bool allows_unclean_elections(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+bool allows_unclean_elections(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
   if (spec.workload.uses_schemas()) return true;
   for (const cluster::OperatorAction& action : spec.workload.actions) {
     const auto setting = action.config.find(keys::kUncleanLeaderElectionEnable.name);
     const bool enables = setting != action.config.end() && setting->second == "true";
     if (enables || action.kind == cluster::OperatorAction::Kind::kUncleanElection) return true;
   }
-  for (const kraft_host::Host& host : kraft_hosts(plane, spec)) {
+  for (const kraft_host::Host& host : kraft_hosts(cluster)) {
     if (!cluster::is_coordinator(host.id)) continue;
     const auto rules = kraft_host::controller_config(spec, *host.spec).elections;
     if (rules.unclean && rules.heeds_unclean) return true;
   }
-  if (spec.coordination == cluster::Coordination::kKraft) return false;
-  const auto& zookeeper = spec.coordination == cluster::Coordination::kZookeeper
-                              ? static_cast<const zookeeper::ZookeeperCluster&>(plane)
-                              : static_cast<const migration::MigrationCluster&>(plane).zookeeper_part();
+  if (cluster.zookeeper() == nullptr) return false;
   return std::ranges::any_of(spec.brokers, [&](const cluster::NodeSpec& node) {
-    return zookeeper.broker(node.id).config().controller.unclean_election;
+    return cluster.zookeeper()->broker(node.id).config().controller.unclean_election;
   });
 }
 
@@ -55,18 +48,18 @@ std::pair<std::string, std::int32_t> topic_and_index(std::int32_t number, const 
 
 }  // namespace
 
-void UncleanElections::observe(const cluster::LeadersElected& elected, const cluster::ControlPlane& plane,
+void UncleanElections::observe(const cluster::LeadersElected& elected, const model::Cluster& cluster,
                                const cluster::ClusterSpec& spec) {
   if (elected.type != cluster::LeadersElected::Type::kUnclean || spec.workload.data_clients.empty()) return;
-  if (!allows_unclean_elections(plane, spec)) return;
-  for (const cluster::PartitionStatus& partition : plane.partitions()) {
+  if (!allows_unclean_elections(cluster, spec)) return;
+  for (const cluster::PartitionStatus& partition : cluster.control().partitions()) {
     if (partition.isr.size() == 1 && std::ranges::count(elected.leaders, partition.isr.front()) > 0) {
       partitions_.emplace(partition.topic, partition.index);
     }
   }
 }
 
-bool UncleanElections::explain(const cluster::RecordsLost& lost, const cluster::ControlPlane& plane,
+bool UncleanElections::explain(const cluster::RecordsLost& lost, const model::Cluster& cluster,
                                const cluster::ClusterSpec& spec) const {
   const auto key = topic_and_index(lost.partition, spec);
   if (partitions_.contains(key)) return true;
@@ -76,7 +69,7 @@ bool UncleanElections::explain(const cluster::RecordsLost& lost, const cluster::
     const auto* partition = topic == nullptr ? nullptr : topic->partitions.find(kraft::PartitionId(key.second));
     return partition != nullptr && partition->is_recovering;
   };
-  return std::ranges::any_of(kraft_hosts(plane, spec), has_applied_election) && allows_unclean_elections(plane, spec);
+  return std::ranges::any_of(kraft_hosts(cluster), has_applied_election) && allows_unclean_elections(cluster, spec);
 }
 
 }  // namespace kraftsim::check

@@ -7,15 +7,14 @@
 #include <string>
 #include <utility>
 
-#include "sim/cluster/control_plane.hpp"
+#include "sim/model/cluster.hpp"
 
 namespace kraftsim::check {
 
 class UncleanElections {
  public:
-  void observe(const cluster::LeadersElected& elected, const cluster::ControlPlane& plane,
-               const cluster::ClusterSpec& spec);
-  [[nodiscard]] bool explain(const cluster::RecordsLost& lost, const cluster::ControlPlane& plane,
+  void observe(const cluster::LeadersElected& elected, const model::Cluster& cluster, const cluster::ClusterSpec& spec);
+  [[nodiscard]] bool explain(const cluster::RecordsLost& lost, const model::Cluster& cluster,
                              const cluster::ClusterSpec& spec) const;
 
  private:

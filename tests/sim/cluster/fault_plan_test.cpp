@@ -24,22 +24,26 @@ Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng,
   return kraftsim::cluster::inject(plane, action, rng, labels, limits...);
 }
 
-class FakePlane final : public ControlPlane {
+struct OwnWorld {
+  World own_world{kraftsim::world::WorldOptions{}};
+};
+
+class FakePlane final : OwnWorld, public ControlPlane {
  public:
   explicit FakePlane(Coordination coordination = Coordination::kKraft)
-      : world_(kraftsim::world::WorldOptions{}), coordination_(coordination) {
+      : ControlPlane(own_world), coordination_(coordination) {
     for (const NodeId node : all()) {
-      world_.add_node(node, {});
-      world_.start(node);
+      own_world.add_node(node, {});
+      own_world.start(node);
     }
-    world_.add_node(kClientNode, {});
+    own_world.add_node(kClientNode, {});
     settle();
   }
 
   /// Lets everything due now happen.
-  void settle() { run_until(world_.now()); }
+  void settle() { run_until(own_world.now()); }
   void run_until(Time time) {
-    while (world_.advance(time) != nullptr) {
+    while (own_world.advance(time) != nullptr) {
     }
   }
 
@@ -47,9 +51,6 @@ class FakePlane final : public ControlPlane {
   std::optional<NodeId> active = kC1;
   Nodes stopping;
 
-  [[nodiscard]] std::unique_ptr<ControlPlane> clone() const override { return std::make_unique<FakePlane>(*this); }
-  [[nodiscard]] World& world() override { return world_; }
-  [[nodiscard]] const World& world() const override { return world_; }
   void boot() override {}
   void handle(const kraftsim::world::Happening&) override {}
   void submit(const Operation&) override {}
@@ -58,8 +59,6 @@ class FakePlane final : public ControlPlane {
   [[nodiscard]] ClusterMetadata metadata_at(NodeId) const override { return {}; }
   void configure(NodeId, const ConfigValues&) override {}
   [[nodiscard]] bool ready() const override { return true; }
-  void apply_phases(TimerPhases&) override {}
-  void reseed(const kraftsim::engine::Reseed&) override {}
   void take_observations(std::vector<Observation>&) override {}
   [[nodiscard]] std::vector<std::string> describe() const override { return {}; }
 
@@ -99,7 +98,6 @@ class FakePlane final : public ControlPlane {
  private:
   static Nodes all() { return {kC1, kC2, kC3, kB1, kB2, kB3}; }
 
-  World world_;
   Coordination coordination_;
 };
 

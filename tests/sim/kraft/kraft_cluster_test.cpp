@@ -8,6 +8,7 @@
 #include "sim/check/checker.hpp"
 #include "sim/check/host_view.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
+#include "sim/model/cluster.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
@@ -34,12 +35,14 @@ ClusterSpec spec_of(int controllers, int brokers) {
 
 /// A cluster with everything that a run would do to it but faults.
 struct Driver {
-  explicit Driver(const ClusterSpec& spec, std::uint64_t seed = 1) : cluster(spec, {.seed = seed}) { cluster.boot(); }
+  explicit Driver(const ClusterSpec& spec, std::uint64_t seed = 1) : cluster(spec, {.seed = seed}) {
+    cluster.control().boot();
+  }
 
   void run_until(Time until) {
     while (const world::Happening* h = cluster.world().advance(until)) {
-      cluster.handle(*h);
-      const auto violation = checker.after_event(cluster, *h);
+      cluster.control().handle(*h);
+      const auto violation = checker.after_event(*cluster.kraft(), *h);
       REQUIRE_MESSAGE(!violation, (violation ? violation->invariant + ": " + violation->detail : ""));
       cluster.take_observations(seen);
     }
@@ -62,12 +65,12 @@ struct Driver {
   }
   [[nodiscard]] NodeId only(cluster::Target::Kind kind) const {
     kraft::Rng rng(1);
-    const auto nodes = cluster.resolve({kind, 0}, rng);
+    const auto nodes = cluster.control().resolve({kind, 0}, rng);
     REQUIRE(nodes.size() == 1);
     return nodes.front();
   }
 
-  KraftCluster cluster;
+  model::Cluster cluster;
   check::Checker checker;
   std::vector<cluster::Observation> seen;
 };
@@ -77,8 +80,8 @@ struct Driver {
 TEST_CASE("a cluster of 3 controllers and 5 brokers becomes ready and creates its topics") {
   Driver driver(spec_of(3, 5));
   driver.run_for(20s);
-  CHECK(driver.cluster.ready());
-  const Host& active = driver.cluster.hosts()[static_cast<std::size_t>(
+  CHECK(driver.cluster.control().ready());
+  const Host& active = driver.cluster.kraft()->hosts()[static_cast<std::size_t>(
       driver.only(cluster::Target::Kind::kActiveController).value() - 1)];
   CHECK(active.controller()->committed_image()->topics.size() == 2);
   CHECK(active.controller()->committed_image()->leaderless.empty());
@@ -93,7 +96,7 @@ TEST_CASE("when the active controller is killed another becomes active and serve
   driver.run_for(20s);
   const NodeId now_active = driver.only(cluster::Target::Kind::kActiveController);
   CHECK(now_active != killed);
-  const Host& host = driver.cluster.hosts()[static_cast<std::size_t>(now_active.value() - 1)];
+  const Host& host = driver.cluster.kraft()->hosts()[static_cast<std::size_t>(now_active.value() - 1)];
   const auto phases = driver.phases(host.replica()->epoch().value());
   CHECK(phases == std::vector<Phase>{Phase::kCandidate, Phase::kElected, Phase::kEstablished, Phase::kWritable,
                                      Phase::kActive, Phase::kBrokersServed});
@@ -105,7 +108,7 @@ TEST_CASE("a controller that is stopped cleanly hands over at once and keeps not
   const NodeId stopped = driver.only(cluster::Target::Kind::kActiveController);
   const Time asked = driver.cluster.world().now();
   driver.seen.clear();
-  driver.cluster.stop_cleanly(stopped);
+  driver.cluster.control().stop_cleanly(stopped);
   driver.run_for(10s);
   Time active_at{};
   for (const auto& o : driver.seen) {
@@ -114,7 +117,7 @@ TEST_CASE("a controller that is stopped cleanly hands over at once and keeps not
   }
   CHECK(active_at > asked);
   CHECK(active_at - asked < 1s);
-  const Host& host = driver.cluster.hosts()[static_cast<std::size_t>(stopped.value() - 1)];
+  const Host& host = driver.cluster.kraft()->hosts()[static_cast<std::size_t>(stopped.value() - 1)];
   CHECK(host.replica() == nullptr);
   CHECK(host.disk.synced_end() == host.disk.contents().log.end_offset());
   CHECK(driver.cluster.world().process(stopped) == world::ProcessState::kDown);
@@ -124,7 +127,7 @@ TEST_CASE("a client's topic is created through any broker and reported when it i
   Driver driver(spec_of(3, 3));
   driver.run_for(20s);
   driver.seen.clear();
-  driver.cluster.submit({.id = 7, .topic = "orders", .partitions = 3, .replication = 3});
+  driver.cluster.control().submit({.id = 7, .topic = "orders", .partitions = 3, .replication = 3});
   driver.run_for(2s);
   CHECK(driver.count<cluster::OperationDone>() == 1);
   for (const auto& o : driver.seen) {
@@ -135,18 +138,18 @@ TEST_CASE("a client's topic is created through any broker and reported when it i
 TEST_CASE("a copy goes on as the original does, and apart from it") {
   Driver driver(spec_of(3, 2));
   driver.run_for(5s);
-  std::unique_ptr<cluster::ControlPlane> copy = driver.cluster.clone();
+  model::Cluster copy = driver.cluster;
   driver.run_for(5s);
   const auto digest = driver.cluster.world().digest();
-  while (const world::Happening* h = copy->world().advance(driver.cluster.world().now())) copy->handle(*h);
-  CHECK(copy->world().digest() == digest);
-  copy->world().crash(cluster::coordinator_id(1));
-  while (const world::Happening* h = copy->world().advance(copy->world().now() + 5s)) {
-    copy->handle(*h);
-    if (copy->world().now() > driver.cluster.world().now() + 5s) break;
+  while (const world::Happening* h = copy.world().advance(driver.cluster.world().now())) copy.control().handle(*h);
+  CHECK(copy.world().digest() == digest);
+  copy.world().crash(cluster::coordinator_id(1));
+  while (const world::Happening* h = copy.world().advance(copy.world().now() + 5s)) {
+    copy.control().handle(*h);
+    if (copy.world().now() > driver.cluster.world().now() + 5s) break;
   }
   driver.run_for(5s);
-  CHECK(copy->world().digest() != driver.cluster.world().digest());
+  CHECK(copy.world().digest() != driver.cluster.world().digest());
 }
 
 TEST_CASE("an administrator adds and removes voters, and the observers of the start become voters") {
@@ -157,13 +160,13 @@ TEST_CASE("an administrator adds and removes voters, and the observers of the st
   driver.run_for(20s);
   const auto voters = [&] {
     const NodeId leader = driver.only(cluster::Target::Kind::kLeader);
-    return driver.cluster.hosts()[static_cast<std::size_t>(leader.value() - 1)].replica()->voters().ids();
+    return driver.cluster.kraft()->hosts()[static_cast<std::size_t>(leader.value() - 1)].replica()->voters().ids();
   };
   CHECK(voters() == std::vector{NodeId(1), NodeId(2), NodeId(3)});
   std::uint64_t id = 0;
   const auto change = [&](cluster::QuorumChange::Kind kind, int controller) {
     driver.seen.clear();
-    driver.cluster.submit({.id = ++id,
+    driver.cluster.control().submit({.id = ++id,
                            .kind = cluster::Operation::Kind::kChangeQuorum,
                            .topic = {},
                            .change = {.kind = kind, .at = {}, .controller = NodeId(controller)}});
@@ -186,32 +189,32 @@ TEST_CASE("an administrator adds and removes voters, and the observers of the st
 TEST_CASE("the voters of a paper study start with the logs that the study asks for") {
   ClusterSpec spec = spec_of(5, 0);
   spec.raft_paper = cluster::RaftPaperPolicy{.timeout_low = 300ms, .timeout_high = 600ms, .shorter_logs = 2};
-  KraftCluster cluster(spec, {.seed = 1});
+  model::Cluster cluster(spec, {.seed = 1});
   std::vector<std::int64_t> ends;
-  for (const Host& host : cluster.hosts()) ends.push_back(host.disk.contents().log.end_offset().value());
+  for (const Host& host : cluster.kraft()->hosts()) ends.push_back(host.disk.contents().log.end_offset().value());
   CHECK(ends == std::vector<std::int64_t>{0, 1, 2, 2, 2});
 }
 
 TEST_CASE("an updated view of a host equals a new one, across a failover and a restart") {
-  KraftCluster cluster(spec_of(3, 2), {.seed = 1});
-  cluster.boot();
-  std::vector<check::NodeView> views(cluster.hosts().size());
+  model::Cluster cluster(spec_of(3, 2), {.seed = 1});
+  cluster.control().boot();
+  std::vector<check::NodeView> views(cluster.kraft()->hosts().size());
   const auto run_for = [&](kraft::Duration duration) {
     const Time until = cluster.world().now() + duration;
     while (const world::Happening* happening = cluster.world().advance(until)) {
-      cluster.handle(*happening);
-      const Host* host = cluster.touched();
+      cluster.control().handle(*happening);
+      const Host* host = cluster.kraft()->touched();
       if (host == nullptr) continue;
-      check::NodeView& view = views[static_cast<std::size_t>(host - cluster.hosts().data())];
-      const check::NodeView expected = check::view_of(cluster, *host);
+      check::NodeView& view = views[static_cast<std::size_t>(host - cluster.kraft()->hosts().data())];
+      const check::NodeView expected = check::view_of(*cluster.kraft(), *host);
       const check::Facets changes = check::differences(view, expected);
-      REQUIRE(check::update_view(cluster, *host, view) == changes);
+      REQUIRE(check::update_view(*cluster.kraft(), *host, view) == changes);
       REQUIRE((view == expected));
     }
   };
   run_for(10s);
-  REQUIRE(cluster.active_controller().has_value());
-  const NodeId leader = *cluster.active_controller();
+  REQUIRE(cluster.kraft()->active_controller().has_value());
+  const NodeId leader = *cluster.kraft()->active_controller();
   cluster.world().crash(leader);
   run_for(10s);
   cluster.world().start(leader);

@@ -44,7 +44,7 @@ StalledMigration stall_migration(const std::string& faults, std::uint64_t seed) 
     "faults": )";
   const Scenario scenario = read_text(head + faults + "}", "stall.json");
   Run run(scenario, Coordination::kMigration, seed, {});
-  const auto& cluster = dynamic_cast<const migration::MigrationCluster&>(run.plane());
+  const auto& cluster = *run.cluster().migration();
   check::MigrationChecker checker;
   while (!has_version_conflict(cluster)) {
     REQUIRE(run.step());

@@ -91,7 +91,7 @@ void NaiveOutages::look(const scenario::Run& run) {
     }
   }
   if (spec_.coordination != cluster::Coordination::kKraft) return;
-  const auto& plane = static_cast<const kraft_host::KraftCluster&>(run.plane());
+  const auto& plane = *run.cluster().kraft();
   for (const kraft_host::Host& host : plane.hosts()) {
     if (run.observations().empty() || host.id != plane.active_controller() || host.controller() == nullptr) continue;
     leaders_.clear();

@@ -37,12 +37,6 @@ Document fully_covered(std::uint64_t seed, Coordination mode) {
   return document;
 }
 
-const data::DataPlane& data_plane(const cluster::ControlPlane& plane, Coordination mode) {
-  if (mode == Coordination::kKraft) return static_cast<const kraft_host::KraftCluster&>(plane).data_plane();
-  if (mode == Coordination::kZookeeper) return static_cast<const zookeeper::ZookeeperCluster&>(plane).data_plane();
-  return static_cast<const migration::MigrationCluster&>(plane).kraft_part().data_plane();
-}
-
 /// Follows the logs of one partition's leaders, without the ledger that reports losses.
 struct LogWitness {
   const data::PartitionLog* log = nullptr;  // of the leader in the latest epoch
@@ -72,7 +66,7 @@ std::map<std::int32_t, LogWitness> witness_logs(scenario::Run& run, Coordination
   while (run.step()) {
     for (const cluster::Observation& observation : run.observations()) {
       if (const auto* led = get_if<cluster::PartitionLed>(&observation.fact)) {
-        const data::ReplicaManager& replicas = data_plane(run.plane(), mode).replicas(led->broker);
+        const data::ReplicaManager& replicas = run.cluster().data().replicas(led->broker);
         logs[led->partition].elected(led->epoch, replicas.log(data::PartitionIndex(led->partition)));
       } else if (const auto* lost = get_if<cluster::RecordsLost>(&observation.fact)) {
         logs[lost->partition].is_reported = true;
