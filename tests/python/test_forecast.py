@@ -83,7 +83,8 @@ def test_shards_and_executors_give_the_same_estimates(pauses, command, tmp_path)
     subprocess.run(line, cwd=tmp_path, check=True, capture_output=True)
     with ThreadPoolExecutor(2) as executor:
         second = kraftsim.forecast(tmp_path / "year.json", episodes=60, shard=(2, 2), executor=executor)
-    assert not second.passed and kraftsim.merge([tmp_path / "first.runs", second]).estimates == pauses.estimates
+    assert not kraftsim.merge([second]).passed
+    assert kraftsim.merge([tmp_path / "first.runs", second]).estimates == pauses.estimates
 
 
 @pytest.mark.long

@@ -48,7 +48,8 @@ def write(folder, scenario):
 def assert_presents_itself(result, folder):
     assert isinstance(result, kraftsim.Result) and result.verdict in ("passed", "failed", "inconclusive")
     assert result.passed == (result.verdict == "passed") == (not result.reasons)
-    assert result.to_dict()["verdict"] == result.verdict and result.summary and result.command.startswith("kraftsim ")
+    assert result.to_dict()["verdict"] == result.verdict and result.summary
+    assert any(line.startswith("kraftsim ") for line in result.command.splitlines())
     junit = ElementTree.fromstring(result.to_junit())
     assert result.passed == (not junit.findall(".//failure") + junit.findall(".//error"))
     assert result.to_csv() in {result.to_csv(name) for name in result.tables}
@@ -198,7 +199,7 @@ def test_no_fraction_tolerates_a_search_without_a_pass():
 )
 def test_check_accepts_a_shard_but_not_an_incomplete_merge(search):
     shard = kraftsim.check(search(shard=(1, 2)))
-    assert [reason.code for reason in shard.reasons] == ["runs_missing"]
+    assert shard.passed and shard.missing
     with pytest.raises(kraftsim.CheckFailed, match="seeds are missing"):
         kraftsim.check(kraftsim.merge([shard]))
 

@@ -34,7 +34,7 @@ TEST_CASE("lost metadata precedes what is not modelled, and both precede the fig
   CHECK(page(facts, summaries, nullptr).find(R"("notes":[")" + lost + R"(",")" + gap) != std::string::npos);
   const auto json = sweep_result(facts, summaries).json();
   CHECK(json["configurations"][0]["not_modelled"][0]["mechanism"] == "log_recovery");
-  CHECK(json["configurations"][1]["losses"][0]["most"] == 7);
+  CHECK(json["configurations"][1]["losses"][0]["max"] == 7);
 }
 
 TEST_CASE("equal caveats of several configurations share a sentence, which names nodes only if they are the same") {
