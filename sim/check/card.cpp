@@ -1,7 +1,6 @@
 // It knows every checker, so that who lists promises need not.
 #include "sim/check/card.hpp"
 
-#include <array>
 #include <utility>
 
 #include "sim/check/checker.hpp"
@@ -25,8 +24,8 @@ std::vector<Card> promises() {
   add(invariants());
   add(ensemble_invariants());
   add(migration_invariants());
-  add(std::array{ClientHistory::kAcknowledged, ClientHistory::kLinearizable, DataPromises::kOneLeader,
-                 DataPromises::kAcknowledged, DataPromises::kRead});
+  add(ClientHistory::kInvariants);
+  add(DataPromises::kInvariants);
   add(engine_invariants());
   add(replication_invariants());
   add(liveness_demands());

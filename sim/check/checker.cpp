@@ -2,110 +2,161 @@
 #include "sim/check/checker.hpp"
 
 #include <algorithm>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
 
+#include "core/base/check.hpp"
+#include "sim/check/controller/audit.hpp"
 #include "sim/check/host_view.hpp"
+#include "sim/check/invariant_list.hpp"
+#include "sim/check/markers.hpp"
+#include "sim/check/metadata/images.hpp"
+#include "sim/check/metadata/kafka_snapshots.hpp"
+#include "sim/check/metadata/metadata_promises.hpp"
+#include "sim/check/raft/agreement.hpp"
+#include "sim/check/raft/commits.hpp"
+#include "sim/check/raft/fetches.hpp"
+#include "sim/check/raft/log.hpp"
+#include "sim/check/raft/no_fatal_fault.hpp"
+#include "sim/check/raft/roles.hpp"
+#include "sim/check/raft/timers.hpp"
+#include "sim/check/raft/votes.hpp"
+#include "sim/check/settings_take_effect.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
 #include "sim/kraft/kraft_payload.hpp"
 
 namespace kraftsim::check {
 namespace {
 
+using MessageInvariants = InvariantList<VoteInvariants, FetchInvariants, TimerInvariants>;
+/// Evaluated only after a step about `about::kState`.
+using StateInvariants =
+    InvariantList<RoleInvariants, LogInvariants, AgreementInvariants, CommitInvariants, ImageInvariants>;
+using KraftInvariants =
+    InvariantList<MessageInvariants, StateInvariants, AppliedInvariants, NoFatalFault, SettingsTakeEffect>;
+
+/// What an invariant looks at, or any member of a list.
+template <class Invariant> constexpr Facets kFacetsOf = Invariant::kLooksAt;
+template <class... Members> constexpr Facets kFacetsOf<InvariantList<Members...>> = (kFacetsOf<Members> | ...);
+
 /// Calls the invariant's `check` with the arguments that it takes besides the step.
 template <class Invariant>
 [[gnu::always_inline]] inline Broken evaluate_invariant(Invariant& invariant, const Step& step,
-                                                        const CommittedHistory& committed, const VoteOnce& votes) {
+                                                        const CommittedHistory& committed,
+                                                        const KraftInvariants& others) {
   if constexpr (requires { invariant.check(step, committed); }) {
     return invariant.check(step, committed);
   } else if constexpr (requires { invariant.check(step, committed.fresh()); }) {
     return invariant.check(step, committed.fresh());
-  } else if constexpr (requires { invariant.check(step, votes); }) {
-    return invariant.check(step, votes);
+  } else if constexpr (requires { invariant.check(step, others); }) {
+    return invariant.check(step, others);
   } else {
     return invariant.check(step);
   }
 }
 
-std::vector<Card> with_metadata_promises(std::vector<Card> cards) {
-  for (const Card& card : metadata_promises()) cards.push_back(card);
-  for (const Card& card : controller_invariants()) cards.push_back(card);
-  return cards;
+/// Changes the place of some invariants in a listing.
+template <class... Moved> void list_before(std::vector<Card>& all, const Card& successor) {
+  for (const Card& moved : {Moved::kCard...}) {
+    std::erase_if(all, [&](const Card& info) { return std::string_view(info.name) == moved.name; });
+    const auto place = std::ranges::find(all, std::string_view(successor.name), &Card::name);
+    ENSURE(place != all.end());
+    all.insert(place, moved);
+  }
 }
 
 }  // namespace
 
-const std::vector<Card>& invariants() {
-  // tidy: allow(static) because it is a constant table.
-  static const std::vector<Card> kCards = with_metadata_promises({
-      VoteOnce::kCard,
-      ObserverOnlyFollows::kCard,
-      VoteRepeated::kCard,
-      VoteNeedsUpToDateLog::kCard,
-      LiveFollowerDeniesPreVote::kCard,
-      PreVoteChangesNothing::kCard,
-      CandidacyNeedsPreVotes::kCard,
-      HigherEpochAdopted::kCard,
-      FetchAcknowledgesOnlyDurable::kCard,
-      OneFetchInFlight::kCard,
-      StaleResponseIgnored::kCard,
-      SnapshotArrivesWhole::kCard,
-      FetchWakesOnCommit::kCard,
-      CheckQuorum::kCard,
-      MajorityKeepsLeader::kCard,
-      BeginQuorumEpochResent::kCard,
-      FetchTimeoutHolds::kCard,
-      NoBusyLoop::kCard,
-      EpochMonotonic::kCard,
-      VoteNotForgotten::kCard,
-      RestartNeverLeads::kCard,
-      LeadershipHeldOnce::kCard,
-      LegalTransitions::kCard,
-      ElectionTimeoutsRandomised::kCard,
-      CorruptionDetected::kCard,
-      QuorumStateMatchesDisk::kCard,
-      LeaderHasMajority::kCard,
-      ElectionSafety::kCard,
-      LeaderAppendOnly::kCard,
-      EpochIndexMatchesLog::kCard,
-      RecordsComeFromTheirLeader::kCard,
-      EpochStartsWithLeaderChange::kCard,
-      LogMatching::kCard,
-      HighWatermarkWithinLog::kCard,
-      HighWatermarkMonotonic::kCard,
-      HighWatermarkNeedsOwnEpoch::kCard,
-      CommittedNeverTruncated::kCard,
-      CommitsComeFromLeaders::kCard,
-      StateMachineSafety::kCard,
-      LeaderCompleteness::kCard,
-      CommittedIsDurable::kCard,
-      ImagesAgree::kCard,
-      ActiveControllerLeads::kCard,
-      FencedBrokerLeadsNothing::kCard,
-      BrokerEpochsRise::kCard,
-      VotersMatchLog::kCard,
-      SnapshotAtLogStart::kCard,
-      SnapshotOfCommitted::kCard,
-      VotersChangeOneByOne::kCard,
-      OneVoterChangeInFlight::kCard,
-      NoVoterChangeBeforeOwnCommit::kCard,
-      RemovedLeaderResigns::kCard,
-      SnapshotInLog::kCard,
-      SnapshotHasVoterSet::kCard,
-      JoinsWithoutWaiting::kCard,
-      NoFatalFault::kCard,
-      SettingsTakeEffect::kCard,
-  });
-  return kCards;
+std::vector<Card> invariants() {
+  std::vector<Card> all = KraftInvariants::descriptors();
+  // The listing has the order of checking, except that it keeps the invariants of voter sets and snapshots together,
+  // and those of the disk.
+  list_before<VotersMatchLog, SnapshotAtLogStart, SnapshotOfCommitted, VotersChangeOneByOne, OneVoterChangeInFlight,
+              NoVoterChangeBeforeOwnCommit, RemovedLeaderResigns, SnapshotInLog, SnapshotHasVoterSet,
+              JoinsWithoutWaiting>(all, NoFatalFault::kCard);
+  list_before<CorruptionDetected>(all, QuorumStateMatchesDisk::kCard);
+  for (const Card& info : metadata_promises()) all.push_back(info);
+  for (const Card& info : controller_invariants()) all.push_back(info);
+  return all;
 }
 
-std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cluster,
-                                              const world::Happening& happening) {
-  if (cluster.touched() == nullptr) return std::nullopt;
-  if (!cluster.also_touched().empty()) return after_shared_event(cluster, happening);
-  return after_step(cluster, cluster.touched(), happening, cluster.sent(), cluster.votes_cast());
-}
+/// The last view of each node, and the state of every invariant.
+class Checker::Impl {
+  friend class Checker;
+
+  using Batches = std::span<const kraft::records::BatchRef>;
+  /// Those of a node that the marks in its view point to.
+  struct Held {
+    kraft::records::BatchRef disk_batch;
+    kraft::records::SnapshotRef disk_snapshot;
+    kraft::records::BatchRef batch;
+    kraft::records::SnapshotRef snapshot;
+    void update(const NodeState& node);
+  };
+  [[nodiscard]] std::optional<Violation> after_shared_event(const kraft_host::KraftCluster& cluster,
+                                                            const world::Happening& happening);
+  [[nodiscard]] std::optional<Violation> after_step(const kraft_host::KraftCluster& cluster,
+                                                    const kraft_host::Host* host, const world::Happening& happening,
+                                                    std::span<const Message* const> sent,
+                                                    std::span<const VoteCast> votes);
+  void look_at_all(const kraft_host::KraftCluster& cluster);
+  /// Shows a step of a node on an external engine to the known-bug detector.
+  void observe_external(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host, const Step& step,
+                        const kraft::node::Message* received);
+
+  // The following return true if an invariant is violated, and leave the violation in `violation_`.
+
+  /// All invariants that look at what the step was about, in order.
+  [[nodiscard]] bool check(const Step& step) {
+    return check_messages(step) || (step.is_about(about::kState) && check_state(step));
+  }
+  [[nodiscard]] bool check_messages(const Step& step);
+  [[nodiscard]] bool check_state(const Step& step);
+  [[nodiscard]] bool check_applied(const Step& step);
+  [[nodiscard]] bool check_controller(const kraft_host::KraftCluster& cluster, const world::Arrived* arrived,
+                                      const Step& step);
+  /// The invariants that apply only to a node on an external engine, after each of its steps.
+  [[nodiscard]] bool check_external(const kraft_host::Host& host, const Step& step);
+  [[nodiscard]] bool check_kafka_snapshot(const kraft_host::Host& host, const Step& step);
+  /// Like `check`, for a step with a fatal fault.
+  [[nodiscard]] bool check_halt(const Step& halt);
+  /// Evaluates the invariant if it looks at the step.
+  template <class Invariant> [[nodiscard]] bool violates(const Step& step, Invariant& invariant);
+  /// The same for each member, in order. One test skips a list in which none looks at the step.
+  template <class... Members> [[nodiscard]] bool violates(const Step& step, InvariantList<Members...>& list);
+  /// Evaluates an invariant on the `fresh` batches, which begin at `first` and which no node had applied before.
+  template <class Invariant>
+  [[nodiscard]] bool violates_applied(const Step& step, Offset first, Batches fresh, Invariant& invariant);
+  [[nodiscard]] bool violates_applied(const Step& step, Offset first, Batches fresh,
+                                      FencedBrokerLeadsNothing& invariant);
+  template <class... Members>
+  [[nodiscard]] bool violates_applied(const Step& step, Offset first, Batches fresh, InvariantList<Members...>& list);
+  /// False if a known bug caused the violation and the run continues.
+  [[nodiscard]] bool is_violation(const Card& card, const std::string& detail, const Step& step);
+  [[nodiscard]] bool is_violation(const Finding& finding, const Step& step);
+
+  [[nodiscard]] const CommittedHistory& committed() const { return invariants_.StateMachineSafety::history(); }
+  /// An invariant, or a list of them.
+  template <class Member> [[nodiscard]] Member& state_of() { return invariants_; }
+
+  Violation violation_;
+  Markers markers_;
+  KnownBugDetector known_bugs_;
+  std::vector<NodeView> nodes_;  // in the order of the cluster's hosts
+  std::vector<Held> held_;
+  Offset applied_{0};  // of the committed history, by somebody
+
+  KraftInvariants invariants_;
+  MetadataPromises metadata_promises_;
+  ControllerAudit controllers_;
+  KafkaSnapshots kafka_snapshots_;
+};
 
 /// Each node gets a step of its own, with the messages that it sent. The event itself happened to the first.
-[[gnu::noinline]] std::optional<Violation> Checker::after_shared_event(const kraft_host::KraftCluster& cluster,
-                                                                       const world::Happening& happening) {
+[[gnu::noinline]] std::optional<Violation> Checker::Impl::after_shared_event(const kraft_host::KraftCluster& cluster,
+                                                                             const world::Happening& happening) {
   const auto step_of = [&](const kraft_host::Host* host, const world::Happening& event) {
     std::vector<const Message*> sent = cluster.sent();
     std::vector<VoteCast> votes = cluster.votes_cast();
@@ -120,9 +171,10 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
   return violation;
 }
 
-std::optional<Violation> Checker::after_step(const kraft_host::KraftCluster& cluster, const kraft_host::Host* host,
-                                             const world::Happening& happening, std::span<const Message* const> sent,
-                                             std::span<const VoteCast> votes) {
+std::optional<Violation> Checker::Impl::after_step(const kraft_host::KraftCluster& cluster,
+                                                   const kraft_host::Host* host, const world::Happening& happening,
+                                                   std::span<const Message* const> sent,
+                                                   std::span<const VoteCast> votes) {
   const auto& hosts = cluster.hosts();
   const auto index = static_cast<std::size_t>(host - hosts.data());
   if (nodes_.empty() || nodes_[index].disk_log != &host->disk.contents().log) look_at_all(cluster);
@@ -169,21 +221,21 @@ std::optional<Violation> Checker::after_step(const kraft_host::KraftCluster& clu
   return std::nullopt;
 }
 
-[[gnu::noinline]] bool Checker::check_controller(const kraft_host::KraftCluster& cluster, const world::Arrived* arrived,
-                                                 const Step& step) {
+[[gnu::noinline]] bool Checker::Impl::check_controller(const kraft_host::KraftCluster& cluster,
+                                                       const world::Arrived* arrived, const Step& step) {
   const std::vector<Finding> findings = controllers_.after_event(
       cluster, *cluster.touched(), arrived == nullptr ? world::PayloadRef() : arrived->payload, committed());
   return std::ranges::any_of(findings, [&](const Finding& finding) { return is_violation(finding, step); });
 }
 
-[[gnu::noinline]] bool Checker::check_external(const kraft_host::Host& host, const Step& step) {
+[[gnu::noinline]] bool Checker::Impl::check_external(const kraft_host::Host& host, const Step& step) {
   if (step.is_about(about::kSnapshots) && check_kafka_snapshot(host, step)) return true;
   if (host.process.stopping) return false;  // Kafka ignores its timers during a shutdown
-  const Broken broken = settings_take_effect_.check(step);
+  const Broken broken = state_of<SettingsTakeEffect>().check(step);
   return broken && is_violation(SettingsTakeEffect::kCard, *broken, step);
 }
 
-bool Checker::check_kafka_snapshot(const kraft_host::Host& host, const Step& step) {
+bool Checker::Impl::check_kafka_snapshot(const kraft_host::Host& host, const Step& step) {
   const NodeView& node = *step.after;
   if (!node.voter || node.engine != cluster::Engine::kKafka || !same_process(step)) return false;
   if (node.snapshot == nullptr || node.snapshot == step.before->snapshot) return false;
@@ -192,8 +244,9 @@ bool Checker::check_kafka_snapshot(const kraft_host::Host& host, const Step& ste
   return finding && is_violation(*finding, step);
 }
 
-[[gnu::noinline]] void Checker::observe_external(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
-                                                 const Step& step, const kraft::node::Message* received) {
+[[gnu::noinline]] void Checker::Impl::observe_external(const kraft_host::KraftCluster& cluster,
+                                                       const kraft_host::Host& host, const Step& step,
+                                                       const kraft::node::Message* received) {
   if (step.after->incarnation != step.before->incarnation) {
     known_bugs_.set_build(step.index, cluster.engine_release(host), cluster.engine_changes(host));
   }
@@ -205,7 +258,7 @@ bool Checker::check_kafka_snapshot(const kraft_host::Host& host, const Step& ste
 }
 
 /// Makes the views of nodes that have not been looked at yet, and finds their disks again in a forked cluster.
-[[gnu::noinline]] void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
+[[gnu::noinline]] void Checker::Impl::look_at_all(const kraft_host::KraftCluster& cluster) {
   const auto& hosts = cluster.hosts();
   if (nodes_.empty()) controllers_ = ControllerAudit(cluster);
   if (cluster.spec().workload.uses_schemas()) metadata_promises_.leave_configs_to_kafka();
@@ -222,7 +275,7 @@ bool Checker::check_kafka_snapshot(const kraft_host::Host& host, const Step& ste
   }
 }
 
-void Checker::Held::update(const NodeState& node) {
+void Checker::Impl::Held::update(const NodeState& node) {
   const auto hold = [](auto& reference, const auto* object) {
     if (reference.get() != object) reference = object;
   };
@@ -232,95 +285,112 @@ void Checker::Held::update(const NodeState& node) {
   hold(snapshot, node.snapshot);
 }
 
-[[gnu::cold, gnu::noinline]] bool Checker::is_violation(const Card& card, const std::string& detail, const Step& step) {
+[[gnu::cold, gnu::noinline]] bool Checker::Impl::is_violation(const Card& card, const std::string& detail,
+                                                              const Step& step) {
   violation_ = violation_of(card, detail);
   return !known_bugs_.tolerates(violation_, step, committed());
 }
 
-[[gnu::cold, gnu::noinline]] bool Checker::is_violation(const Finding& finding, const Step& step) {
+[[gnu::cold, gnu::noinline]] bool Checker::Impl::is_violation(const Finding& finding, const Step& step) {
   violation_ = violation_of(*finding.card, finding.detail);
   const bool is_kafka = step.after->engine == cluster::Engine::kKafka;
   return !(is_kafka && finding.signature && known_bugs_.applies(*finding.signature, step.index) &&
            known_bugs_.tolerates(*finding.signature, violation_, step.now));
 }
 
-template <class Invariant, class... Others>
-[[gnu::always_inline]] inline bool Checker::violates(const Step& step, Invariant& invariant, Others&... others) {
-  if (!step.is_about((Invariant::kLooksAt | ... | Others::kLooksAt))) return false;
-  if constexpr (sizeof...(Others) > 0) {
-    return violates(step, invariant) || (violates(step, others) || ...);
-  } else {
-    const Broken broken = evaluate_invariant(invariant, step, committed(), vote_once_);
-    return broken && is_violation(Invariant::kCard, *broken, step);
-  }
+template <class Invariant>
+[[gnu::always_inline]] inline bool Checker::Impl::violates(const Step& step, Invariant& invariant) {
+  if (!step.is_about(Invariant::kLooksAt)) return false;
+  const Broken broken = evaluate_invariant(invariant, step, committed(), invariants_);
+  return broken && is_violation(Invariant::kCard, *broken, step);
 }
 
-[[gnu::noinline]] bool Checker::check_halt(const Step& halt) {
+template <class... Members>
+[[gnu::always_inline]] inline bool Checker::Impl::violates(const Step& step, InvariantList<Members...>& /*list*/) {
+  return step.is_about(kFacetsOf<InvariantList<Members...>>) && (violates(step, state_of<Members>()) || ...);
+}
+
+[[gnu::noinline]] bool Checker::Impl::check_halt(const Step& halt) {
   Step step = halt;
-  if (violates(step, no_fatal_fault_)) return true;
+  if (violates(step, state_of<NoFatalFault>())) return true;
   step.received = nullptr;  // the process halted instead of handling it
   return check(step);
 }
 
-// The order of the invariants decides which one is reported. Each call groups neighbours that look at similar steps.
 // The `check` of an invariant that runs at most events is always inlined, since a call costs as much as its work.
-[[gnu::flatten]] bool Checker::check_messages(const Step& step) {
+[[gnu::flatten]] bool Checker::Impl::check_messages(const Step& step) {
   if (step.is_about(Markers::kHears)) markers_.hear(step);
-  return violates(step, vote_once_, observer_only_follows_, vote_repeated_, vote_needs_up_to_date_log_,
-                  live_follower_denies_pre_vote_, pre_vote_changes_nothing_, candidacy_needs_pre_votes_,
-                  higher_epoch_heeded_) ||
-         violates(step, fetch_acknowledges_only_durable_, one_fetch_in_flight_, stale_response_ignored_,
-                  snapshot_arrives_whole_, fetch_wakes_on_commit_) ||
-         violates(step, check_quorum_, majority_keeps_leader_, leader_tells_voters_) ||
-         violates(step, fetch_timeout_holds_) || violates(step, joins_without_waiting_, no_busy_loop_);
+  return violates(step, state_of<MessageInvariants>());
 }
 
-bool Checker::check_state(const Step& step) {
+bool Checker::Impl::check_state(const Step& step) {
   if (step.is_about(Markers::kSees)) markers_.see(step);
   metadata_promises_.observe(*step.after);
-  return violates(step, damage_is_noticed_, epoch_monotonic_, vote_not_forgotten_, restart_never_leads_,
-                  leadership_held_once_, legal_transitions_, waits_are_drawn_) ||
-         violates(step, quorum_state_matches_disk_) ||
-         violates(step, leader_has_majority_, election_safety_, leader_append_only_) ||
-         violates(step, epoch_index_matches_log_, snapshot_tells_voters_, voters_match_log_, snapshot_at_log_start_,
-                  records_come_from_their_leader_, epoch_starts_with_leader_change_) ||
-         violates(step, log_matching_, high_watermark_within_log_, high_watermark_monotonic_,
-                  high_watermark_needs_own_epoch_, committed_never_truncated_, commits_come_from_leaders_,
-                  state_machine_safety_) ||
-         violates(step, no_voter_change_before_own_commit_, one_voter_change_in_flight_) ||
-         violates(step, removed_leader_resigns_) || violates(step, snapshot_in_log_, snapshot_of_committed_) ||
-         violates(step, voters_change_one_by_one_, leader_completeness_, committed_is_durable_) ||
-         violates(step, images_agree_) || violates(step, active_controller_leads_) ||
+  return violates(step, state_of<StateInvariants>()) ||
          (step.after->image != nullptr && step.after->image_end > applied_ && check_applied(step));
 }
 
+template <class Invariant>
+bool Checker::Impl::violates_applied(const Step& step, Offset /*first*/, Batches fresh, Invariant& invariant) {
+  Broken broken;
+  if constexpr (requires { invariant.check(fresh); }) {
+    broken = invariant.check(fresh);
+  } else {
+    broken = invariant.check(step, fresh);
+  }
+  return broken && is_violation(Invariant::kCard, *broken, step);
+}
+
+bool Checker::Impl::violates_applied(const Step& step, Offset first, Batches fresh,
+                                     FencedBrokerLeadsNothing& invariant) {
+  const Broken broken = invariant.check(step, fresh);
+  if (!broken) return false;
+  const kraft::metadata::Image& image = *step.after->image;
+  // A broker's epoch is the offset of its registration.
+  const bool were_replaced = std::ranges::all_of(image.brokers, [&](const auto& entry) {
+    return !entry.value.fenced || image.leaders_on(entry.key) == 0 || entry.value.epoch.value() >= first.value();
+  });
+  if (!were_replaced || !known_bugs_.is_written_with(KnownBugId::kDeadBrokerNotFenced, step)) {
+    return is_violation(FencedBrokerLeadsNothing::kCard, *broken, step);
+  }
+  violation_ = violation_of(FencedBrokerLeadsNothing::kCard, *broken);
+  known_bugs_.attribute(KnownBugId::kDeadBrokerNotFenced, violation_, step.now);
+  return true;
+}
+
+template <class... Members>
+bool Checker::Impl::violates_applied(const Step& step, Offset first, Batches fresh,
+                                     InvariantList<Members...>& /*list*/) {
+  return (violates_applied(step, first, fresh, state_of<Members>()) || ...);
+}
+
 /// The image that a new part of the history made, where it is applied first.
-[[gnu::noinline]] bool Checker::check_applied(const Step& step) {
+[[gnu::noinline]] bool Checker::Impl::check_applied(const Step& step) {
   const Offset first = std::exchange(applied_, step.after->image_end);
   const auto fresh = committed().between(first, applied_);
-  if (const Broken broken = fenced_broker_leads_nothing_.check(step, fresh)) {
-    const kraft::metadata::Image& image = *step.after->image;
-    // A broker's epoch is the offset of its registration.
-    const bool were_replaced = std::ranges::all_of(image.brokers, [&](const auto& entry) {
-      return !entry.value.fenced || image.leaders_on(entry.key) == 0 || entry.value.epoch.value() >= first.value();
-    });
-    if (!were_replaced || !known_bugs_.is_written_with(KnownBugId::kDeadBrokerNotFenced, step)) {
-      if (is_violation(FencedBrokerLeadsNothing::kCard, *broken, step)) return true;
-    } else {
-      violation_ = violation_of(FencedBrokerLeadsNothing::kCard, *broken);
-      known_bugs_.attribute(KnownBugId::kDeadBrokerNotFenced, violation_, step.now);
-      return true;
-    }
-  }
-  if (const Broken broken = broker_epochs_rise_.check(fresh);
-      broken && is_violation(BrokerEpochsRise::kCard, *broken, step)) {
-    return true;
-  }
+  if (violates_applied(step, first, fresh, state_of<AppliedInvariants>())) return true;
   std::optional<Violation> violation = metadata_promises_.check(step, fresh, [&](KnownBugId bug, Violation& found) {
     return known_bugs_.is_written_with(bug, step) && known_bugs_.tolerates(bug, found, step.now);
   });
   if (violation) violation_ = *violation;
   return violation.has_value();
 }
+
+Checker::Checker() : impl_(std::in_place) {}
+
+std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cluster,
+                                              const world::Happening& happening) {
+  if (cluster.touched() == nullptr) return std::nullopt;
+  if (!cluster.also_touched().empty()) return impl_->after_shared_event(cluster, happening);
+  return impl_->after_step(cluster, cluster.touched(), happening, cluster.sent(), cluster.votes_cast());
+}
+
+const MarkerCounts& Checker::markers() const { return impl_->markers_.counts(); }
+
+const CommittedHistory& Checker::committed() const { return impl_->committed(); }
+
+KnownBugDetector& Checker::known_bugs() { return impl_->known_bugs_; }
+
+const KnownBugDetector& Checker::known_bugs() const { return impl_->known_bugs_; }
 
 }  // namespace kraftsim::check

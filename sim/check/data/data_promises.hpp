@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <map>
 #include <optional>
 #include <utility>
@@ -27,6 +28,7 @@ class DataPromises {
       "Apache Kafka documentation, Replication", PromiseKind::kHistory, assumes::kCompleteLeaders};
   static constexpr Card kOneLeader{"OneLeaderPerEpoch", "A partition has at most one leader in each leader epoch.",
                                    "KIP-101", PromiseKind::kHistory, assumes::kContinuousMetadata};
+  static constexpr std::array kInvariants{kOneLeader, kAcknowledged, kRead};
 
   [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact, const cluster::ControlPlane& plane,
                                                const cluster::ClusterSpec& spec) {

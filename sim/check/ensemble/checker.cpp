@@ -3,33 +3,54 @@
 
 #include <utility>
 
+#include "sim/check/ensemble/history.hpp"
+#include "sim/check/ensemble/kafka.hpp"
+#include "sim/check/ensemble/sessions.hpp"
+#include "sim/check/ensemble/watches.hpp"
 #include "sim/data/data_plane.hpp"
 
 namespace kraftsim::check {
 namespace {
 
+using EnsembleInvariants = InvariantList<ensemble::HistoryInvariants, ensemble::SessionInvariants,
+                                         ensemble::WatchInvariants, ensemble::KafkaInvariants>;
+
 /// Not inlined, because few invariants apply to any one event.
-template <class Invariant, class... Others>
+template <class Invariant>
 [[gnu::noinline]] bool is_violated_in_ensemble(std::optional<Violation>& found, const ensemble::Step& step,
-                                               Invariant& invariant, Others&... others) {
-  Broken broken = invariant.check(step, others...);
+                                               Invariant& invariant, EnsembleInvariants& all) {
+  Broken broken = [&] {
+    if constexpr (requires { invariant.check(step, all); }) {
+      return invariant.check(step, all);
+    } else {
+      return invariant.check(step);
+    }
+  }();
   if (broken) found = violation_of(Invariant::kCard, std::move(*broken));
   return broken.has_value();
 }
 
+template <class Invariant>
+[[gnu::always_inline]] inline bool find_violation(std::optional<Violation>& found, const ensemble::Step& step,
+                                                  Invariant& invariant, EnsembleInvariants& all) {
+  return invariant.applies(step) && is_violated_in_ensemble(found, step, invariant, all);
+}
+
+template <class... Members>
+[[gnu::always_inline]] inline bool find_violation(std::optional<Violation>& found, const ensemble::Step& step,
+                                                  InvariantList<Members...>& list, EnsembleInvariants& all) {
+  return (find_violation(found, step, static_cast<Members&>(list), all) || ...);
+}
+
 }  // namespace
 
-const std::vector<Card>& ensemble_invariants() {
-  using namespace ensemble;
-  // tidy: allow(static) because it is a constant table.
-  static const std::vector<Card> kCards = {
-      OneEnsembleLeader::kCard,        SameTransactions::kCard,     LeaderHasCommitted::kCard,
-      MajorityHasCommitted::kCard,     EphemeralsMatchSessions::kCard, NoEarlySessionExpiry::kCard,
-      MonotonicReads::kCard,       WatchesFireOnce::kCard,      WatchesMissNothing::kCard,
-      OneControllerPerEpoch::kCard,     OldControllersWriteNothing::kCard, PartitionStatesSound::kCard,
-  };
-  return kCards;
-}
+std::vector<Card> ensemble_invariants() { return EnsembleInvariants::descriptors(); }
+
+struct EnsembleChecker::Invariants {
+  EnsembleInvariants all;
+};
+
+EnsembleChecker::EnsembleChecker() : invariants_(std::in_place) {}
 
 std::optional<Violation> EnsembleChecker::after_event(const zookeeper::ZookeeperCluster& cluster,
                                                       const world::Happening& happening) {
@@ -52,14 +73,7 @@ std::optional<Violation> EnsembleChecker::after_event(const zookeeper::Zookeeper
   }
   const ensemble::Step step(cluster, ++steps_, arrived, node);
   std::optional<Violation> found;
-  const auto ask = [&](auto& invariant, auto&... others) {
-    return invariant.applies(step) && is_violated_in_ensemble(found, step, invariant, others...);
-  };
-  static_cast<void>(
-      ask(one_ensemble_leader_) || ask(same_transactions_) || ask(leader_has_committed_, same_transactions_) ||
-      ask(majority_has_committed_) || ask(ephemerals_live_as_sessions_) || ask(sessions_expire_of_silence_) ||
-      ask(clients_never_go_back_) || ask(watches_fire_once_) || ask(watches_miss_nothing_, watches_fire_once_) ||
-      ask(one_controller_an_epoch_) || ask(old_controllers_write_nothing_) || ask(partition_states_sound_));
+  find_violation(found, step, invariants_->all, invariants_->all);
   return found;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/check/ensemble/step.hpp"
+#include "sim/check/invariant_list.hpp"
 
 namespace kraftsim::check::ensemble {
 
@@ -96,5 +97,7 @@ class MajorityHasCommitted {
     return fmt::format("{} is on only {} of {} disks", line(*last), holders, servers.size());
   }
 };
+
+using HistoryInvariants = InvariantList<OneEnsembleLeader, SameTransactions, LeaderHasCommitted, MajorityHasCommitted>;
 
 }  // namespace kraftsim::check::ensemble

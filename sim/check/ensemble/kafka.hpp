@@ -8,6 +8,7 @@
 #include <map>
 
 #include "sim/check/ensemble/step.hpp"
+#include "sim/check/invariant_list.hpp"
 
 namespace kraftsim::check::ensemble {
 
@@ -114,5 +115,7 @@ class PartitionStatesSound {
  private:
   zookeeper::PathMap<std::int32_t> epochs_;  // of those that were written since the beginning
 };
+
+using KafkaInvariants = InvariantList<OneControllerPerEpoch, OldControllersWriteNothing, PartitionStatesSound>;
 
 }  // namespace kraftsim::check::ensemble

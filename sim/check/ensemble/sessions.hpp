@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/check/ensemble/step.hpp"
+#include "sim/check/invariant_list.hpp"
 
 namespace kraftsim::check::ensemble {
 
@@ -174,5 +175,7 @@ class MonotonicReads {
 
   std::map<std::pair<NodeId, std::int64_t>, Seen> clients_;
 };
+
+using SessionInvariants = InvariantList<EphemeralsMatchSessions, NoEarlySessionExpiry, MonotonicReads>;
 
 }  // namespace kraftsim::check::ensemble

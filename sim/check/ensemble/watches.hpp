@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/check/ensemble/step.hpp"
+#include "sim/check/invariant_list.hpp"
 
 namespace kraftsim::check::ensemble {
 
@@ -112,5 +113,7 @@ class WatchesMissNothing {
   std::vector<std::size_t> bounds_{0};  // transaction i has the paths from bounds_[i] to bounds_[i + 1]
   AppliedCursors seen_;
 };
+
+using WatchInvariants = InvariantList<WatchesFireOnce, WatchesMissNothing>;
 
 }  // namespace kraftsim::check::ensemble

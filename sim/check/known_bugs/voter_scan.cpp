@@ -1,8 +1,7 @@
 // Mirrors updateState, truncateNewEntries and maybeLoadSnapshot of KRaftControlRecordStateMachine.
 #include "sim/check/known_bugs/voter_scan.hpp"
 
-#include "sim/check/raft/snapshot_tells_voters.hpp"
-#include "sim/check/raft/voters_match_log.hpp"
+#include "sim/check/raft/log.hpp"
 
 namespace kraftsim::check {
 

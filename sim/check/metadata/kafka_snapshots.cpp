@@ -9,7 +9,7 @@
 
 #include "core/metadata/apply.hpp"
 #include "sim/check/metadata/image_difference.hpp"
-#include "sim/check/metadata/images_agree.hpp"
+#include "sim/check/metadata/images.hpp"
 
 namespace kraftsim::check {
 namespace kafka_snapshots {

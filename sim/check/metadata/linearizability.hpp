@@ -13,6 +13,7 @@
 // be the very one that was asked for.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -48,6 +49,7 @@ class ClientHistory {
                                       "Raft §8; KIP-631", PromiseKind::kHistory, assumes::kConsensus};
   static constexpr Card kLinearizable{"MetadataLinearizable", "Topic creations and deletions are linearizable.",
                                       "Herlihy & Wing 1990; Raft §8", PromiseKind::kHistory, assumes::kConsensus};
+  static constexpr std::array kInvariants{kAcknowledged, kLinearizable};
 
   void call(const cluster::Operation& operation, Time now);
   /// `error` is Kafka's name of it, empty for success.

@@ -1,12 +1,16 @@
-// One function per promise. Comparing everything takes time, so it is done where something can have changed: when the
-// offset in /migration advances, and once when all metadata have arrived.
+// One function per invariant. Comparing everything takes time, so it is done where something can have changed: when
+// the offset in /migration advances, and once when all metadata have arrived.
 #include "sim/check/migration/checker.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
+#include <string>
 
 #include "core/metadata/zookeeper_sync.hpp"
+#include "sim/check/invariant_list.hpp"
 #include "sim/zookeeper/initial_tree.hpp"
 
 namespace kraftsim::check {
@@ -183,8 +187,86 @@ std::string settings_difference(const MigrationCluster& cluster, const metadata:
 
 }  // namespace
 
-std::string MigrationChecker::difference(const MigrationCluster& cluster, const metadata::Image& image,
-                                         const Compared* last, const std::set<std::string>& excepted) {
+/// What the invariants remember of earlier events, and their checks.
+class MigrationChecker::Impl {
+ public:
+  [[nodiscard]] std::optional<Violation> after_event(const migration::MigrationCluster& cluster);
+  [[nodiscard]] std::optional<Violation> at_the_end() const;
+  [[nodiscard]] std::optional<KnownBugId> signature(const Violation& violation,
+                                                    const migration::MigrationCluster& cluster) const;
+
+ private:
+  using NodeId = kraft::NodeId;
+  /// The image that ZooKeeper was equal to last, but for what was excepted; and what has changed there since, by
+  /// number.
+  struct Compared {
+    kraft::Ref<kraft::metadata::Image> image{};
+    std::set<std::int32_t> changed{};
+    std::set<std::string> excepted{};
+  };
+
+  [[nodiscard]] std::optional<Violation> other_invariants(const migration::MigrationCluster& cluster);
+  [[nodiscard]] Broken zookeeper_equals_image(const migration::MigrationCluster& cluster);
+  void note_interrupted_topics(const migration::MigrationCluster& cluster,
+                               const zookeeper::ZookeeperCluster::CommittedTxn& committed);
+  void note_excuses(const migration::MigrationCluster& cluster);
+  [[nodiscard]] std::set<std::string> excepted(const migration::MigrationCluster& cluster, NodeId writer,
+                                               const kraft::metadata::Image& image);
+  /// What ZooKeeper has otherwise than the image, but for what is `excepted`; empty: nothing. Without `last`, the
+  /// comparison before this one, only the topics that were there at the start count, and not who leads: clients' first
+  /// changes are in the log with the end of the move.
+  [[nodiscard]] static std::string difference(const migration::MigrationCluster& cluster,
+                                              const kraft::metadata::Image& image, const Compared* last,
+                                              const std::set<std::string>& excepted = {});
+  [[nodiscard]] Broken everything_arrives(const migration::MigrationCluster& cluster);
+  [[nodiscard]] Broken topics_outlive(const migration::MigrationCluster& cluster);
+  [[nodiscard]] Broken epochs_rise(const migration::MigrationCluster& cluster);
+  [[nodiscard]] Broken replicas_known(const migration::MigrationCluster& cluster);
+  [[nodiscard]] Broken catches_up(const migration::MigrationCluster& cluster);
+
+  /// Pairs a descriptor with the member function that checks it.
+  template <const Card& kDescriptor, Broken (Impl::*kFunction)(const MigrationCluster&)> struct Invariant {
+    static constexpr const Card& kCard = kDescriptor;
+    static constexpr auto kCheck = kFunction;
+  };
+  /// All but MigrationKeepsTopics, which is checked first and explains their violations.
+  using Invariants =
+      InvariantList<Invariant<kEquals, &Impl::zookeeper_equals_image>, Invariant<kArrives, &Impl::everything_arrives>,
+                    Invariant<kEpochs, &Impl::epochs_rise>, Invariant<kReplicas, &Impl::replicas_known>,
+                    Invariant<kCatchesUp, &Impl::catches_up>>;
+  friend std::vector<Card> migration_invariants();
+
+  template <class... Members>
+  [[nodiscard]] std::optional<Violation> first_violation(const MigrationCluster& cluster, InvariantList<Members...>) {
+    std::optional<Violation> found;
+    const auto is_violated = [&](const Card& info, Broken broken) {
+      if (broken) found = violation_of(info, *std::move(broken));
+      return broken.has_value();
+    };
+    static_cast<void>((is_violated(Members::kCard, (this->*Members::kCheck)(cluster)) || ...));
+    return found;
+  }
+
+  std::int64_t written_ = -1;  // the offset in /migration
+  Compared compared_;
+  /// Controllers that left something out, or got stuck, for a reason of Kafka's; and the topics and settings that this
+  /// was about.
+  std::map<NodeId, std::set<std::string>> excused_;
+  std::set<std::int32_t> begun_topics_;        // by number: a broker has created no more than their configuration
+  std::set<std::int32_t> interrupted_topics_;  // whoever was to choose their leaders is no longer the controller
+  /// The owner of /controller, if the last write to /migration was a predecessor's unconditional one.
+  std::optional<NodeId> overwritten_;
+  bool arrived_ = false;
+  bool stall_reported_ = false;
+  std::vector<std::string> gone_;  // topics, from ZooKeeper
+  kraft::Time gone_at_{};          // the last of them
+  std::map<NodeId, std::int64_t> obeyed_;  // the epoch of the controller that each broker obeyed last
+  kraft::Time look_at_{};  // again, at the replicas that brokers know
+  kraft::Time progress_{};  // ZooKeeper has got nearer to KRaft's metadata, or could not
+};
+
+std::string MigrationChecker::Impl::difference(const MigrationCluster& cluster, const metadata::Image& image,
+                                               const Compared* last, const std::set<std::string>& excepted) {
   const bool both_ways = last != nullptr;
   const zookeeper::ZnodeTree& tree = cluster.zookeeper_part().truth().tree();
   const migration::Names& names = cluster.known_names();
@@ -211,33 +293,22 @@ std::string MigrationChecker::difference(const MigrationCluster& cluster, const 
   return settings_difference(cluster, image, both_ways, excepted);
 }
 
-const std::vector<Card>& migration_invariants() {
-  // tidy: allow(static) because it is a constant table.
-  static const std::vector<Card> kCards{kEquals, kArrives, kOutlive, kEpochs, kReplicas, kCatchesUp};
-  return kCards;
-}
-
-std::optional<Violation> MigrationChecker::after_event(const MigrationCluster& cluster) {
+std::optional<Violation> MigrationChecker::Impl::after_event(const MigrationCluster& cluster) {
   if (Broken broken = topics_outlive(cluster)) return violation_of(kOutlive, *std::move(broken));
-  std::optional<Violation> other = other_promises(cluster);
+  std::optional<Violation> other = other_invariants(cluster);
   return other && !gone_.empty() ? at_the_end() : other;  // it comes of that
 }
 
-std::optional<Violation> MigrationChecker::other_promises(const MigrationCluster& cluster) {
+std::optional<Violation> MigrationChecker::Impl::other_invariants(const MigrationCluster& cluster) {
   note_excuses(cluster);
-  if (Broken broken = zookeeper_equals_image(cluster)) return violation_of(kEquals, *std::move(broken));
-  if (Broken broken = everything_arrives(cluster)) return violation_of(kArrives, *std::move(broken));
-  if (Broken broken = epochs_rise(cluster)) return violation_of(kEpochs, *std::move(broken));
-  if (Broken broken = replicas_known(cluster)) return violation_of(kReplicas, *std::move(broken));
-  if (Broken broken = catches_up(cluster)) return violation_of(kCatchesUp, *std::move(broken));
-  return {};
+  return first_violation(cluster, Invariants{});
 }
 
 /// Brokers create topics in ZooKeeper, their configuration first, without a look at who is the controller by now
 /// (AdminZkClient.createTopicWithAssignment). ZooKeeper's controller then chooses leaders. One of KRaft's leaves what
 /// it finds as it is, also if it has a topic of that name (ZkTopicMigrationClient.createTopic).
-void MigrationChecker::note_interrupted_topics(const MigrationCluster& cluster,
-                                               const zookeeper::ZookeeperCluster::CommittedTxn& committed) {
+void MigrationChecker::Impl::note_interrupted_topics(const MigrationCluster& cluster,
+                                                     const zookeeper::ZookeeperCluster::CommittedTxn& committed) {
   const zookeeper::ZnodeTree& tree = cluster.zookeeper_part().truth().tree();
   if (std::ranges::find(committed.touched, zookeeper::path(PathKind::kController)) != committed.touched.end()) {
     for (const std::int32_t topic : tree.children(zookeeper::path(PathKind::kTopics))) {
@@ -263,7 +334,7 @@ void MigrationChecker::note_interrupted_topics(const MigrationCluster& cluster,
 
 /// Kafka's driver leaves changes out, and gets stuck, for the same reasons (tools/real_cluster/migration
 /// --lose-answers).
-void MigrationChecker::note_excuses(const MigrationCluster& cluster) {
+void MigrationChecker::Impl::note_excuses(const MigrationCluster& cluster) {
   const auto has_reason = [&](NodeId controller, const std::string& topic) {
     if (cluster.migration_drivers().at(controller).has_lost_answers()) return true;
     const auto excused = excused_.find(controller);
@@ -289,8 +360,8 @@ void MigrationChecker::note_excuses(const MigrationCluster& cluster) {
 }
 
 /// Names of topics and settings that may be otherwise in ZooKeeper than in the image.
-std::set<std::string> MigrationChecker::excepted(const MigrationCluster& cluster, NodeId writer,
-                                                 const metadata::Image& image) {
+std::set<std::string> MigrationChecker::Impl::excepted(const MigrationCluster& cluster, NodeId writer,
+                                                       const metadata::Image& image) {
   const zookeeper::ZnodeTree& tree = cluster.zookeeper_part().truth().tree();
   std::erase_if(interrupted_topics_, [&](std::int32_t topic) {
     const bool is_gone = tree.find({PathKind::kTopic, topic}) == nullptr;
@@ -307,7 +378,7 @@ std::set<std::string> MigrationChecker::excepted(const MigrationCluster& cluster
 }
 
 /// The driver that writes the offset holds the image of which it says so.
-Broken MigrationChecker::zookeeper_equals_image(const MigrationCluster& cluster) {
+Broken MigrationChecker::Impl::zookeeper_equals_image(const MigrationCluster& cluster) {
   for (const auto& committed : cluster.zookeeper_part().committed()) {
     note_interrupted_topics(cluster, committed);
     for (const zookeeper::Path& path : committed.touched) compared_.changed.insert(path.first);
@@ -337,7 +408,7 @@ Broken MigrationChecker::zookeeper_equals_image(const MigrationCluster& cluster)
   return {};
 }
 
-Broken MigrationChecker::everything_arrives(const MigrationCluster& cluster) {
+Broken MigrationChecker::Impl::everything_arrives(const MigrationCluster& cluster) {
   const auto controller = cluster.kraft_part().active_controller();
   const metadata::Image* const image = controller ? image_of(cluster, *controller) : nullptr;
   if (image == nullptr) return {};
@@ -352,7 +423,7 @@ Broken MigrationChecker::everything_arrives(const MigrationCluster& cluster) {
 
 /// Clients delete no topic but those that they have made. Where one goes, others follow: it is told when a moment has
 /// passed without, so that the story has them all.
-Broken MigrationChecker::topics_outlive(const MigrationCluster& cluster) {
+Broken MigrationChecker::Impl::topics_outlive(const MigrationCluster& cluster) {
   constexpr kraft::Duration kMoment = std::chrono::seconds(1);
   const kraft::Time now = cluster.world().now();
   for (const auto& committed : cluster.zookeeper_part().committed()) {
@@ -367,13 +438,13 @@ Broken MigrationChecker::topics_outlive(const MigrationCluster& cluster) {
   return gone_.empty() || now - gone_at_ < kMoment ? Broken() : Broken(gone_text(gone_));
 }
 
-std::optional<Violation> MigrationChecker::at_the_end() const {
+std::optional<Violation> MigrationChecker::Impl::at_the_end() const {
   if (gone_.empty()) return {};
   return violation_of(kOutlive, gone_text(gone_));
 }
 
 /// Looked at now and then, in moments in which nothing is on its way. Brokers keep count of what they were told.
-Broken MigrationChecker::replicas_known(const MigrationCluster& cluster) {
+Broken MigrationChecker::Impl::replicas_known(const MigrationCluster& cluster) {
   constexpr kraft::Duration kEvery = std::chrono::seconds(1);
   const auto controller = cluster.kraft_part().active_controller();
   if (!controller || cluster.world().now() < look_at_) return {};
@@ -406,7 +477,7 @@ Broken MigrationChecker::replicas_known(const MigrationCluster& cluster) {
 }
 
 /// KRaft commits twice a second at least.
-Broken MigrationChecker::catches_up(const MigrationCluster& cluster) {
+Broken MigrationChecker::Impl::catches_up(const MigrationCluster& cluster) {
   constexpr kraft::Duration kPatience = std::chrono::minutes(1);
   constexpr kraft::Duration kForEach = std::chrono::milliseconds(2);  // partition: all may have changed
   const kraft::Time now = cluster.world().now();
@@ -431,8 +502,8 @@ Broken MigrationChecker::catches_up(const MigrationCluster& cluster) {
 }
 
 /// The overwritten controller's next write fails its version check, which it never recovers from.
-std::optional<KnownBugId> MigrationChecker::signature(const Violation& violation,
-                                                      const MigrationCluster& cluster) const {
+std::optional<KnownBugId> MigrationChecker::Impl::signature(const Violation& violation,
+                                                            const MigrationCluster& cluster) const {
   if (violation.invariant != kCatchesUp.name || !overwritten_) return std::nullopt;
   if (cluster.kraft_part().active_controller() != overwritten_) return std::nullopt;
   const auto& stuck = cluster.migration_drivers().at(*overwritten_).driver()->stuck();
@@ -440,7 +511,7 @@ std::optional<KnownBugId> MigrationChecker::signature(const Violation& violation
   return KnownBugId::kMigrationZnodeOverwritten;
 }
 
-Broken MigrationChecker::epochs_rise(const MigrationCluster& cluster) {
+Broken MigrationChecker::Impl::epochs_rise(const MigrationCluster& cluster) {
   for (const cluster::NodeSpec& node : cluster.spec().brokers) {
     if (cluster.mode(node.id) == migration::Mode::kKraft) continue;
     const std::int64_t epoch = cluster.zookeeper_part().broker(node.id).known_epoch();
@@ -451,6 +522,25 @@ Broken MigrationChecker::epochs_rise(const MigrationCluster& cluster) {
     before = epoch;
   }
   return {};
+}
+
+std::vector<Card> migration_invariants() {
+  std::vector<Card> all = MigrationChecker::Impl::Invariants::descriptors();
+  all.insert(all.begin() + 2, kOutlive);  // listed after the comparisons of all metadata
+  return all;
+}
+
+MigrationChecker::MigrationChecker() : impl_(std::in_place) {}
+
+std::optional<Violation> MigrationChecker::after_event(const MigrationCluster& cluster) {
+  return impl_->after_event(cluster);
+}
+
+std::optional<Violation> MigrationChecker::at_the_end() const { return impl_->at_the_end(); }
+
+std::optional<KnownBugId> MigrationChecker::signature(const Violation& violation,
+                                                      const MigrationCluster& cluster) const {
+  return impl_->signature(violation, cluster);
 }
 
 }  // namespace kraftsim::check

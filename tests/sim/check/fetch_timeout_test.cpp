@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "sim/check/raft/fetch_timeout_holds.hpp"
+#include "sim/check/raft/timers.hpp"
 #include "tests/sim/check/history.hpp"
 
 namespace kraftsim::check::fetch_timeout_test {

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/raft/state_machine_safety.hpp"
-#include "sim/check/raft/vote_once.hpp"
+#include "sim/check/raft/agreement.hpp"
+#include "sim/check/raft/votes.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
