@@ -1,4 +1,4 @@
-// It knows every checker, so that who lists promises need not.
+// Knows every checker, so that the code that lists invariants need not.
 #include "sim/check/card.hpp"
 
 #include <utility>

@@ -1,4 +1,4 @@
-// What every promise says of itself, and what is left of one that is broken. Who lists promises includes this, and not
+// The descriptor of an invariant, and the record of a violation. Code that lists invariants includes this, and not
 // the checkers with all that they look at.
 #pragma once
 
@@ -14,7 +14,7 @@ namespace kraftsim::check {
 /// What an invariant says when it is broken; none while it holds.
 using Broken = std::optional<std::string>;
 
-/// What a promise can be judged on.
+/// What an invariant can be judged on.
 enum class PromiseKind : std::uint8_t {
   kBasic,     // the cluster as it is, with what was committed until then
   kDelta,     // a step: what changed, was heard or said, and what went before
@@ -47,7 +47,7 @@ struct Violation {
 
 [[nodiscard]] Violation violation_of(const Card& card, std::string detail);
 
-/// The cards of everything that is promised, in the order in which `list invariants` has them.
+/// The descriptors of all invariants, in the order in which `list invariants` has them.
 [[nodiscard]] std::vector<Card> promises();
 
 }  // namespace kraftsim::check

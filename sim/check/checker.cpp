@@ -14,7 +14,7 @@
 #include "sim/check/markers.hpp"
 #include "sim/check/metadata/images.hpp"
 #include "sim/check/metadata/kafka_snapshots.hpp"
-#include "sim/check/metadata/metadata_promises.hpp"
+#include "sim/check/metadata/metadata_invariants.hpp"
 #include "sim/check/raft/agreement.hpp"
 #include "sim/check/raft/commits.hpp"
 #include "sim/check/raft/fetches.hpp"
@@ -77,7 +77,7 @@ std::vector<Card> invariants() {
               NoVoterChangeBeforeOwnCommit, RemovedLeaderResigns, SnapshotInLog, SnapshotHasVoterSet,
               JoinsWithoutWaiting>(all, NoFatalFault::kCard);
   list_before<CorruptionDetected>(all, QuorumStateMatchesDisk::kCard);
-  for (const Card& info : metadata_promises()) all.push_back(info);
+  for (const Card& info : metadata_invariants()) all.push_back(info);
   for (const Card& info : controller_invariants()) all.push_back(info);
   return all;
 }
@@ -149,7 +149,7 @@ class Checker::Impl {
   Offset applied_{0};  // of the committed history, by somebody
 
   KraftInvariants invariants_;
-  MetadataPromises metadata_promises_;
+  MetadataInvariants metadata_invariants_;
   ControllerAudit controllers_;
   KafkaSnapshots kafka_snapshots_;
 };
@@ -261,7 +261,7 @@ bool Checker::Impl::check_kafka_snapshot(const kraft_host::Host& host, const Ste
 [[gnu::noinline]] void Checker::Impl::look_at_all(const kraft_host::KraftCluster& cluster) {
   const auto& hosts = cluster.hosts();
   if (nodes_.empty()) controllers_ = ControllerAudit(cluster);
-  if (cluster.spec().workload.uses_schemas()) metadata_promises_.leave_configs_to_kafka();
+  if (cluster.spec().workload.uses_schemas()) metadata_invariants_.leave_configs_to_kafka();
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (i < nodes_.size()) {
       nodes_[i].disk_log = &hosts[i].disk.contents().log;
@@ -325,7 +325,7 @@ template <class... Members>
 
 bool Checker::Impl::check_state(const Step& step) {
   if (step.is_about(Markers::kSees)) markers_.see(step);
-  metadata_promises_.observe(*step.after);
+  metadata_invariants_.observe(*step.after);
   return violates(step, state_of<StateInvariants>()) ||
          (step.after->image != nullptr && step.after->image_end > applied_ && check_applied(step));
 }
@@ -369,7 +369,7 @@ bool Checker::Impl::violates_applied(const Step& step, Offset first, Batches fre
   const Offset first = std::exchange(applied_, step.after->image_end);
   const auto fresh = committed().between(first, applied_);
   if (violates_applied(step, first, fresh, state_of<AppliedInvariants>())) return true;
-  std::optional<Violation> violation = metadata_promises_.check(step, fresh, [&](KnownBugId bug, Violation& found) {
+  std::optional<Violation> violation = metadata_invariants_.check(step, fresh, [&](KnownBugId bug, Violation& found) {
     return known_bugs_.is_written_with(bug, step) && known_bugs_.tolerates(bug, found, step.now);
   });
   if (violation) violation_ = *violation;

@@ -1,4 +1,4 @@
-// What clients were told, against what was committed: two promises about acknowledged metadata writes.
+// What clients were told, against what was committed: two invariants of acknowledged metadata writes.
 //
 // AcknowledgedIsCommitted: a topic whose creation was acknowledged was created in the committed log by then, and one
 // whose deletion was acknowledged was removed there. (A commit shows when somebody's high watermark does; so it must

@@ -9,7 +9,7 @@
 #include "sim/check/controller/periodic_elections.hpp"
 #include "sim/check/controller/responses.hpp"
 #include "sim/check/controller/sessions.hpp"
-#include "sim/check/metadata/metadata_promises.hpp"
+#include "sim/check/metadata/metadata_invariants.hpp"
 #include "sim/differential/reference_model.hpp"
 #include "sim/differential/requests.hpp"
 #include "tests/core/metadata/fixtures.hpp"

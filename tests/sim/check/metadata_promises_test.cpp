@@ -1,6 +1,6 @@
-// Every promise about the metadata, on long random lives of a cluster: whatever a controller decides keeps all of them.
+// Every invariant of the metadata, on long random lives of a cluster: whatever a controller decides keeps all of them.
 // That each can be broken is shown by the planted bugs beside this file (test_planted_bugs.py).
-#include "sim/check/metadata/metadata_promises.hpp"
+#include "sim/check/metadata/metadata_invariants.hpp"
 
 #include <doctest/doctest.h>
 
@@ -196,7 +196,7 @@ class Life {
 
 }  // namespace
 
-TEST_CASE("property: whatever a controller decides keeps every promise") {
+TEST_CASE("property: whatever a controller decides keeps every invariant") {
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     Life life(seed, /*log_dirs=*/seed % 2 == 0);
     life.live(300);

@@ -1,7 +1,7 @@
-// MetadataPromises: what holds of every committed change of the metadata, whoever decided on it and why.
+// MetadataInvariants: what holds of every committed change of the metadata, whoever decided on it and why.
 //
 // Each is a row of a table in the .cpp, with a function that is shown one record, what there was before it and what
-// there is now. So a promise needs no history, and a test can show it single decisions without a cluster.
+// there is now. So an invariant needs no history, and a test can show it single decisions without a cluster.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +20,7 @@
 namespace kraftsim::check {
 
 /// The cards of all of them.
-[[nodiscard]] std::vector<Card> metadata_promises();
+[[nodiscard]] std::vector<Card> metadata_invariants();
 
 /// Records that were written one after the other, as they lie in batches.
 using Written = boost::container::small_vector<std::span<const kraft::records::MetadataRecord>, 4>;
@@ -32,7 +32,7 @@ enum class Awaited : std::uint8_t {
 };
 /// Decides whether checking continues after a violation that has the signature of a known bug.
 using Tolerates = std::function<bool(KnownBugId, Violation&)>;
-/// The first promise that is broken by what `written` made of `before`. Each change of a partition is checked by
+/// The first invariant that is broken by what `written` made of `before`. Each change of a partition is checked by
 /// itself. Where several records changed anything else, only what holds of their sum is asked.
 [[nodiscard]] std::optional<Violation> judge_metadata(const kraft::metadata::Image& before, const Written& written,
                                                       const kraft::metadata::Image& after,
@@ -40,7 +40,7 @@ using Tolerates = std::function<bool(KnownBugId, Violation&)>;
                                                       const Tolerates& tolerates = {}, bool knows_configs = true);
 
 /// Of a cluster: to be asked whenever a node has applied more of the history than any before it.
-class MetadataPromises {
+class MetadataInvariants {
  public:
   /// The rule for reassignments is the weakest among the controllers that have been active.
   void observe(const NodeView& node) {

@@ -1,6 +1,6 @@
-// Sources are Kafka's classes, all of its controller, and KIPs. To add a promise is to add a row, and a planted bug
+// Sources are Kafka's classes, all of its controller, and KIPs. To add an invariant is to add a row, and a planted bug
 // that breaks it (tests/sim/check/planted).
-#include "sim/check/metadata/metadata_promises.hpp"
+#include "sim/check/metadata/metadata_invariants.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -292,11 +292,11 @@ std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
   return std::nullopt;
 }
 
-struct PartitionPromise {
+struct PartitionInvariant {
   Card card;
   bool (*holds)(const Changed& partition);
 };
-constexpr PartitionPromise kOfPartitions[] = {
+constexpr PartitionInvariant kOfPartitions[] = {
     {{kPartitionsSound,
       "For every partition, the ISR is a subset of the replicas, the leader is in the ISR, and no replica is both in "
       "the ISR and an eligible leader replica (ELR).",
@@ -474,11 +474,11 @@ bool leads_nothing(const BrokerRegistrationChangeRecord& record, const Image& be
   });
 }
 
-struct RecordPromise {
+struct RecordInvariant {
   Card card;
   bool (*holds)(const MetadataRecord& record, const Image& before, const Written& written, const Image& after);
 };
-constexpr RecordPromise kOfRecords[] = {
+constexpr RecordInvariant kOfRecords[] = {
     {{"LeaderlessPartitionElects", "A leaderless partition gets a leader when a broker that may lead it returns.",
       "ReplicationControlManager.handleBrokerUnfenced", kBasic, assumes::kConsensus},
      of<BrokerRegistrationChangeRecord, nobody_waits_in_vain>},
@@ -545,10 +545,10 @@ bool is_only_change(const MetadataRecord& record, const Partition* then, const P
 
 }  // namespace
 
-std::vector<Card> metadata_promises() {
+std::vector<Card> metadata_invariants() {
   std::vector<Card> cards;
-  for (const PartitionPromise& promise : kOfPartitions) cards.push_back(promise.card);
-  for (const RecordPromise& promise : kOfRecords) cards.push_back(promise.card);
+  for (const PartitionInvariant& invariant : kOfPartitions) cards.push_back(invariant.card);
+  for (const RecordInvariant& invariant : kOfRecords) cards.push_back(invariant.card);
   return cards;
 }
 
@@ -597,8 +597,8 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
   return std::nullopt;
 }
 
-std::optional<Violation> MetadataPromises::check(const Step& step, std::span<const BatchRef> fresh,
-                                                 const Tolerates& tolerates) {
+std::optional<Violation> MetadataInvariants::check(const Step& step, std::span<const BatchRef> fresh,
+                                                   const Tolerates& tolerates) {
   if (judged_ == nullptr) judged_ = kraft::share<Image>();
   const kraft::Ref<Image> before = std::exchange(judged_, kraft::Ref<Image>(step.after->image));
   Written written;
