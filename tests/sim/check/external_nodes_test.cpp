@@ -4,7 +4,15 @@
 
 #include <chrono>
 
-#include "sim/check/checker.hpp"
+#include "sim/check/metadata/images.hpp"
+#include "sim/check/raft/agreement.hpp"
+#include "sim/check/raft/commits.hpp"
+#include "sim/check/raft/fetches.hpp"
+#include "sim/check/raft/log.hpp"
+#include "sim/check/raft/no_fatal_fault.hpp"
+#include "sim/check/raft/roles.hpp"
+#include "sim/check/raft/timers.hpp"
+#include "sim/check/raft/votes.hpp"
 #include "tests/sim/check/history.hpp"
 
 namespace kraftsim::check::external_nodes_test {

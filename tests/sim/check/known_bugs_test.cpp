@@ -10,8 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/checker.hpp"
+#include "sim/check/known_bugs/detector.hpp"
+#include "sim/check/metadata/images.hpp"
 #include "sim/check/metadata/linearizability.hpp"
+#include "sim/check/raft/commits.hpp"
+#include "sim/check/raft/log.hpp"
+#include "sim/check/raft/no_fatal_fault.hpp"
+#include "sim/check/raft/timers.hpp"
 #include "sim/external/releases.hpp"
 #include "tests/sim/check/history.hpp"
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/metadata/apply.hpp"
-#include "sim/check/checker.hpp"
+#include "sim/check/metadata/images.hpp"
 #include "tests/sim/check/history.hpp"
 
 namespace kraftsim::check {

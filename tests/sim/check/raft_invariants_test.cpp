@@ -5,7 +5,13 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/checker.hpp"
+#include "sim/check/raft/agreement.hpp"
+#include "sim/check/raft/commits.hpp"
+#include "sim/check/raft/fetches.hpp"
+#include "sim/check/raft/log.hpp"
+#include "sim/check/raft/roles.hpp"
+#include "sim/check/raft/timers.hpp"
+#include "sim/check/raft/votes.hpp"
 #include "tests/sim/check/history.hpp"
 
 namespace kraftsim::check {

@@ -11,7 +11,8 @@ import pytest
 from scenario_cli import BIN, ROOT
 
 BUILD = Path(BIN).parents[2]
-CHECKERS = ["card.cpp", "checker.cpp", "ensemble/checker.cpp", "migration/checker.cpp"]
+SOURCES = ["check/card", "check/checker", "check/ensemble/checker", "check/migration/checker", "cli/main"]
+LIBRARIES = ["fmt", "mbedcrypto", "yaml-cpp", "archive", "z", "boost_program_options"]
 
 
 @dataclass(frozen=True)
@@ -95,14 +96,11 @@ def program(tmp_path_factory) -> Path:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(edited(addition))
     source = tree / "checkers.cpp"
-    source.write_text("".join(f'#include "sim/check/{name}"\n' for name in CHECKERS))
+    source.write_text("".join(f'#include "sim/{name}.cpp"\n' for name in SOURCES))
     includes = [f"-I{folder}" for folder in (tree, ROOT, BUILD / "generated")]
-    subprocess.run(["g++", "-std=c++20", "-w", *includes, "-c", source, "-o", tree / "checkers.o"], check=True)
-    link = subprocess.check_output(["ninja", "-C", BUILD, "-t", "commands", "-s", "kraftsim"], text=True)
-    inputs = re.search(r" (\S+\.o .*)-o sim/cli/kraftsim (.*?)(?: &&|$)", link)
-    assert inputs, link
-    arguments = ["-Wl,--allow-multiple-definition", *inputs[1].split(), *inputs[2].split()]
-    subprocess.run(["g++", tree / "checkers.o", *arguments, "-o", tree / "kraftsim"], cwd=BUILD, check=True)
+    archives = ["-Wl,--start-group", *BUILD.glob("libkraftsim_*.a"), "-Wl,--end-group"]
+    link = ["-Wl,--allow-multiple-definition", *archives, *(f"-l{name}" for name in LIBRARIES)]
+    subprocess.run(["g++", "-std=c++20", "-w", *includes, source, *link, "-o", tree / "kraftsim"], check=True)
     return tree / "kraftsim"
 
 
