@@ -1,4 +1,4 @@
-// What clients were told, against what was committed: two promises about acknowledged metadata writes.
+// What clients were told, against what was committed: two invariants of acknowledged metadata writes.
 //
 // AcknowledgedIsCommitted: a topic whose creation was acknowledged was created in the committed log by then, and one
 // whose deletion was acknowledged was removed there. (A commit shows when somebody's high watermark does; so it must
@@ -13,6 +13,7 @@
 // be the very one that was asked for.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -48,6 +49,7 @@ class ClientHistory {
                                       "Raft §8; KIP-631", PromiseKind::kHistory, assumes::kConsensus};
   static constexpr Card kLinearizable{"MetadataLinearizable", "Topic creations and deletions are linearizable.",
                                       "Herlihy & Wing 1990; Raft §8", PromiseKind::kHistory, assumes::kConsensus};
+  static constexpr std::array kInvariants{kAcknowledged, kLinearizable};
 
   void call(const cluster::Operation& operation, Time now);
   /// `error` is Kafka's name of it, empty for success.
