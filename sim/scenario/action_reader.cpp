@@ -3,11 +3,14 @@
 #include "sim/scenario/action_reader.hpp"
 
 #include <algorithm>
+#include <array>
+#include <variant>
 
 #include <fmt/format.h>
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
+#include "sim/scenario/upgrade_checks.hpp"
 
 namespace kraftsim::scenario {
 namespace action_reading {
@@ -15,18 +18,67 @@ namespace {
 
 using cluster::ClusterSpec;
 using cluster::OperatorAction;
+using cluster::QuorumChange;
 using ActionKind = OperatorAction::Kind;
 
-/// The workload's actions, in its order.
-std::vector<std::pair<ActionKind, ObjectView>> stated_actions(const ObjectView& root) {
-  std::vector<std::pair<ActionKind, ObjectView>> actions;
+/// An operator's request: a key of a workload entry, and what it becomes.
+struct RequestType {
+  std::string_view name;
+  std::variant<QuorumChange::Kind, ActionKind> kind;
+  std::string_view summary;
+};
+constexpr auto kRequestTypes = std::to_array<RequestType>({
+    {"add_voter", QuorumChange::Kind::kAddVoter, "Adds a controller to the voters (KIP-853)."},
+    {"remove_voter", QuorumChange::Kind::kRemoveVoter, "Removes a controller from the voters (KIP-853)."},
+    {"finalize", QuorumChange::Kind::kFinalizeVersion, "Upgrades kraft.version or metadata.version."},
+    {"unregister", QuorumChange::Kind::kUnregisterBroker,
+     "Removes a broker's registration (kafka-cluster.sh unregister)."},
+    {"reassign", ActionKind::kReassign,
+     "Moves replicas from one broker to another, or changes the replication factor."},
+    {"preferred_election", ActionKind::kPreferredElection, "Moves leaders back to the preferred replicas."},
+    {"unclean_election", ActionKind::kUncleanElection,
+     "Elects out-of-sync replicas for the partitions without a leader."},
+    {"alter_config", ActionKind::kAlterConfig, "Changes a dynamic setting of a topic or of the cluster."},
+    {"create_topic", ActionKind::kCreateTopic, "Creates one topic."},
+    {"delete_topic", ActionKind::kDeleteTopic, "Deletes one topic."},
+    {"add_broker", ActionKind::kAddBroker, "Starts a new broker."},
+    {"retire_broker", ActionKind::kRetireBroker, "Moves all replicas off a broker, and removes it."},
+});
+
+/// The workload's requests, in its order.
+std::vector<std::pair<const RequestType&, ObjectView>> stated_requests(const ObjectView& root) {
+  std::vector<std::pair<const RequestType&, ObjectView>> requests;
   for (const ObjectView& load : root.objects("workload")) {
-    for (std::size_t kind = 0; kind < cluster::kActionNames.size(); ++kind) {
-      const std::string_view name = cluster::kActionNames.at(kind);
-      if (load.has(name)) actions.emplace_back(static_cast<ActionKind>(kind), load.object(name));
+    for (const RequestType& type : kRequestTypes) {
+      if (load.has(type.name)) requests.emplace_back(type, load.object(type.name));
     }
   }
-  return actions;
+  return requests;
+}
+
+/// Why a cluster of the scenario cannot carry out any request of this type; empty if all can.
+std::string mode_error(const RequestType& type, const Scenario& scenario) {
+  const bool needs_kraft = std::holds_alternative<QuorumChange::Kind>(type.kind);
+  for (const Coordination mode : scenario.coordination) {
+    if (mode == Coordination::kKraft || (mode == Coordination::kZookeeper && !needs_kraft)) continue;
+    return fmt::format(R"(expected coordination "kraft"{} for this workload, got "{}")",
+                       needs_kraft ? "" : R"( or "zookeeper")", line(mode));
+  }
+  return {};
+}
+
+/// The swarm and the shrinker leave changes of the quorum after the end of the run, and their files must keep opening.
+/// Those files have a replay section, or no expectation that could pass without the request.
+bool may_be_late(const RequestType& type, const ObjectView& root) {
+  return std::holds_alternative<QuorumChange::Kind>(type.kind) && (root.has("replay") || root.items("expect").empty());
+}
+
+void check_time(const ObjectView& view, const Scenario& scenario, Problems& problems) {
+  const Duration at = view.duration("at");
+  if (at < scenario.duration) return;
+  view.wrong(problems, "at",
+             fmt::format("expected a time before the end of the run ({}), got {}", kraft::line(scenario.duration),
+                         kraft::line(at)));
 }
 
 std::optional<cluster::Condition> condition_of(const ObjectView& view, const FaultSurroundings& surroundings,
@@ -38,37 +90,22 @@ std::optional<cluster::Condition> condition_of(const ObjectView& view, const Fau
   return read_condition(when, surroundings, problems);
 }
 
-void read_level(const ObjectView& finalize, cluster::QuorumChange& change) {
-  if (finalize.has("kraft_version")) {
-    change.kraft_version = static_cast<std::int16_t>(finalize.count("kraft_version"));
-    return;
+void read_members(const ObjectView& view, const FaultSurroundings& surroundings, QuorumChange& change,
+                  Problems& problems) {
+  if (change.kind == QuorumChange::Kind::kUnregisterBroker) {
+    change.broker = cluster::broker_id(view.count("broker"));
+  } else if (change.kind != QuorumChange::Kind::kFinalizeVersion) {
+    change.controller = cluster::coordinator_id(view.count("controller"));
+    if (view.count("controller") == 0) return;  // the checker has refused the value
+    std::string wrong = surroundings.mistake_in({cluster::Target::Kind::kController, view.count("controller")});
+    if (!wrong.empty()) view.wrong(problems, "controller", std::move(wrong));
+  } else if (view.has("kraft_version")) {
+    change.kraft_version = static_cast<std::int16_t>(view.count("kraft_version"));
+  } else {
+    change.kind = QuorumChange::Kind::kFinalizeMetadataVersion;
+    change.raises_all_features = view.has("release_version");
+    change.metadata_version = view.text(change.raises_all_features ? "release_version" : "metadata_version");
   }
-  change.kind = cluster::QuorumChange::Kind::kFinalizeMetadataVersion;
-  change.raises_all_features = finalize.has("release_version");
-  change.metadata_version = finalize.text(change.raises_all_features ? "release_version" : "metadata_version");
-}
-
-std::vector<cluster::QuorumChange> quorum_changes(const ObjectView& root, const FaultSurroundings& surroundings,
-                                                  Problems& problems) {
-  using enum cluster::QuorumChange::Kind;
-  std::vector<cluster::QuorumChange> changes;
-  for (const ObjectView& load : root.objects("workload")) {
-    for (const auto kind : {kAddVoter, kRemoveVoter, kFinalizeVersion, kUnregisterBroker}) {
-      if (!load.has(line(kind))) continue;
-      const ObjectView view = load.object(line(kind));
-      cluster::QuorumChange change{
-          .kind = kind, .at = view.duration("at"), .when = condition_of(view, surroundings, problems)};
-      if (kind == kUnregisterBroker) {
-        change.broker = cluster::broker_id(view.count("broker"));
-      } else if (kind == kFinalizeVersion) {
-        read_level(view, change);
-      } else {
-        change.controller = cluster::coordinator_id(view.count("controller"));
-      }
-      changes.push_back(std::move(change));
-    }
-  }
-  return changes;
 }
 
 kraft::NodeId broker_of(const ObjectView& view, const char* key, const ClusterSpec& spec, Problems& problems) {
@@ -138,9 +175,6 @@ void read_members(const ObjectView& view, const ClusterSpec& spec, OperatorActio
 
 /// Why this cluster cannot carry out the action; empty if it can.
 std::string refusal(const OperatorAction& action, const ClusterSpec& spec) {
-  if (spec.coordination == Coordination::kMigration) {
-    return R"(expected coordination "kraft" or "zookeeper" for this workload, got "migration")";
-  }
   if (spec.initial_brokers().empty())
     return "expected at least one broker in cluster.brokers for this workload, found none";
   if (action.kind == ActionKind::kUncleanElection &&
@@ -220,22 +254,41 @@ bool leave_out_deleted_topics(ClusterSpec& spec) {
 }  // namespace
 }  // namespace action_reading
 
+std::vector<Field> request_fields() {
+  std::vector<Field> fields;
+  fields.reserve(action_reading::kRequestTypes.size());
+  for (const action_reading::RequestType& type : action_reading::kRequestTypes) {
+    fields.push_back({.name = type.name, .kind = Kind::kObject, .of = type.name, .what = type.summary});
+  }
+  return fields;
+}
+
+void warn_of_late_requests(const ObjectView& root, const Scenario& scenario, Problems& problems) {
+  for (const auto& [type, view] : action_reading::stated_requests(root))
+    action_reading::check_time(view, scenario, problems);
+}
+
 void read_actions(const ObjectView& root, const FaultSurroundings& surroundings, Scenario& scenario,
                   Problems& problems) {
   using namespace action_reading;
   if (scenario.clusters.empty()) return;
-  const std::vector<cluster::QuorumChange> changes = quorum_changes(root, surroundings, problems);
-  for (ClusterSpec& spec : scenario.clusters) {
-    if (spec.coordination == Coordination::kKraft) spec.workload.quorum_changes = changes;
-  }
   auto last_broker = static_cast<std::int32_t>(scenario.clusters.front().initial_brokers().size());
-  for (const auto& [kind, view] : stated_actions(root)) {
-    OperatorAction action{.kind = kind, .at = view.duration("at"), .when = condition_of(view, surroundings, problems)};
-    if (action.at >= scenario.duration) {
-      view.wrong(problems, "at",
-                 fmt::format("expected a time before the end of the run ({}), got {}", kraft::line(scenario.duration),
-                             kraft::line(action.at)));
+  for (const auto& [type, view] : stated_requests(root)) {
+    const auto when = condition_of(view, surroundings, problems);
+    if (!may_be_late(type, root)) check_time(view, scenario, problems);
+    if (std::string why = mode_error(type, scenario); !why.empty()) {
+      view.wrong(problems, "", std::move(why));
+      continue;
     }
+    if (const auto* const kind = std::get_if<QuorumChange::Kind>(&type.kind)) {
+      QuorumChange change{.kind = *kind, .at = view.duration("at"), .when = when};
+      read_members(view, surroundings, change, problems);
+      check_admin_request(view, change, scenario.clusters, problems);
+      scenario.clusters.front().workload.quorum_changes.push_back(change);
+      continue;
+    }
+    const auto kind = std::get<ActionKind>(type.kind);
+    OperatorAction action{.kind = kind, .at = view.duration("at"), .when = when};
     if (kind == ActionKind::kAddBroker) action.to = cluster::broker_id(++last_broker);
     read_members(view, scenario.clusters.front(), action, problems);
     for (ClusterSpec& spec : scenario.clusters) {
@@ -255,7 +308,9 @@ void check_action_topics(const ObjectView& root, Scenario& scenario, Problems& p
   const ClusterSpec& spec = scenario.clusters.front();
   const bool has_topics = !spec.topics.empty() || std::ranges::count(spec.workload.actions, ActionKind::kCreateTopic,
                                                                      &OperatorAction::kind) > 0;
-  for (const auto& [kind, view] : stated_actions(root)) {
+  for (const auto& [type, view] : stated_requests(root)) {
+    if (!std::holds_alternative<ActionKind>(type.kind)) continue;
+    const auto kind = std::get<ActionKind>(type.kind);
     if (kind == ActionKind::kAddBroker || kind == ActionKind::kRetireBroker) continue;
     if (!has_topics && (kind == ActionKind::kReassign || kind == ActionKind::kPreferredElection)) {
       view.wrong(problems, "", "expected a topic in cluster.topics, found none");

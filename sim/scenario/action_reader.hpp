@@ -13,9 +13,13 @@ namespace kraftsim::scenario {
 [[nodiscard]] Field request_time();
 [[nodiscard]] Field request_condition();
 [[nodiscard]] std::vector<ObjectType> action_objects();
+/// The keys of a workload entry that are requests.
+[[nodiscard]] std::vector<Field> request_fields();
 
 void read_actions(const ObjectView& root, const FaultSurroundings& surroundings, Scenario& scenario,
                   Problems& problems);
+/// Reports the requests after the end of the run that `read_actions` tolerates.
+void warn_of_late_requests(const ObjectView& root, const Scenario& scenario, Problems& problems);
 /// To be called once all topics are known. Clients do not use a topic that an action deletes.
 void check_action_topics(const ObjectView& root, Scenario& scenario, Problems& problems);
 

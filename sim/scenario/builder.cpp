@@ -279,10 +279,6 @@ class Builder {
     }
     for (const ObjectView& load : view_.objects("workload")) {
       if (load.has("create_topics")) check_topics(load.object("create_topics"), "keep");
-      for (const std::string_view change : {"add_voter", "remove_voter", "finalize"}) {
-        if (!load.has(change) || (change == "finalize" && !load.object(change).has("kraft_version"))) continue;
-        check_quorum_change(load.object(change), change != "finalize");
-      }
     }
     if (const Value* nodes = cluster_view().find("nodes"); nodes != nullptr) {
       for (const Member& member : nodes->members) {
@@ -419,17 +415,6 @@ class Builder {
     topics.wrong(problems_, "partitions",
                  fmt::format("expected at most {} with min_insync_replicas, which is another record, got {}: {}",
                              partitions.max - 1, partitions.max, partitions.why_max));
-  }
-
-  void check_quorum_change(const ObjectView& change, bool of_voter) {
-    if (!names(Coordination::kKraft)) {
-      change.wrong(problems_, {}, "quorum changes require coordination \"kraft\"");
-    }
-    if (!of_voter || change.count("controller") == 0) return;  // 0: it is no number, which was said
-    const Target controller{Target::Kind::kController, change.count("controller")};
-    if (std::string wrong = mistake_in(controller); !wrong.empty()) {
-      change.wrong(problems_, "controller", std::move(wrong));
-    }
   }
 
   /// Those requests change min.insync.replicas and elect unclean leaders, which would appear as lost records.

@@ -584,42 +584,27 @@ Field controller_number() {
           .what = "The controller's number."};
 }
 
+ObjectType workload() {
+  ObjectType type{
+      .name = "workload",
+      .what = "One component of the workload.",
+      .fields = {
+          {.name = "clients", .kind = Kind::kObject, .of = "clients",
+           .what = "Producers, consumers and ZooKeeper clients."},
+          {.name = "create_topics", .kind = Kind::kObject, .of = "create_topics",
+           .what = "Creates topics at a constant rate."},
+          {.name = "administration", .kind = Kind::kObject, .of = "administration",
+           .what = "Changes configurations, ACLs and other metadata at a constant rate."},
+      },
+      .one_of = {{}}};
+  for (Field& field : request_fields()) type.fields.push_back(std::move(field));
+  for (const Field& field : type.fields) type.one_of.front().push_back(field.name);
+  return type;
+}
+
 std::vector<ObjectType> workload_objects() {
   return {
-      {.name = "workload",
-       .what = "One component of the workload.",
-       .fields = {
-           {.name = "clients", .kind = Kind::kObject, .of = "clients",
-            .what = "Producers, consumers and ZooKeeper clients."},
-           {.name = "create_topics", .kind = Kind::kObject, .of = "create_topics",
-            .what = "Creates topics at a constant rate."},
-           {.name = "administration", .kind = Kind::kObject, .of = "administration",
-            .what = "Changes configurations, ACLs and other metadata at a constant rate."},
-           {.name = "add_voter", .kind = Kind::kObject, .of = "add_voter",
-            .what = "Adds a controller to the voters (KIP-853)."},
-           {.name = "remove_voter", .kind = Kind::kObject, .of = "remove_voter",
-            .what = "Removes a controller from the voters (KIP-853)."},
-           {.name = "finalize", .kind = Kind::kObject, .of = "finalize",
-            .what = "Upgrades kraft.version or metadata.version."},
-           {.name = "unregister", .kind = Kind::kObject, .of = "unregister",
-            .what = "Removes a broker's registration (kafka-cluster.sh unregister)."},
-           {.name = "reassign", .kind = Kind::kObject, .of = "reassign",
-            .what = "Moves replicas from one broker to another, or changes the replication factor."},
-           {.name = "preferred_election", .kind = Kind::kObject, .of = "preferred_election",
-            .what = "Moves leaders back to the preferred replicas."},
-           {.name = "unclean_election", .kind = Kind::kObject, .of = "unclean_election",
-            .what = "Elects out-of-sync replicas for the partitions without a leader."},
-           {.name = "alter_config", .kind = Kind::kObject, .of = "alter_config",
-            .what = "Changes a dynamic setting of a topic or of the cluster."},
-           {.name = "create_topic", .kind = Kind::kObject, .of = "create_topic", .what = "Creates one topic."},
-           {.name = "delete_topic", .kind = Kind::kObject, .of = "delete_topic", .what = "Deletes one topic."},
-           {.name = "add_broker", .kind = Kind::kObject, .of = "add_broker", .what = "Starts a new broker."},
-           {.name = "retire_broker", .kind = Kind::kObject, .of = "retire_broker",
-            .what = "Moves all replicas off a broker, and removes it."},
-       },
-       .one_of = {{"clients", "create_topics", "administration", "add_voter", "remove_voter", "finalize",
-                   "unregister", "reassign", "preferred_election", "unclean_election", "alter_config", "create_topic",
-                   "delete_topic", "add_broker", "retire_broker"}}},
+      workload(),
       {.name = "administration",
        .what = "Administrative operations at a constant rate. In a migration they begin once a KRaft controller is "
                "active.",

@@ -207,6 +207,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
     warn_of_release(view, scenario, problems);
     warn_of_engines(view, scenario, problems);
     warn_of_usage(view, scenario, problems);
+    warn_of_late_requests(view, scenario, problems);
     for (const auto& [place, pointer, message] : dropped) problems.add(place, pointer, message);
   }
   scenario.warnings = problems.diagnostics();

@@ -175,19 +175,20 @@ void check_upgrades(const ObjectView& root, Clusters clusters, Problems& problem
     };
     report(cluster, "metadata_version", first_mistake(clusters, rule), problems);
   }
-  for (const ObjectView& load : root.objects("workload")) {
-    const ObjectView finalize = load.object("finalize");
-    for (const char* const key : {"metadata_version", "release_version"}) {
-      if (finalize.has(key)) report(finalize, key, mistake_in_admin_change(clusters), problems);
-    }
-    if (!load.has("unregister")) continue;
-    report(load, "unregister", first_mistake(clusters, without_forwarding), problems);
-    const ObjectView unregister = load.object("unregister");
-    const std::int32_t number = unregister.count("broker");
-    if (!clusters.empty() && number > std::ssize(clusters.front().brokers) && !clusters.front().brokers.empty()) {
-      report(unregister, "broker",
-             fmt::format("expected a broker from 1 to {}, got {}", clusters.front().brokers.size(), number), problems);
-    }
+}
+
+void check_admin_request(const ObjectView& view, const cluster::QuorumChange& change, Clusters clusters,
+                         Problems& problems) {
+  using namespace upgrade_rules;
+  if (change.kind == cluster::QuorumChange::Kind::kFinalizeMetadataVersion) {
+    const char* const key = change.raises_all_features ? "release_version" : "metadata_version";
+    if (view.has(key)) report(view, key, mistake_in_admin_change(clusters), problems);
+  }
+  if (change.kind != cluster::QuorumChange::Kind::kUnregisterBroker) return;
+  report(view, "", first_mistake(clusters, without_forwarding), problems);
+  const std::int64_t brokers = std::ssize(clusters.front().brokers);
+  if (const std::int32_t number = view.count("broker"); brokers > 0 && number > brokers) {
+    report(view, "broker", fmt::format("expected a broker from 1 to {}, got {}", brokers, number), problems);
   }
 }
 

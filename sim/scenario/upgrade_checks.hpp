@@ -32,7 +32,10 @@ using Clusters = std::span<const cluster::ClusterSpec>;
 [[nodiscard]] std::string mistake_in_voters(std::string_view voters,
                                             const std::function<std::string(const cluster::Target&)>& mistake_in);
 
-/// Checks the keys of `cluster` and `workload`.
+/// Checks a request that a broker forwards to the controller. `view` is its object, and `clusters` is not empty.
+void check_admin_request(const ObjectView& view, const cluster::QuorumChange& change, Clusters clusters,
+                         Problems& problems);
+/// Checks the keys of `cluster`.
 void check_upgrades(const ObjectView& root, Clusters clusters, Problems& problems);
 
 }  // namespace kraftsim::scenario

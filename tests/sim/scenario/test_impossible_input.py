@@ -127,3 +127,40 @@ def test_a_bare_session_timeout_applies_to_controllers_and_brokers(release: str,
 def test_a_pointer_sets_the_session_timeout_of_one_role() -> None:
     setting = f"/cluster/controllers/config/{SESSION}=6000"
     assert "/cluster/brokers" not in on_scenario("run", {"duration": "2s"}, "--set", setting)
+
+
+QUORUM_REQUESTS = [
+    ("add_voter", {"controller": 3}),
+    ("remove_voter", {"controller": 3}),
+    ("finalize", {"kraft_version": 1}),
+    ("finalize", {"metadata_version": "3.9"}),
+    ("unregister", {"broker": 1}),
+]
+REQUESTS = [*QUORUM_REQUESTS, ("preferred_election", {}), ("add_broker", {}), ("create_topic", {"topic": "new"})]
+LIMIT = {"expect": [{"metric": "admin_changes_failed", "most": 0}]}
+LATE = "expected a time before the end of the run (60s), got 60s"
+
+
+def request(name: str, keys: Json, at: str) -> Json:
+    return {"kafka": "3.9", "cluster": {"topics": [{}]}, "workload": [{name: {"at": at, **keys}}]}
+
+
+@pytest.mark.parametrize(("name", "keys"), REQUESTS)
+def test_a_request_is_refused_in_a_migration_and_after_the_run(name: str, keys: Json) -> None:
+    assert errors(request(name, keys, "59s") | LIMIT) == []
+    assert errors(request(name, keys, "60s") | LIMIT) == [LATE]
+    [message] = errors(request(name, keys, "1s") | {"coordination": "migration"})
+    assert message.endswith('for this workload, got "migration"')
+
+
+@pytest.mark.parametrize(("name", "keys"), QUORUM_REQUESTS)
+def test_a_quorum_request_is_refused_if_any_mode_lacks_it(name: str, keys: Json) -> None:
+    [message] = errors(request(name, keys, "1s") | {"coordination": ["kraft", "zookeeper"]})
+    assert message == 'expected coordination "kraft" for this workload, got "zookeeper"'
+
+
+@pytest.mark.parametrize("saved", [{}, {"replay": {"seed": "1"}} | LIMIT])
+def test_a_saved_run_with_a_late_quorum_request_opens_with_a_warning(saved: Json) -> None:
+    scenario = request("remove_voter", {"controller": 3}, "60s") | saved
+    assert errors(scenario) == []
+    assert LATE in warnings(scenario)["/workload/0/remove_voter/at"]
