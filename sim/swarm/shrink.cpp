@@ -10,11 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/cluster/target.hpp"
 #include "sim/run/warm_up_cache.hpp"
 #include "sim/scenario/fault_text.hpp"
+#include "sim/scenario/fields.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
@@ -47,6 +49,12 @@ std::int64_t count_of(const Document& document, const char* role) {
   return document.value(Pointer(fmt::format("/cluster/{}/count", role)), std::int64_t{3});
 }
 
+/// Whether the document runs in this metadata mode, which is the first that it lists.
+bool runs_in(const Document& document, Coordination mode) {
+  const Document stated = document.value("coordination", Document(line(Coordination::kKraft)));
+  return (stated.is_array() && !stated.empty() ? stated.front() : stated) == line(mode);
+}
+
 /// A failed ENSURE is identified by its text up to the values.
 std::string identity(const RunResult& run) {
   const std::string invariant = run.invariant.value_or("");
@@ -66,17 +74,25 @@ std::set<cluster::Engine> engines_of(const Scenario& scenario) {
 /// What becomes of the number of a node when nodes are taken away; none: it is one of them.
 using Renumber = std::function<std::optional<std::int64_t>(std::int64_t)>;
 
+/// The nodes of one section of "cluster".
+struct NodeRole {
+  const char* section;
+  Target::Kind kind;    // of the targets that name one of them
+  bool is_coordinator;  // "coordinator:N" names one too
+};
+
 /// A target with another number; none if it means nobody any more.
-std::optional<std::string> renumbered(const std::string& text, bool brokers, std::int64_t count,
+std::optional<std::string> renumbered(const std::string& text, const NodeRole& role, std::int64_t count,
                                       const Renumber& renumber) {
   auto target = cluster::parse_target(text);
   if (!target) return text;
-  const bool of_brokers = target->kind == Target::Kind::kBroker;
-  if (brokers && count == 0 &&
-      (of_brokers || selects_one_broker(*target) || target->kind == Target::Kind::kAllBrokers)) {
+  const bool has_role =
+      target->kind == role.kind || (role.is_coordinator && target->kind == Target::Kind::kCoordinator);
+  if (role.kind == Target::Kind::kBroker && count == 0 &&
+      (has_role || selects_one_broker(*target) || target->kind == Target::Kind::kAllBrokers)) {
     return {};
   }
-  if (target->number == 0 || of_brokers != brokers) return text;
+  if (target->number == 0 || !has_role) return text;
   const auto number = renumber(target->number);
   if (!number) return {};
   target->number = static_cast<std::int32_t>(*number);
@@ -84,16 +100,16 @@ std::optional<std::string> renumbered(const std::string& text, bool brokers, std
 }
 
 /// Rewrites all targets within `value`; false if something that needs one has none left.
-bool renumber_targets(Document& value, bool brokers, std::int64_t count, const Renumber& renumber) {
+bool renumber_targets(Document& value, const NodeRole& role, std::int64_t count, const Renumber& renumber) {
   if (value.is_string()) {
-    auto text = renumbered(value.get<std::string>(), brokers, count, renumber);
+    auto text = renumbered(value.get<std::string>(), role, count, renumber);
     if (text) value = *text;
     return text.has_value();
   }
   if (value.is_array()) {
     Document left = Document::array();
     for (Document& item : value) {
-      if (renumber_targets(item, brokers, count, renumber) && std::find(left.begin(), left.end(), item) == left.end()) {
+      if (renumber_targets(item, role, count, renumber) && std::find(left.begin(), left.end(), item) == left.end()) {
         left.push_back(item);
       }
     }
@@ -102,23 +118,60 @@ bool renumber_targets(Document& value, bool brokers, std::int64_t count, const R
   }
   for (auto& member : value.items()) {
     if (member.value().is_structured() || member.value().is_string()) {
-      if (!renumber_targets(member.value(), brokers, count, renumber)) return false;
+      if (!renumber_targets(member.value(), role, count, renumber)) return false;
     }
   }
   return true;
+}
+
+/// Appends the parts of `value` that the field table lets a file omit, each before its own parts: optional keys and the
+/// entries of lists and maps. Lists go from their end, so that a removal does not change the later pointers.
+void add_optional_parts(const Document& value, const Field& field, const Pointer& at, std::vector<Pointer>& parts) {
+  if (value.is_array() && field.shape != Shape::kOne) {
+    for (std::size_t i = value.size(); i-- > 0;) {
+      parts.push_back(at / i);
+      add_optional_parts(value[i], field, at / i, parts);
+    }
+  }
+  if (!value.is_object()) return;
+  for (const auto& [name, member] : value.items()) {
+    if (field.kind == Kind::kObject) {
+      const ObjectType& type = object_type(field.of);
+      const Field* const key = type.find(name);
+      ENSURE(key != nullptr, name);  // the document has been read
+      const auto has_it = [&](const auto& names) { return std::ranges::count(names, key->name) > 0; };
+      if (!key->required && std::ranges::none_of(type.one_of, has_it)) parts.push_back(at / name);
+      add_optional_parts(member, *key, at / name, parts);
+    } else if (field.kind == Kind::kNodes) {
+      parts.push_back(at / name);
+      add_optional_parts(member, {.name = {}, .kind = Kind::kObject, .of = "node"}, at / name, parts);
+    } else if (field.kind == Kind::kConfig || field.kind == Kind::kService) {
+      parts.push_back(at / name);
+    }
+  }
+}
+
+/// Whether this part stays in any case. It identifies the file or its run, or the other steps need it to exist.
+bool is_kept(const Pointer& pointer) {
+  const std::string text = pointer.to_string();
+  if (text.starts_with("/replay")) return text != "/replay/shuffle_ties";
+  return text.starts_with("/coordination") || text == "/$schema" || text == "/name" || text == "/cluster" ||
+         text == "/faults";
 }
 
 /// Whether removing this part leaves the cluster as it is, and makes no fault longer and no topic or client different.
 bool only_reduces(const Pointer& pointer) {
   const std::string text = pointer.to_string();
   const std::string& name = pointer.back();
-  if (text.find("/rolling_restart/") != std::string::npos || text.find("/when/") != std::string::npos) return false;
-  if (text.starts_with("/faults/")) return name != "restart_after" && name != "times" && name != "until";
+  if (text.find("/rolling_restart/") != std::string::npos || text.find("/when") != std::string::npos) return false;
+  if (text.starts_with("/faults/")) {
+    return name != "at" && name != "for" && name != "restart_after" && name != "times" && name != "until";
+  }
   if (text.starts_with("/workload/")) {
     return pointer.parent_pointer() == Pointer("/workload") || name == "producers" || name == "consumers" ||
            name == "zookeeper_sessions" || name == "zookeeper_writes_every" || name == "rivals";
   }
-  return text.starts_with("/expect/") || text == "/sometimes";
+  return pointer.parent_pointer() == Pointer("/expect") || text == "/sometimes" || text == "/replay/shuffle_ties";
 }
 
 class Shrinker {
@@ -359,27 +412,26 @@ class Shrinker {
   // ---- nodes ----
 
   /// With so many nodes of a role; faults, exceptions and changes of the voters that are left without a target go.
-  [[nodiscard]] static Document with_nodes(const Document& document, const char* role, const char* which,
+  [[nodiscard]] static Document with_nodes(const Document& document, const NodeRole& role, const char* which,
                                            std::int64_t count, const Renumber& renumber) {
-    const bool brokers = std::string_view(role) == "brokers";
     Document fewer = document;
-    fewer["cluster"][role][which] = count;
-    if (!brokers) renumber_changes(fewer, renumber);
+    fewer["cluster"][role.section][which] = count;
+    if (role.kind == Target::Kind::kController) renumber_changes(fewer, renumber);
     Document faults = Document::array();
     for (Document fault : document["faults"]) {
       Document* act = act_of(fault);
-      if (fault.contains("when") && !renumber_targets(fault["when"], brokers, count, renumber)) continue;
-      if (act == nullptr || renumber_targets(*act, brokers, count, renumber)) faults.push_back(std::move(fault));
+      if (fault.contains("when") && !renumber_targets(fault["when"], role, count, renumber)) continue;
+      if (act == nullptr || renumber_targets(*act, role, count, renumber)) faults.push_back(std::move(fault));
     }
     fewer["faults"] = faults;
     if (document["cluster"].contains("nodes")) {
       Document nodes = Document::object();
       for (const auto& node : document["cluster"]["nodes"].items()) {
-        if (const auto name = renumbered(node.key(), brokers, count, renumber)) nodes[*name] = node.value();
+        if (const auto name = renumbered(node.key(), role, count, renumber)) nodes[*name] = node.value();
       }
       fewer["cluster"]["nodes"] = nodes;
     }
-    if (brokers) limit_replication(fewer, count);
+    if (role.kind == Target::Kind::kBroker) limit_replication(fewer, count);
     return fewer;
   }
 
@@ -417,43 +469,48 @@ class Shrinker {
   }
 
   bool fewer_nodes() {
-    bool smaller = fewer_of("brokers", 0);
-    smaller |= fewer_observers();
-    smaller |= fewer_of("controllers", 1);
-    return smaller;
+    const bool has_controllers = !runs_in(best_, Coordination::kZookeeper);
+    bool smaller = fewer_of({"brokers", Target::Kind::kBroker, false}, 0);
+    if (has_controllers) {
+      const NodeRole controllers{"controllers", Target::Kind::kController, true};
+      smaller |= fewer_observers(controllers);
+      smaller |= fewer_of(controllers, 1);
+    }
+    if (runs_in(best_, Coordination::kKraft)) return smaller;
+    return fewer_of({"zookeeper", Target::Kind::kZookeeper, !has_controllers}, 1) || smaller;
   }
 
-  bool fewer_observers() {
+  bool fewer_observers(const NodeRole& controllers) {
     const Pointer observers("/cluster/controllers/observers");
     const std::int64_t voters = count_of(best_, "controllers");
     for (std::int64_t count = 0; count < best_.value(observers, std::int64_t{0}); ++count) {
       const Renumber drop = [&](std::int64_t number) {
         return number <= voters + count ? std::optional(number) : std::nullopt;
       };
-      if (try_removal(with_nodes(best_, "controllers", "observers", count, drop))) return true;
+      if (try_removal(with_nodes(best_, controllers, "observers", count, drop))) return true;
     }
     const std::int64_t all = best_.value(observers, std::int64_t{0});
     for (std::int64_t gone = voters + 1; gone < voters + all; ++gone) {
       const Renumber drop = [&](std::int64_t number) {
         return number == gone ? std::nullopt : std::optional(number > gone ? number - 1 : number);
       };
-      if (try_removal(with_nodes(best_, "controllers", "observers", all - 1, drop))) return true;
+      if (try_removal(with_nodes(best_, controllers, "observers", all - 1, drop))) return true;
     }
     return false;
   }
 
-  bool fewer_of(const char* role, std::int64_t least) {
+  bool fewer_of(const NodeRole& role, std::int64_t least) {
     bool smaller = false;
-    for (std::int64_t count = least; count < count_of(best_, role); ++count) {
+    for (std::int64_t count = least; count < count_of(best_, role.section); ++count) {
       // Whoever is too many is taken for another.
-      const std::int64_t gone = count_of(best_, role) - count;
+      const std::int64_t gone = count_of(best_, role.section) - count;
       const Renumber fold = [&](std::int64_t number) {
         if (number > count + gone) return std::optional(number - gone);  // an observer
         return std::optional(number <= count ? number : 1);
       };
       if (try_removal(with_nodes(best_, role, "count", count, fold))) smaller = true;
     }
-    const std::int64_t count = count_of(best_, role) - 1;
+    const std::int64_t count = count_of(best_, role.section) - 1;
     for (std::int64_t gone = 1; count >= least && gone <= count + 1; ++gone) {
       const Renumber close_ranks = [gone](std::int64_t number) {
         return number == gone ? std::nullopt : std::optional(number < gone ? number : number - 1);
@@ -465,58 +522,12 @@ class Shrinker {
 
   // ---- load and settings ----
 
-  /// Everything that a scenario can do without, as pointers; lists from their end, so that pointers stay right.
-  [[nodiscard]] std::vector<Pointer> dispensable() const {
-    std::vector<Pointer> all;
-    const auto members_of = [&](const std::string& pointer) {
-      if (!best_.contains(Pointer(pointer))) return;
-      const Document& value = best_.at(Pointer(pointer));
-      if (value.is_object()) {
-        for (const auto& member : value.items()) all.push_back(Pointer(pointer) / member.key());
-      }
-      for (std::size_t i = value.is_array() ? value.size() : 0; i > 0; --i) all.push_back(Pointer(pointer) / (i - 1));
-    };
-    for (const char* whole : {"/liveness", "/liveness/core", "/network", "/disk", "/service", "/profile", "/pauses",
-                              "/kafka", "/jmx", "/sometimes", "/expect", "/cluster/machines", "/cluster/combined",
-                              "/cluster/checkpoint", "/cluster/nodes", "/cluster/brokers/config",
-                              "/cluster/controllers/config", "/cluster/controllers/kraft_version"}) {
-      if (best_.contains(Pointer(whole))) all.emplace_back(whole);
-    }
-    const std::size_t loads = best_.value("workload", Document::array()).size();
-    for (std::size_t i = 0; i < loads; ++i) {
-      for (const auto& act : best_["workload"][i].items()) members_of(fmt::format("/workload/{}/{}", i, act.key()));
-    }
-    for (const char* list : {"/workload", "/expect", "/cluster/topics", "/cluster/machines", "/cluster/nodes",
-                             "/network", "/service",
-                             "/cluster/brokers/config", "/cluster/controllers/config"}) {
-      members_of(list);
-    }
-    const Document& faults = best_["faults"];
-    for (std::size_t i = 0; i < faults.size(); ++i) {
-      for (const auto& part : faults[i].items()) {
-        const std::string at = fmt::format("/faults/{}/{}", i, part.key());
-        if (!part.value().is_object()) {
-          if (part.key() != "at") all.emplace_back(at);
-          continue;
-        }
-        for (const auto& member : part.value().items()) {
-          const std::string place = at + "/" + member.key();
-          members_of(place);
-          for (std::size_t list = 0; member.value().is_array() && list < member.value().size(); ++list) {
-            members_of(fmt::format("{}/{}", place, list));
-          }
-          // Without its length a fault would last to the end.
-          if (member.key() != "for") all.emplace_back(place);
-        }
-      }
-    }
-    return all;
-  }
-
   bool drop_settings() {
+    std::vector<Pointer> parts;
+    add_optional_parts(best_, {.name = {}, .kind = Kind::kObject, .of = "scenario"}, Pointer(), parts);
     bool smaller = false;
-    for (const Pointer& pointer : dispensable()) {
-      if (!best_.contains(pointer) || (keeps_cluster() && !only_reduces(pointer))) continue;
+    for (const Pointer& pointer : parts) {
+      if (!best_.contains(pointer) || is_kept(pointer) || (keeps_cluster() && !only_reduces(pointer))) continue;
       Document candidate = best_;
       Document& parent = candidate.at(pointer.parent_pointer());
       if (parent.is_array()) {
@@ -524,12 +535,8 @@ class Shrinker {
       } else {
         parent.erase(pointer.back());
       }
-      smaller |= try_removal(std::move(candidate));
-    }
-    if (best_["replay"].value("shuffle_ties", false)) {
-      Document candidate = best_;
-      candidate["replay"].erase("shuffle_ties");
-      smaller |= try_removal(std::move(candidate));
+      // Without its count, a role can have more nodes.
+      if (size_of(candidate).nodes <= size_of(best_).nodes) smaller |= try_removal(std::move(candidate));
     }
     return smaller;
   }
@@ -621,8 +628,12 @@ ScenarioSize size_of(const Document& document) {
   const auto entries = [&](const char* pointer) {
     return document.contains(Pointer(pointer)) ? document.at(Pointer(pointer)).size() : 0;
   };
-  const std::int64_t observers = document.value(Pointer("/cluster/controllers/observers"), std::int64_t{0});
-  const std::int64_t nodes = count_of(document, "controllers") + observers + count_of(document, "brokers");
+  std::int64_t nodes = count_of(document, "brokers");
+  if (!runs_in(document, Coordination::kKraft)) nodes += count_of(document, "zookeeper");
+  if (!runs_in(document, Coordination::kZookeeper)) {
+    nodes += count_of(document, "controllers");
+    nodes += document.value(Pointer("/cluster/controllers/observers"), std::int64_t{0});
+  }
   return {entries("/faults"), static_cast<std::size_t>(nodes), entries("/workload") + entries("/cluster/topics")};
 }
 
