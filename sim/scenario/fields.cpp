@@ -820,11 +820,13 @@ const Field* ObjectType::find(std::string_view field) const {
 const std::vector<ObjectType>& object_types() {
   // tidy: allow(static) because it is constant and of a type that cannot be constexpr
   static const std::vector<ObjectType> kTypes = [] {
-    std::vector<ObjectType> types{scenario(), profile(),    cluster_object(), controllers(), zookeeper(),
-                                  brokers(),  node(),       machine(),        node_clock(),  topics(),
-                                  network(),  link(),       connection(),     disk_object(), raft_paper(),
-                                  liveness(), replay(), engine_build(), migration(),   pauses_object(), dns(),
-                                  reseed()};
+    std::vector<ObjectType> types{
+        scenario(), profile(), cluster_object(), controllers(),
+        zookeeper(), brokers(), node(), machine(),
+        node_clock(), topics(), network(), link(),
+        connection(), disk_object(), raft_paper(), liveness(),
+        replay(), engine_build(), migration(), pauses_object(),
+        dns(), reseed()};
     for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects(),
                       recovery_objects(), deployment_objects(), action_objects(), failure_rate_objects()}) {
       for (ObjectType& type : more) types.push_back(std::move(type));
