@@ -8,7 +8,7 @@
 
 #include "sim/cluster/faults/fault_words.hpp"
 #include "sim/cluster/recovery_costs.hpp"
-#include "sim/scenario/object_view.hpp"
+#include "sim/scenario/keys.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -20,49 +20,57 @@ constexpr std::int64_t kHighestRate = 10'000'000'000'000;
 constexpr std::int64_t kMostRecoveryPartitions = 10'000'000;
 constexpr kraft::Duration kLongestRecoveryStep = std::chrono::hours(24);
 
-std::vector<Field> hardware_fields() {
-  return {
-      {.name = "process_start",
-       .kind = Kind::kDuration,
-       .what = "Time from the start of a JVM until Kafka or ZooKeeper runs. Applies to every restarted node."},
-      {.name = "page_cache",
-       .kind = Kind::kSize,
-       .min = 1,
-       .max = kLargestSize,
-       .what = "Page cache of each broker. It absorbs appends to a slow disk, and holds the recent records that "
-               "followers fetch."},
-      {.name = "file_system",
-       .kind = Kind::kChoice,
-       .choices = {"ext4", "xfs"},
-       .fallback = "ext4",
-       .what = "File system of the brokers' log directories. It decides when appends to a stalled disk block."},
-      {.name = "disk_bandwidth",
-       .kind = Kind::kRate,
-       .what = "Sequential throughput of each log directory. A broker's `disk.bandwidth` takes precedence."},
-      {.name = "network_bandwidth",
-       .kind = Kind::kRate,
-       .what = "Bandwidth of each broker's network interface, per direction. The bandwidth of each link also applies."},
-      {.name = "disk_concurrency",
-       .kind = Kind::kInteger,
-       .fallback = "16",
-       .min = 1,
-       .max = 10'000,
-       .what = "Number of recovery threads that one log directory can keep busy. More threads do not help."},
-      {.name = "thread_latency",
-       .kind = Kind::kDuration,
-       .what = "The part of `network.latency` that is spent in JVM threads. It does not count towards the round trip "
-               "that limits a fetcher's TCP connection."},
-      {.name = "log_load",
-       .kind = Kind::kDuration,
-       .what = "Time that one thread needs to load one log after a clean shutdown."},
-      {.name = "log_recovery",
-       .kind = Kind::kDuration,
-       .what = "Time that one thread needs for one log after an unclean shutdown, excluding the validation of its "
-               "segments."},
-      {.name = "recovery_rate", .kind = Kind::kRate, .what = "Rate at which one recovery thread validates segments."},
-      {.name = "fetcher_rate", .kind = Kind::kRate, .what = "Rate at which one replica fetcher thread copies records."},
-      {.name = "source", .what = "Source of these values."},
-  };
+void hardware_keys(Keys& keys, cluster::RecoverySpec& spec) {
+  using enum cluster::FileSystem;
+  keys.duration({.name = "process_start"}, spec.process_start,
+                "Time from the start of a JVM until Kafka or ZooKeeper runs. Applies to every restarted node.");
+  keys.size({.name = "page_cache", .min = 1, .max = kLargestSize}, spec.page_cache,
+            "Page cache of each broker. It absorbs appends to a slow disk, and holds the recent records that followers "
+            "fetch.");
+  keys.choice({.name = "file_system", .fallback = "ext4"}, spec.file_system, {{"ext4", kExt4}, {"xfs", kXfs}},
+              "File system of the brokers' log directories. It decides when appends to a stalled disk block.");
+  keys.rate({.name = "disk_bandwidth"}, spec.disk_bandwidth,
+            "Sequential throughput of each log directory. A broker's `disk.bandwidth` takes precedence.");
+  keys.rate({.name = "network_bandwidth"}, spec.network_bandwidth,
+            "Bandwidth of each broker's network interface, per direction. The bandwidth of each link also applies.");
+  keys.integer({.name = "disk_concurrency", .fallback = "16", .min = 1, .max = 10'000}, spec.disk_concurrency,
+               "Number of recovery threads that one log directory can keep busy. More threads do not help.");
+  keys.duration({.name = "thread_latency"}, spec.thread_latency,
+                "The part of `network.latency` that is spent in JVM threads. It does not count towards the round trip "
+                "that limits a fetcher's TCP connection.");
+  keys.duration({.name = "log_load"}, spec.log_load,
+                "Time that one thread needs to load one log after a clean shutdown.");
+  keys.duration(
+      {.name = "log_recovery"}, spec.log_recovery,
+      "Time that one thread needs for one log after an unclean shutdown, excluding the validation of its segments.");
+  keys.rate({.name = "recovery_rate"}, spec.recovery_rate, "Rate at which one recovery thread validates segments.");
+  keys.rate({.name = "fetcher_rate"}, spec.fetcher_rate, "Rate at which one replica fetcher thread copies records.");
+  keys.unbound({.name = "source"}, "Source of these values.");
+}
+
+void recovery_profile_keys(Keys& keys, cluster::RecoverySpec& spec) {
+  keys.type("recovery_profile",
+            "Constants of the recovery model. They apply only to scenarios that turn the model on.");
+  hardware_keys(keys, spec);
+}
+
+/// A scenario's `recovery`, on top of its profile's.
+struct StatedRecovery {
+  cluster::RecoverySpec spec{};
+  std::optional<std::int64_t> partition_size{};
+  std::optional<std::int64_t> produce_rate{};
+};
+
+void recovery_keys(Keys& keys, StatedRecovery& recovery) {
+  keys.type("recovery",
+            "The recovery model: process start-up, log recovery and replica catch-up take time. Constants default to "
+            "the profile's, and every report states the values in use.");
+  keys.size(
+      {.name = "partition_size", .max = kLargestSize}, recovery.partition_size,
+      "Size of each partition of the topics that have no `size`, including those of a checkpoint. Defaults to 100MB.");
+  keys.rate({.name = "produce_rate"}, recovery.produce_rate,
+            "Total produce rate, used if no clients have a `rate`. Defaults to 1MB/s per broker.");
+  hardware_keys(keys, recovery.spec);
 }
 
 std::optional<std::int64_t> bounded_rate(const ObjectView& view, std::string_view name, Problems& problems) {
@@ -74,39 +82,25 @@ std::optional<std::int64_t> bounded_rate(const ObjectView& view, std::string_vie
   return std::nullopt;
 }
 
-void read_hardware(const ObjectView& view, cluster::RecoverySpec& spec, Problems& problems) {
-  const auto read_rate = [&](std::string_view name, std::int64_t& rate) {
-    rate = bounded_rate(view, name, problems).value_or(rate);
-  };
-  const auto read_duration = [&](std::string_view name, kraft::Duration& duration) {
-    duration = view.maybe_duration(name).value_or(duration);
-    if (!view.has(name) || duration <= kLongestRecoveryStep) return;
-    view.wrong(problems, name, fmt::format("expected a duration of at most 24h, got {}", kraft::line(duration)));
-  };
-  read_duration("process_start", spec.process_start);
-  read_duration("thread_latency", spec.thread_latency);
-  read_duration("log_load", spec.log_load);
-  read_duration("log_recovery", spec.log_recovery);
-  read_rate("disk_bandwidth", spec.disk_bandwidth);
-  read_rate("network_bandwidth", spec.network_bandwidth);
-  read_rate("recovery_rate", spec.recovery_rate);
-  read_rate("fetcher_rate", spec.fetcher_rate);
-  spec.page_cache = view.size("page_cache").value_or(spec.page_cache);
-  if (view.has("file_system")) {
-    spec.file_system = view.text("file_system") == "xfs" ? cluster::FileSystem::kXfs : cluster::FileSystem::kExt4;
+/// All rates of an object have one limit, and so have its durations.
+void check_limits(const ObjectView& view, const ObjectType& type, Problems& problems) {
+  for (const Field& field : type.fields) {
+    if (field.kind == Kind::kRate) bounded_rate(view, field.name, problems);
+    if (field.kind != Kind::kDuration || view.duration(field.name) <= kLongestRecoveryStep) continue;
+    view.wrong(problems, field.name,
+               fmt::format("expected a duration of at most 24h, got {}", kraft::line(view.duration(field.name))));
   }
-  if (view.has("disk_concurrency")) spec.disk_concurrency = view.count("disk_concurrency");
 }
 
 /// The groups of `cluster.topics` come first in `topics`, then the topics of a checkpoint.
-void read_sizes(const ObjectView& scenario, const std::vector<cluster::TopicSpec>& topics, cluster::RecoverySpec& spec,
+void read_sizes(const ObjectView& scenario, const std::vector<cluster::TopicSpec>& topics, StatedRecovery& stated,
                 Problems& problems) {
   const std::vector<ObjectView> groups = scenario.object("cluster").objects("topics");
-  const auto fallback = scenario.object("recovery").size("partition_size");
+  cluster::RecoverySpec& spec = stated.spec;
   std::int64_t total = 0;
   for (std::size_t i = 0; i < topics.size(); ++i) {
     const auto of_topic = i < groups.size() ? groups[i].size("size") : std::nullopt;
-    const auto bytes = of_topic ? std::optional(*of_topic / std::max(1, topics[i].partitions)) : fallback;
+    const auto bytes = of_topic ? std::optional(*of_topic / std::max(1, topics[i].partitions)) : stated.partition_size;
     spec.partition_sizes.push_back({.bytes = bytes.value_or(cluster::kDefaultPartitionSize),
                                     .stated = bytes.has_value(),
                                     .is_own = of_topic.has_value()});
@@ -126,13 +120,12 @@ void read_sizes(const ObjectView& scenario, const std::vector<cluster::TopicSpec
   }
 }
 
-std::optional<std::int64_t> stated_produce_rate(const ObjectView& scenario, Problems& problems) {
+std::optional<std::int64_t> rate_of_clients(const ObjectView& scenario, Problems& problems) {
   std::optional<std::int64_t> total;
   for (const ObjectView& load : scenario.objects("workload")) {
     if (const auto rate = bounded_rate(load.object("clients"), "rate", problems)) total = total.value_or(0) + *rate;
   }
-  const auto fallback = bounded_rate(scenario.object("recovery"), "produce_rate", problems);
-  return total ? total : fallback;
+  return total;
 }
 
 /// A rate that no group of clients states is divided among the producers. Without producers it has acks=all.
@@ -171,43 +164,29 @@ Field produce_rate_field() {
               "outage, and turns the recovery model on."};
 }
 
-std::vector<ObjectType> recovery_objects() {
-  ObjectType scenario{
-      .name = "recovery",
-      .what =
-          "The recovery model: process start-up, log recovery and replica catch-up take time. Constants default to "
-          "the profile's, and every report states the values in use.",
-      .fields = {{.name = "partition_size",
-                  .kind = Kind::kSize,
-                  .max = kLargestSize,
-                  .what = "Size of each partition of the topics that have no `size`, including those of a checkpoint. "
-                          "Defaults to 100MB."},
-                 {.name = "produce_rate",
-                  .kind = Kind::kRate,
-                  .what = "Total produce rate, used if no clients have a `rate`. Defaults to 1MB/s per broker."}}};
-  for (Field& field : hardware_fields()) scenario.fields.push_back(std::move(field));
-  return {std::move(scenario),
-          {.name = "recovery_profile",
-           .what = "Constants of the recovery model. They apply only to scenarios that turn the model on.",
-           .fields = hardware_fields()}};
-}
+std::vector<ObjectType> recovery_objects() { return {describe(recovery_keys), describe(recovery_profile_keys)}; }
 
 void read_recovery(const Value& root, const Value* profile, Scenario& scenario, Problems& problems) {
   if (scenario.clusters.empty()) return;
   const ObjectView view(object_type("scenario"), &root, {}, root.place);
-  const std::optional<std::int64_t> produce_rate = stated_produce_rate(view, problems);
+  std::optional<std::int64_t> produce_rate = rate_of_clients(view, problems);
   const bool has_sizes = std::ranges::any_of(view.object("cluster").objects("topics"),
                                              [](const ObjectView& topics) { return topics.has("size"); });
   if (!view.has("recovery") && !produce_rate && !has_sizes) return;
 
+  const ObjectView of_profile = ObjectView(object_type("profile"), profile, {}, root.place).object("recovery");
+  check_limits(of_profile, object_type("recovery_profile"), problems);
+  check_limits(view.object("recovery"), object_type("recovery"), problems);
+  StatedRecovery stated{.spec = read(of_profile, recovery_profile_keys)};
+  overlay(view.object("recovery"), recovery_keys, stated);
+  if (!produce_rate) produce_rate = stated.produce_rate;
+
   const cluster::ClusterSpec& first = scenario.clusters.front();  // every metadata mode has its brokers and topics
-  cluster::RecoverySpec spec{
-      .produce_rate = produce_rate.value_or(std::ssize(first.brokers) * cluster::kDefaultProduceRatePerBroker),
-      .produce_rate_stated = produce_rate.has_value()};
+  cluster::RecoverySpec& spec = stated.spec;
+  spec.produce_rate = produce_rate.value_or(std::ssize(first.brokers) * cluster::kDefaultProduceRatePerBroker);
+  spec.produce_rate_stated = produce_rate.has_value();
   spec.rate_without_min_isr = rate_without_min_isr(view, spec.produce_rate);
-  read_hardware(ObjectView(object_type("profile"), profile, {}, root.place).object("recovery"), spec, problems);
-  read_hardware(view.object("recovery"), spec, problems);
-  read_sizes(view, first.topics, spec, problems);
+  read_sizes(view, first.topics, stated, problems);
   const auto shared = std::make_shared<const cluster::RecoverySpec>(std::move(spec));
   for (cluster::ClusterSpec& each : scenario.clusters) each.recovery = shared;
 }
