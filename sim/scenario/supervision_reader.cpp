@@ -8,9 +8,11 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 
 #include "sim/cluster/supervision_spec.hpp"
+#include "sim/scenario/keys.hpp"
 #include "sim/scenario/names.hpp"
 
 namespace kraftsim::scenario {
@@ -24,35 +26,92 @@ using cluster::SupervisionSpec;
 constexpr std::int64_t kShortestDelayNs = 10'000'000;  // bounds the number of events in a crash loop
 constexpr std::int64_t kShortestPeriodNs = 100'000'000;
 
-/// Objects of one type, from the least to the most specific.
-struct Layers {
-  std::vector<ObjectView> views;
-
-  /// The most specific object that states the key; null if none does.
-  [[nodiscard]] const ObjectView* stating(std::string_view key) const {
-    const auto found =
-        std::find_if(views.rbegin(), views.rend(), [&](const ObjectView& view) { return view.has(key); });
-    return found == views.rend() ? nullptr : &*found;
-  }
-  [[nodiscard]] Layers object(std::string_view key) const {
-    Layers inner;
-    for (const ObjectView& view : views) {
-      if (view.has(key)) inner.views.push_back(view.object(key));
-    }
-    return inner;
-  }
-  /// For a key with a default in the field table.
-  [[nodiscard]] std::string text(std::string_view key) const {
-    const ObjectView* const view = stating(key);
-    return (view != nullptr ? *view : views.back()).text(key);
-  }
-  void read(std::string_view key, kraft::Duration& value) const {
-    if (const ObjectView* const view = stating(key)) value = view->maybe_duration(key).value_or(value);
-  }
-  void read(std::string_view key, std::int32_t& value) const {
-    if (const ObjectView* const view = stating(key)) value = view->count(key);
-  }
+struct StatedProbe {
+  std::optional<ProbeSpec::Check> check{};  // none: the probe is disabled
+  ProbeSpec spec{};
 };
+
+void probe_keys(Keys& keys, StatedProbe& probe) {
+  using enum ProbeSpec::Check;
+  ProbeSpec& spec = probe.spec;
+  keys.type("probe",
+            "A periodic health check. When it reaches its failure threshold, the manager sends SIGTERM, then SIGKILL "
+            "after `grace`, and restarts the process.");
+  keys.choice({.name = "check", .fallback = "port"}, probe.check,
+              {{"port", kPort}, {"process", kProcess}, {"request", kRequest}, {"none", std::nullopt}},
+              "port: the listener is bound, which a broker does only after loading its logs and registering (KRaft: "
+              "since Kafka 3.5); process: the process exists; request: the listener is bound and the process responds "
+              "within `timeout`; none: disables an inherited probe.");
+  keys.choice({.name = "listener", .fallback = "broker"}, spec.of_controller, {{"broker", false}, {"controller", true}},
+              "The listener to check on a combined node.");
+  keys.duration({.name = "initial_delay", .fallback = "0s"}, spec.initial_delay,
+                "Time from the start of the process to the first check.");
+  keys.duration({.name = "period", .fallback = "10s", .min = kShortestPeriodNs}, spec.period, "Time between checks.");
+  keys.duration({.name = "timeout", .fallback = "1s", .min = 1}, spec.timeout,
+                "Time that a `request` check waits for the response.");
+  keys.integer({.name = "failure_threshold", .fallback = "3", .min = 1, .max = cluster::kLargestSupervisionCount},
+               spec.failure_threshold, "Number of consecutive failed checks after which the process is terminated.");
+  keys.duration({.name = "grace"}, spec.grace,
+                "Time from SIGTERM to SIGKILL when this probe fails. Defaults to the manager's `grace`.");
+}
+
+/// The `supervision` objects of one process. The default of an optional member depends on other keys.
+struct StatedSupervision {
+  SupervisionSpec spec{};
+  std::optional<ServiceManager> manager{};  // none: supervision is switched off
+  std::optional<kraft::Duration> restart_delay_max{};
+  std::optional<bool> new_address{};
+  std::optional<StatedProbe> startup_probe{};
+  std::optional<StatedProbe> liveness_probe{};
+};
+
+void supervision_keys(Keys& keys, StatedSupervision& stated) {
+  using enum ServiceManager;
+  SupervisionSpec& spec = stated.spec;
+  keys.type("supervision",
+            "The service manager of a process. It restarts a process that exits by itself, fails a probe or is killed "
+            "by `crash` without `restart_after`. It does not undo `stop`, a rolling restart or a power loss.");
+  keys.choice(
+      {.name = "manager", .fallback = "kubernetes"}, stated.manager,
+      {{"kubernetes", kKubernetes}, {"systemd", kSystemd}, {"docker", kDocker}, {"none", std::nullopt}},
+      "Sets the defaults of the other keys. systemd stands for Restart=always, and docker for --restart=always.");
+  keys.duration({.name = "restart_delay", .min = kShortestDelayNs}, spec.restart_delay,
+                "Delay before a restart, which doubles each time. Defaults to 10s for kubernetes, whose first restart "
+                "is immediate, and otherwise to 100ms.");
+  keys.duration(
+      {.name = "restart_delay_max", .min = kShortestDelayNs}, stated.restart_delay_max,
+      "Longest delay before a restart. Defaults to 5m for kubernetes, 1m for docker and `restart_delay` for systemd.");
+  keys.duration({.name = "restart_delay_reset", .min = 1'000'000'000}, spec.restart_delay_reset,
+                "Running time after which the back-off is reset. Defaults to 10s for docker, and otherwise to 10m.");
+  keys.integer({.name = "start_limit", .max = cluster::kLargestSupervisionCount}, spec.start_limit,
+               "Starts per `start_limit_interval`, after which the manager gives up (StartLimitBurst). 0 means no "
+               "limit. Defaults to 5 for systemd, and otherwise to 0.");
+  keys.duration({.name = "start_limit_interval", .fallback = "10s", .min = 1}, spec.start_limit_interval,
+                "The interval of `start_limit` (StartLimitIntervalSec).");
+  keys.duration({.name = "grace"}, spec.grace,
+                "Time from SIGTERM to SIGKILL. Defaults to 30s for kubernetes, 90s for systemd and 10s for docker.");
+  keys.boolean({.name = "new_address"}, stated.new_address,
+               "The node has a new IP address after every start except a restart by the manager, which keeps the pod. "
+               "Defaults to true for kubernetes, and otherwise to false.");
+  keys.object({.name = "startup_probe"}, probe_keys, stated.startup_probe,
+              "Runs after each start until it passes once, and suspends the liveness probe until then.");
+  keys.object({.name = "liveness_probe"}, probe_keys, stated.liveness_probe, "Runs while the process exists.");
+}
+
+/// The `supervision` objects that apply to a process, from the least to the most specific.
+using Layers = std::vector<ObjectView>;
+
+StatedSupervision read_layers(const Layers& layers, const SupervisionSpec& defaults) {
+  StatedSupervision stated = read(layers.front(), supervision_keys, {.spec = defaults});
+  for (const ObjectView& view : std::span(layers).subspan(1)) overlay(view, supervision_keys, stated);
+  return stated;
+}
+
+/// The most specific object that states the key; null if none does.
+const ObjectView* stating(const Layers& layers, std::string_view key) {
+  const auto found = std::find_if(layers.rbegin(), layers.rend(), [&](const auto& view) { return view.has(key); });
+  return found == layers.rend() ? nullptr : &*found;
+}
 
 /// Reports each error once, although it may apply to many nodes.
 class Errors {
@@ -67,53 +126,32 @@ class Errors {
   std::set<std::string> reported_;
 };
 
-std::optional<ProbeSpec> read_probe(const Layers& layers) {
-  if (layers.views.empty()) return std::nullopt;
-  const std::string check = layers.text("check");
-  for (const auto each : {ProbeSpec::Check::kPort, ProbeSpec::Check::kProcess, ProbeSpec::Check::kRequest}) {
-    if (line(each) != check) continue;
-    ProbeSpec probe{.check = each, .of_controller = layers.text("listener") == "controller"};
-    layers.read("initial_delay", probe.initial_delay);
-    layers.read("period", probe.period);
-    layers.read("timeout", probe.timeout);
-    layers.read("failure_threshold", probe.failure_threshold);
-    if (const ObjectView* const view = layers.stating("grace")) probe.grace = view->maybe_duration("grace");
-    return probe;
-  }
-  return std::nullopt;
-}
-
-std::optional<ServiceManager> read_manager(const Layers& layers) {
-  const std::string name = layers.text("manager");
-  if (name == "none") return std::nullopt;
-  if (name == "systemd") return ServiceManager::kSystemd;
-  return name == "docker" ? ServiceManager::kDocker : ServiceManager::kKubernetes;
+std::optional<ProbeSpec> enabled(std::optional<StatedProbe> probe) {
+  if (!probe || !probe->check) return std::nullopt;
+  probe->spec.check = *probe->check;
+  return probe->spec;
 }
 
 SupervisionSpec read_settings(const Layers& layers, ServiceManager manager, Errors& errors) {
-  SupervisionSpec spec = cluster::default_supervision(manager);
-  layers.read("restart_delay", spec.restart_delay);
+  const StatedSupervision stated = read_layers(layers, cluster::default_supervision(manager));
+  SupervisionSpec spec = stated.spec;
   const bool is_constant = manager == ServiceManager::kSystemd;
-  spec.restart_delay_max = is_constant ? spec.restart_delay : std::max(spec.restart_delay_max, spec.restart_delay);
-  layers.read("restart_delay_max", spec.restart_delay_max);
-  if (spec.restart_delay_max < spec.restart_delay && layers.stating("restart_delay") != nullptr) {
-    errors.add(*layers.stating("restart_delay_max"), "restart_delay_max",
+  spec.restart_delay_max = stated.restart_delay_max.value_or(
+      is_constant ? spec.restart_delay : std::max(spec.restart_delay_max, spec.restart_delay));
+  if (spec.restart_delay_max < spec.restart_delay && stating(layers, "restart_delay") != nullptr) {
+    errors.add(*stating(layers, "restart_delay_max"), "restart_delay_max",
                fmt::format("expected at least restart_delay ({}), got {}", kraft::line(spec.restart_delay),
                            kraft::line(spec.restart_delay_max)));
   }
   spec.restart_delay = std::min(spec.restart_delay, spec.restart_delay_max);
-  layers.read("restart_delay_reset", spec.restart_delay_reset);
-  layers.read("start_limit", spec.start_limit);
-  layers.read("start_limit_interval", spec.start_limit_interval);
-  layers.read("grace", spec.grace);
-  spec.startup_probe = read_probe(layers.object("startup_probe"));
-  spec.liveness_probe = read_probe(layers.object("liveness_probe"));
+  spec.startup_probe = enabled(stated.startup_probe);
+  spec.liveness_probe = enabled(stated.liveness_probe);
   return spec;
 }
 
 /// An object that is more specific than the one that switches supervision off must name a manager of its own.
 void refuse_unused_keys(const Layers& layers, Errors& errors) {
-  const ObjectView& view = layers.views.back();
+  const ObjectView& view = layers.back();
   if (view.has("manager")) return;
   for (const Field& field : object_type("supervision").fields) {
     if (field.name == "new_address" || !view.has(field.name)) continue;
@@ -140,84 +178,6 @@ std::string_view role_of(kraft::NodeId node, cluster::Coordination mode) {
   return mode == cluster::Coordination::kZookeeper || cluster::is_of_ensemble(node) ? "zookeeper" : "controllers";
 }
 
-Field duration(std::string_view name, std::int64_t min, std::string_view fallback, std::string_view what) {
-  return {.name = name, .kind = Kind::kDuration, .fallback = fallback, .min = min, .what = what};
-}
-
-ObjectType settings_object() {
-  return {
-      .name = "supervision",
-      .what =
-          "The service manager of a process. It restarts a process that exits by itself, fails a probe or is "
-          "killed by `crash` without `restart_after`. It does not undo `stop`, a rolling restart or a power loss.",
-      .fields = {
-          {.name = "manager",
-           .kind = Kind::kChoice,
-           .choices = {"kubernetes", "systemd", "docker", "none"},
-           .fallback = "kubernetes",
-           .what = "Sets the defaults of the other keys. systemd stands for Restart=always, and docker for "
-                   "--restart=always."},
-          duration("restart_delay", kShortestDelayNs, {},
-                   "Delay before a restart, which doubles each time. Defaults to 10s for kubernetes, whose first "
-                   "restart is immediate, and otherwise to 100ms."),
-          duration("restart_delay_max", kShortestDelayNs, {},
-                   "Longest delay before a restart. Defaults to 5m for kubernetes, 1m for docker and `restart_delay` "
-                   "for systemd."),
-          duration("restart_delay_reset", 1'000'000'000, {},
-                   "Running time after which the back-off is reset. Defaults to 10s for docker, and otherwise to 10m."),
-          {.name = "start_limit",
-           .kind = Kind::kInteger,
-           .max = cluster::kLargestSupervisionCount,
-           .what = "Starts per `start_limit_interval`, after which the manager gives up (StartLimitBurst). 0 means no "
-                   "limit. Defaults to 5 for systemd, and otherwise to 0."},
-          duration("start_limit_interval", 1, "10s", "The interval of `start_limit` (StartLimitIntervalSec)."),
-          duration("grace", 0, {},
-                   "Time from SIGTERM to SIGKILL. Defaults to 30s for kubernetes, 90s for systemd and 10s for docker."),
-          {.name = "new_address",
-           .kind = Kind::kBoolean,
-           .what = "The node has a new IP address after every start except a restart by the manager, which keeps the "
-                   "pod. Defaults to true for kubernetes, and otherwise to false."},
-          {.name = "startup_probe",
-           .kind = Kind::kObject,
-           .of = "probe",
-           .what = "Runs after each start until it passes once, and suspends the liveness probe until then."},
-          {.name = "liveness_probe", .kind = Kind::kObject, .of = "probe", .what = "Runs while the process exists."},
-      }};
-}
-
-ObjectType probe_object() {
-  return {.name = "probe",
-          .what =
-              "A periodic health check. When it reaches its failure threshold, the manager sends SIGTERM, then "
-              "SIGKILL after `grace`, and restarts the process.",
-          .fields = {
-              {.name = "check",
-               .kind = Kind::kChoice,
-               .choices = {"port", "process", "request", "none"},
-               .fallback = "port",
-               .what = "port: the listener is bound, which a broker does only after loading its logs and registering "
-                       "(KRaft: since Kafka 3.5); "
-                       "process: the process exists; request: the listener is bound and the process responds within "
-                       "`timeout`; none: disables an inherited probe."},
-              {.name = "listener",
-               .kind = Kind::kChoice,
-               .choices = {"broker", "controller"},
-               .fallback = "broker",
-               .what = "The listener to check on a combined node."},
-              duration("initial_delay", 0, "0s", "Time from the start of the process to the first check."),
-              duration("period", kShortestPeriodNs, "10s", "Time between checks."),
-              duration("timeout", 1, "1s", "Time that a `request` check waits for the response."),
-              {.name = "failure_threshold",
-               .kind = Kind::kInteger,
-               .fallback = "3",
-               .min = 1,
-               .max = cluster::kLargestSupervisionCount,
-               .what = "Number of consecutive failed checks after which the process is terminated."},
-              duration("grace", 0, {},
-                       "Time from SIGTERM to SIGKILL when this probe fails. Defaults to the manager's `grace`."),
-          }};
-}
-
 }  // namespace supervision
 }  // namespace
 
@@ -230,7 +190,9 @@ Field supervision_field() {
               "those of the cluster. A combined node takes its broker's keys over its controller's."};
 }
 
-std::vector<ObjectType> supervision_objects() { return {supervision::settings_object(), supervision::probe_object()}; }
+std::vector<ObjectType> supervision_objects() {
+  return {describe(supervision::supervision_keys), describe(supervision::probe_keys)};
+}
 
 void read_supervision(const ObjectView& cluster, cluster::ClusterSpec& spec, Problems& problems) {
   const auto node_objects = supervision::node_objects(cluster, spec);
@@ -238,19 +200,19 @@ void read_supervision(const ObjectView& cluster, cluster::ClusterSpec& spec, Pro
   for (auto* role : {&spec.coordinators, &spec.brokers}) {
     for (cluster::NodeSpec& node : *role) {
       const std::set<kraft::NodeId> process{node.id, cluster::partner_of(spec, node.id).value_or(node.id)};
-      supervision::Layers owners{.views = {cluster}};
+      supervision::Layers layers;
+      const auto add_layer = [&](const ObjectView& owner) {
+        if (owner.has("supervision")) layers.push_back(owner.object("supervision"));
+      };
+      add_layer(cluster);
+      for (const kraft::NodeId each : process) add_layer(cluster.object(supervision::role_of(each, spec.coordination)));
       for (const kraft::NodeId each : process) {
-        owners.views.push_back(cluster.object(supervision::role_of(each, spec.coordination)));
+        for (auto [it, end] = node_objects.equal_range(each); it != end; ++it) add_layer(it->second);
       }
-      for (const kraft::NodeId each : process) {
-        for (auto [it, end] = node_objects.equal_range(each); it != end; ++it) owners.views.push_back(it->second);
-      }
-      const supervision::Layers layers = owners.object("supervision");
-      if (layers.views.empty()) continue;
-      const auto manager = supervision::read_manager(layers);
-      const ObjectView* const address = layers.stating("new_address");
-      node.new_address =
-          address != nullptr ? address->boolean("new_address") : manager == cluster::ServiceManager::kKubernetes;
+      if (layers.empty()) continue;
+      const supervision::StatedSupervision stated = supervision::read_layers(layers, {});
+      const auto manager = stated.manager;
+      node.new_address = stated.new_address.value_or(manager == cluster::ServiceManager::kKubernetes);
       if (manager) {
         node.supervision =
             std::make_shared<const cluster::SupervisionSpec>(supervision::read_settings(layers, *manager, errors));
