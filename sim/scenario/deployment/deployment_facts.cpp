@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/cluster/spec.hpp"
-#include "sim/scenario/object_view.hpp"
+#include "sim/scenario/keys.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::scenario {
@@ -19,6 +19,64 @@ bool sets_voter_count(const Override& override) {
   });
 }
 
+void weakness_keys(Keys& keys, Weakness& weakness) {
+  keys.type("weakness", "A problem of the real cluster that no run can show.");
+  keys.text({.name = "text", .required = true}, weakness.text, "Its description.");
+  keys.texts({.name = "fix"}, weakness.fix, "The settings that remove it, each as \"KEY=VALUE\".");
+  keys.boolean({.name = "certain", .fallback = "false"}, weakness.is_certain,
+               "The cluster certainly fails or loses data because of it, so the verdict is FAIL.");
+}
+
+void alternative_keys(Keys& keys, Alternative& alternative) {
+  keys.type("alternative", "Another cluster that the imported files may describe.");
+  keys.text({.name = "doubt", .required = true}, alternative.doubt, "What the files leave open.");
+  keys.text({.name = "assumed", .required = true}, alternative.assumed, "The choice that the scenario makes.");
+  keys.text({.name = "other", .required = true}, alternative.other, "The other choice.");
+  keys.texts({.name = "set", .required = true}, alternative.set,
+             "The overrides that make the other choice, each as \"POINTER=VALUE\".");
+}
+
+void topic_part_keys(Keys& keys, std::pair<std::string, std::string>& part) {
+  keys.type("topic_part", "A simulated topic that stands for some partitions of a real one.");
+  keys.text({.name = "name", .required = true}, part.first, "The name of the simulated topic.");
+  keys.text({.name = "title", .required = true}, part.second, "What an assessment calls it.");
+}
+
+void deployment_keys(Keys& keys, DeploymentFacts& facts) {
+  keys.type("deployment", "Facts about the real cluster that the rest of the scenario does not show.");
+  keys.enumeration(
+      {.name = "format", .choices = {kDeploymentFormats.begin(), kDeploymentFormats.end()}, .fallback = "scenario"},
+      facts.format, "The kind of files that define the cluster. Suggestions are worded in their terms.");
+  keys.text({.name = "settings_place"}, facts.settings_place, "Where these files set Kafka's configuration.");
+  keys.text({.name = "variable_prefix"}, facts.variable_prefix,
+            "The prefix of environment variables that set Kafka's configuration.");
+  keys.texts({.name = "fixed_settings"}, facts.fixed_settings,
+             "Configuration keys that the deployment cannot set. They are never suggested.");
+  keys.unbound({.name = "rolling_restart", .kind = Kind::kObject, .shape = Shape::kList, .of = "rolling_restart"},
+               "The deployment's own rolling restarts, which begin together. The scenario's `rolling_restart` faults "
+               "take precedence.");
+  keys.boolean(
+      {.name = "voters_assumed", .fallback = "false"}, facts.voters_assumed,
+      "The input did not state the number of voters or ZooKeeper servers. Remove this key once the count is correct.");
+  keys.boolean({.name = "gate_assumed", .fallback = "false"}, facts.gate_assumed,
+               "The input did not show what the rolling restart waits for. Remove this key once the gate is correct.");
+  keys.boolean({.name = "wait_assumed", .fallback = "false"}, facts.wait_assumed,
+               "The `wait` of the rolling restart is the minReadySeconds of a Parallel StatefulSet, which Kubernetes "
+               "ignores before 1.34. Remove this key if the cluster runs a later release.");
+  std::vector<std::pair<std::string, std::string>> parts;
+  keys.objects({.name = "topic_parts"}, topic_part_keys, parts, "The real names of topics that had to be divided.");
+  for (const auto& [name, title] : parts) facts.topic_titles[name] = title;
+  keys.texts({.name = "assumptions"}, facts.assumptions, "Assumptions that the assessment lists with its verdict.");
+  keys.texts({.name = "conditions"}, facts.conditions,
+             "Assumptions on which a pass depends. They are printed in the line of the verdict.");
+  keys.objects({.name = "weaknesses"}, weakness_keys, facts.weaknesses,
+               "No assessment, forecast, limit or search for failures passes while this list has an entry.");
+  keys.objects(
+      {.name = "alternatives"}, alternative_keys, facts.alternatives,
+      "An assessment or a forecast is inconclusive if one of these gets another verdict. The other commands do not "
+      "simulate them, so their limits and searches do not pass. Remove an entry that you can rule out.");
+}
+
 }  // namespace
 
 bool Alternative::is_settled_by(std::span<const Override> overrides) const {
@@ -28,117 +86,14 @@ bool Alternative::is_settled_by(std::span<const Override> overrides) const {
 }
 
 std::vector<ObjectType> deployment_objects() {
-  const ObjectType weakness{
-      .name = "weakness",
-      .what = "A problem of the real cluster that no run can show.",
-      .fields = {{.name = "text", .required = true, .what = "Its description."},
-                 {.name = "fix", .shape = Shape::kList, .what = "The settings that remove it, each as \"KEY=VALUE\"."},
-                 {.name = "certain",
-                  .kind = Kind::kBoolean,
-                  .fallback = "false",
-                  .what = "The cluster certainly fails or loses data because of it, so the verdict is FAIL."}}};
-  const ObjectType alternative{
-      .name = "alternative",
-      .what = "Another cluster that the imported files may describe.",
-      .fields = {{.name = "doubt", .required = true, .what = "What the files leave open."},
-                 {.name = "assumed", .required = true, .what = "The choice that the scenario makes."},
-                 {.name = "other", .required = true, .what = "The other choice."},
-                 {.name = "set",
-                  .shape = Shape::kList,
-                  .required = true,
-                  .what = "The overrides that make the other choice, each as \"POINTER=VALUE\"."}}};
-  const ObjectType topic_part{.name = "topic_part",
-                              .what = "A simulated topic that stands for some partitions of a real one.",
-                              .fields = {{.name = "name", .required = true, .what = "The name of the simulated topic."},
-                                         {.name = "title", .required = true, .what = "What an assessment calls it."}}};
-  const ObjectType deployment{
-      .name = "deployment",
-      .what = "Facts about the real cluster that the rest of the scenario does not show.",
-      .fields = {
-          {.name = "format",
-           .kind = Kind::kChoice,
-           .choices = {kDeploymentFormats.begin(), kDeploymentFormats.end()},
-           .fallback = "scenario",
-           .what = "The kind of files that define the cluster. Suggestions are worded in their terms."},
-          {.name = "settings_place", .what = "Where these files set Kafka's configuration."},
-          {.name = "variable_prefix", .what = "The prefix of environment variables that set Kafka's configuration."},
-          {.name = "fixed_settings",
-           .shape = Shape::kList,
-           .what = "Configuration keys that the deployment cannot set. They are never suggested."},
-          {.name = "rolling_restart",
-           .kind = Kind::kObject,
-           .shape = Shape::kList,
-           .of = "rolling_restart",
-           .what = "The deployment's own rolling restarts, which begin together. The scenario's `rolling_restart` "
-                   "faults take precedence."},
-          {.name = "voters_assumed",
-           .kind = Kind::kBoolean,
-           .fallback = "false",
-           .what = "The input did not state the number of voters or ZooKeeper servers. Remove this key once the count "
-                   "is correct."},
-          {.name = "gate_assumed",
-           .kind = Kind::kBoolean,
-           .fallback = "false",
-           .what =
-               "The input did not show what the rolling restart waits for. Remove this key once the gate is correct."},
-          {.name = "wait_assumed",
-           .kind = Kind::kBoolean,
-           .fallback = "false",
-           .what =
-               "The `wait` of the rolling restart is the minReadySeconds of a Parallel StatefulSet, which Kubernetes "
-               "ignores before 1.34. Remove this key if the cluster runs a later release."},
-          {.name = "topic_parts",
-           .kind = Kind::kObject,
-           .shape = Shape::kList,
-           .of = "topic_part",
-           .what = "The real names of topics that had to be divided."},
-          {.name = "assumptions",
-           .shape = Shape::kList,
-           .what = "Assumptions that the assessment lists with its verdict."},
-          {.name = "conditions",
-           .shape = Shape::kList,
-           .what = "Assumptions on which a pass depends. They are printed in the line of the verdict."},
-          {.name = "weaknesses",
-           .kind = Kind::kObject,
-           .shape = Shape::kList,
-           .of = "weakness",
-           .what = "No assessment, forecast, limit or search for failures passes while this list has an entry."},
-          {.name = "alternatives",
-           .kind = Kind::kObject,
-           .shape = Shape::kList,
-           .of = "alternative",
-           .what =
-               "An assessment or a forecast is inconclusive if one of these gets another verdict. The other commands "
-               "do not simulate them, so their limits and searches do not pass. Remove an entry that you can rule "
-               "out."},
-      }};
-  return {deployment, weakness, alternative, topic_part};
+  return {describe(deployment_keys), describe(weakness_keys), describe(alternative_keys), describe(topic_part_keys)};
 }
 
 DeploymentFacts read_deployment_facts(const ObjectView& scenario, std::span<const Override> overrides) {
-  const ObjectView view = scenario.object("deployment");
-  const auto format = std::ranges::find(kDeploymentFormats, view.text("format")) - kDeploymentFormats.begin();
-  std::vector<Weakness> weaknesses;
-  for (const ObjectView& each : view.objects("weaknesses"))
-    weaknesses.push_back({each.text("text"), each.texts("fix"), each.boolean("certain")});
-  std::vector<Alternative> alternatives;
-  for (const ObjectView& each : view.objects("alternatives"))
-    alternatives.push_back({each.text("doubt"), each.text("assumed"), each.text("other"), each.texts("set")});
-  std::erase_if(alternatives, [&](const Alternative& each) { return each.is_settled_by(overrides); });
-  std::map<std::string, std::string> titles;
-  for (const ObjectView& each : view.objects("topic_parts")) titles[each.text("name")] = each.text("title");
-  return {.format = static_cast<DeploymentFormat>(format),
-          .settings_place = view.text("settings_place"),
-          .variable_prefix = view.text("variable_prefix"),
-          .fixed_settings = view.texts("fixed_settings"),
-          .voters_assumed = view.boolean("voters_assumed") && std::ranges::none_of(overrides, sets_voter_count),
-          .gate_assumed = view.boolean("gate_assumed"),
-          .wait_assumed = view.boolean("wait_assumed"),
-          .assumptions = view.texts("assumptions"),
-          .conditions = view.texts("conditions"),
-          .weaknesses = std::move(weaknesses),
-          .alternatives = std::move(alternatives),
-          .topic_titles = std::move(titles)};
+  DeploymentFacts facts = read(scenario.object("deployment"), deployment_keys);
+  std::erase_if(facts.alternatives, [&](const Alternative& each) { return each.is_settled_by(overrides); });
+  if (std::ranges::any_of(overrides, sets_voter_count)) facts.voters_assumed = false;
+  return facts;
 }
 
 std::vector<std::string> doubts_of(const DeploymentFacts& facts, const cluster::ClusterSpec& spec,
