@@ -4,12 +4,16 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
+#include <span>
 #include <variant>
 
 #include <fmt/format.h>
 
+#include "core/base/check.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
+#include "sim/scenario/keys.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
 
 namespace kraftsim::scenario {
@@ -21,29 +25,186 @@ using cluster::OperatorAction;
 using cluster::QuorumChange;
 using ActionKind = OperatorAction::Kind;
 
+/// What the object of a request states. Its type decides whether `change` or `action` is used. Nodes have the numbers
+/// of the file, and 0 if the key is absent or was refused.
+struct StatedRequest {
+  Duration at{};
+  QuorumChange change{};
+  OperatorAction action{};
+  std::int32_t controller = 0;
+  std::int32_t broker = 0;
+  std::int32_t from = 0;
+  std::int32_t to = 0;
+  std::vector<std::string> deleted_keys{};
+};
+
+Field up_to_brokers(std::string_view name) { return {.name = name, .min = 1, .max = cluster::kMostBrokers}; }
+
+void voter_keys(Keys& keys, StatedRequest& request) {
+  keys.integer({.name = "controller", .required = true, .min = 1, .max = kMostCoordinators}, request.controller,
+               "The controller's number.");
+}
+
+void finalize_keys(Keys& keys, StatedRequest& request) {
+  QuorumChange& change = request.change;
+  keys.integer({.name = "kraft_version", .min = 1, .max = 1}, change.kraft_version,
+               "1 upgrades to a dynamic quorum, whose voters are stored in the log.");
+  keys.text({.name = "metadata_version", .choices = metadata_versions()}, change.metadata_version,
+            "A release (\"3.9\") or a level (\"3.9-IV0\"), as for kafka-features.sh upgrade --metadata. Every "
+            "registered node must support it. Other features, such as ELR, keep their levels.");
+  keys.text({.name = "release_version", .choices = metadata_versions()}, change.metadata_version,
+            "The same, as for kafka-features.sh upgrade --release-version. From 4.1 it also enables ELR and "
+            "kraft.version 1, which can lower min.insync.replicas.");
+  keys.one_of({"kraft_version", "metadata_version", "release_version"});
+  if (!keys.is_stated("kraft_version")) change.kind = QuorumChange::Kind::kFinalizeMetadataVersion;
+  change.raises_all_features = keys.is_stated("release_version");
+}
+
+void unregister_keys(Keys& keys, StatedRequest& request) {
+  keys.integer({.name = "broker", .required = true, .min = 1, .max = std::numeric_limits<std::int16_t>::max()},
+               request.broker, "The broker's number.");
+}
+
+void topic_key(Keys& keys, StatedRequest& request) {
+  keys.text({.name = "topic", .required = true}, request.action.topic, "The name of the topic.");
+}
+
+void topic_filter_key(Keys& keys, StatedRequest& request) {
+  keys.text({.name = "topic"}, request.action.topic, "The name of a topic. Defaults to all topics.");
+}
+
+void throttle_key(Keys& keys, StatedRequest& request) {
+  keys.rate({.name = "throttle"}, request.action.throttle,
+            "The highest rate at which replicas are copied (--throttle). Unlimited by default.");
+}
+
+void reassign_keys(Keys& keys, StatedRequest& request) {
+  topic_filter_key(keys, request);
+  keys.integer(up_to_brokers("from"), request.from, "The number of the broker that gives up its replicas.");
+  keys.integer(up_to_brokers("to"), request.to, "The number of the broker that receives them.");
+  keys.integer(up_to_brokers("replication"), request.action.replication,
+               "The new replication factor. New replicas go to the emptiest running brokers, in other racks if "
+               "possible. Out-of-sync replicas are removed first.");
+  throttle_key(keys, request);
+  keys.one_of({"from", "replication"});
+}
+
+void dynamic_config_keys(Keys& keys, cluster::DynamicConfig& values) {
+  keys.type("dynamic_config", "The dynamic settings that the simulation depends on.");
+  std::optional<std::int32_t> min_isr;
+  keys.integer(up_to_brokers(keys::kMinInsyncReplicas.name), min_isr, "The smallest ISR that accepts acks=all writes.");
+  if (min_isr) values[keys::kMinInsyncReplicas.name] = std::to_string(*min_isr);
+  std::optional<bool> unclean;
+  keys.boolean({.name = keys::kUncleanLeaderElectionEnable.name}, unclean,
+               "Whether the controller elects an out-of-sync replica for an offline partition.");
+  if (unclean) values[keys::kUncleanLeaderElectionEnable.name] = *unclean ? "true" : "false";
+}
+
+void alter_config_keys(Keys& keys, StatedRequest& request) {
+  keys.text({.name = "topic"}, request.action.topic,
+            "The name of a topic. Without it, the default of all brokers changes.");
+  keys.object({.name = "config"}, dynamic_config_keys, request.action.config, "The values to set.");
+  keys.texts({.name = "delete",
+              .shape = Shape::kOneOrList,
+              .choices = {keys::kMinInsyncReplicas.name, keys::kUncleanLeaderElectionEnable.name}},
+             request.deleted_keys, "The keys whose dynamic values to remove.");
+}
+
+void create_topic_keys(Keys& keys, StatedRequest& request) {
+  topic_key(keys, request);
+  keys.integer({.name = "partitions", .fallback = "1", .min = 1, .max = cluster::kMostBrokers},
+               request.action.partitions, "Number of partitions.");
+  keys.integer(up_to_brokers("replication"), request.action.replication,
+               "Replication factor. Defaults to default.replication.factor: of the controllers in KRaft mode, and of "
+               "the brokers in ZooKeeper mode.");
+  keys.object({.name = "config"}, dynamic_config_keys, request.action.config, "The values to set.");
+}
+
+void retire_broker_keys(Keys& keys, StatedRequest& request) {
+  keys.integer({.name = "broker", .required = true, .min = 1, .max = cluster::kMostBrokers}, request.broker,
+               "The number of the broker.");
+  throttle_key(keys, request);
+}
+
 /// An operator's request: a key of a workload entry, and what it becomes.
 struct RequestType {
   std::string_view name;
   std::variant<QuorumChange::Kind, ActionKind> kind;
-  std::string_view summary;
+  Declare<StatedRequest> own_keys;  // null: it has only those of every request
+  std::string_view summary;         // of the workload's key
+  std::string_view what;            // of its object
+
+  void declare(Keys& keys, StatedRequest& request) const {
+    keys.type(name, what);
+    keys.duration({.name = "at"}, request.at,
+                  "Time of the request, or the start of the wait for `when`. Required without `when`.");
+    keys.unbound({.name = "when", .kind = Kind::kObject, .of = "moment"}, "A condition that the request waits for.");
+    if (own_keys != nullptr) own_keys(keys, request);
+  }
 };
 constexpr auto kRequestTypes = std::to_array<RequestType>({
-    {"add_voter", QuorumChange::Kind::kAddVoter, "Adds a controller to the voters (KIP-853)."},
-    {"remove_voter", QuorumChange::Kind::kRemoveVoter, "Removes a controller from the voters (KIP-853)."},
-    {"finalize", QuorumChange::Kind::kFinalizeVersion, "Upgrades kraft.version or metadata.version."},
-    {"unregister", QuorumChange::Kind::kUnregisterBroker,
-     "Removes a broker's registration (kafka-cluster.sh unregister)."},
-    {"reassign", ActionKind::kReassign,
-     "Moves replicas from one broker to another, or changes the replication factor."},
-    {"preferred_election", ActionKind::kPreferredElection, "Moves leaders back to the preferred replicas."},
-    {"unclean_election", ActionKind::kUncleanElection,
-     "Elects out-of-sync replicas for the partitions without a leader."},
-    {"alter_config", ActionKind::kAlterConfig, "Changes a dynamic setting of a topic or of the cluster."},
-    {"create_topic", ActionKind::kCreateTopic, "Creates one topic."},
-    {"delete_topic", ActionKind::kDeleteTopic, "Deletes one topic."},
-    {"add_broker", ActionKind::kAddBroker, "Starts a new broker."},
-    {"retire_broker", ActionKind::kRetireBroker, "Moves all replicas off a broker, and removes it."},
+    {"add_voter", QuorumChange::Kind::kAddVoter, voter_keys, "Adds a controller to the voters (KIP-853).",
+     "Adds a controller to the voters, with its current directory id. As with Kafka's admin client, the request is "
+     "retried for 60 s only while no leader answers. It fails at once if the controller is unreachable or behind, or "
+     "if another change is pending."},
+    {"remove_voter", QuorumChange::Kind::kRemoveVoter, voter_keys, "Removes a controller from the voters (KIP-853).",
+     "Removes a controller from the voters, using the directory id in the voter set."},
+    {"finalize", QuorumChange::Kind::kFinalizeVersion, finalize_keys, "Upgrades kraft.version or metadata.version.",
+     "Finalises a feature level. A metadata.version or release requires the top-level `kafka`."},
+    {"unregister", QuorumChange::Kind::kUnregisterBroker, unregister_keys,
+     "Removes a broker's registration (kafka-cluster.sh unregister).",
+     "Removes a broker's registration. The broker registers again at its next start."},
+    {"reassign", ActionKind::kReassign, reassign_keys,
+     "Moves replicas from one broker to another, or changes the replication factor.",
+     "Moves replicas from one broker to another, or changes the replication factor, as kafka-reassign-partitions.sh "
+     "does. Partitions that already have a replica on the destination stay as they are, and so do the topics of "
+     "`create_topics`. Copying takes time only with the recovery model."},
+    {"preferred_election", ActionKind::kPreferredElection, topic_filter_key,
+     "Moves leaders back to the preferred replicas.",
+     "Makes the first replica of each partition its leader, as kafka-leader-election.sh --election-type PREFERRED "
+     "does."},
+    {"unclean_election", ActionKind::kUncleanElection, topic_filter_key,
+     "Elects out-of-sync replicas for the partitions without a leader.",
+     "Gives each partition without a leader a live replica as its leader, even if that lacks records, as "
+     "kafka-leader-election.sh --election-type UNCLEAN does."},
+    {"alter_config", ActionKind::kAlterConfig, alter_config_keys,
+     "Changes a dynamic setting of a topic or of the cluster.",
+     "Changes settings without a restart, as kafka-configs.sh --alter does. To change another key, use the `config` of "
+     "a `restart` or `rolling_restart`."},
+    {"create_topic", ActionKind::kCreateTopic, create_topic_keys, "Creates one topic.",
+     "Creates one topic, as kafka-topics.sh --create does. Producers and consumers do not use it."},
+    {"delete_topic", ActionKind::kDeleteTopic, topic_key, "Deletes one topic.",
+     "Deletes one topic, as kafka-topics.sh --delete does. Producers and consumers do not use it at any time."},
+    {"add_broker", ActionKind::kAddBroker, nullptr, "Starts a new broker.",
+     "Starts a broker with an empty disk and the next free number, after those of cluster.brokers.count and of earlier "
+     "entries. `cluster.nodes` can set its rack. As in Kafka, no replica moves to it by itself."},
+    {"retire_broker", ActionKind::kRetireBroker, retire_broker_keys, "Moves all replicas off a broker, and removes it.",
+     "Reassigns all replicas of a broker to the other running brokers, then stops it and, in KRaft mode, unregisters "
+     "it."},
 });
+
+/// The objects of the requests whose `kind` is a `RequestKind`.
+template <class RequestKind> std::vector<ObjectType> request_objects() {
+  std::vector<ObjectType> objects;
+  for (const RequestType& type : kRequestTypes) {
+    if (!std::holds_alternative<RequestKind>(type.kind)) continue;
+    Keys keys(objects.emplace_back());
+    StatedRequest unused;
+    type.declare(keys, unused);
+    if (type.own_keys == alter_config_keys) objects.push_back(describe(dynamic_config_keys));
+  }
+  return objects;
+}
+
+StatedRequest read_request(const RequestType& type, const ObjectView& view) {
+  StatedRequest request;
+  if (const auto* const kind = std::get_if<QuorumChange::Kind>(&type.kind)) request.change.kind = *kind;
+  if (const auto* const kind = std::get_if<ActionKind>(&type.kind)) request.action.kind = *kind;
+  Keys keys(view, Keys::Defaults::kApplied);
+  type.declare(keys, request);
+  request.change.at = request.action.at = request.at;
+  return request;
+}
 
 /// The workload's requests, in its order.
 std::vector<std::pair<const RequestType&, ObjectView>> stated_requests(const ObjectView& root) {
@@ -90,61 +251,43 @@ std::optional<cluster::Condition> condition_of(const ObjectView& view, const Fau
   return read_condition(when, surroundings, problems);
 }
 
-void read_members(const ObjectView& view, const FaultSurroundings& surroundings, QuorumChange& change,
-                  Problems& problems) {
-  if (change.kind == QuorumChange::Kind::kUnregisterBroker) {
-    change.broker = cluster::broker_id(view.count("broker"));
-  } else if (change.kind != QuorumChange::Kind::kFinalizeVersion) {
-    change.controller = cluster::coordinator_id(view.count("controller"));
-    if (view.count("controller") == 0) return;  // the checker has refused the value
-    std::string wrong = surroundings.mistake_in({cluster::Target::Kind::kController, view.count("controller")});
-    if (!wrong.empty()) view.wrong(problems, "controller", std::move(wrong));
-  } else if (view.has("kraft_version")) {
-    change.kraft_version = static_cast<std::int16_t>(view.count("kraft_version"));
-  } else {
-    change.kind = QuorumChange::Kind::kFinalizeMetadataVersion;
-    change.raises_all_features = view.has("release_version");
-    change.metadata_version = view.text(change.raises_all_features ? "release_version" : "metadata_version");
-  }
+void add_quorum_change(const ObjectView& view, const StatedRequest& request, const FaultSurroundings& surroundings,
+                       ClusterSpec& spec, Problems& problems) {
+  QuorumChange& change = spec.workload.quorum_changes.emplace_back(request.change);
+  if (request.broker > 0) change.broker = cluster::broker_id(request.broker);
+  check_admin_request(view, change, surroundings.clusters, problems);
+  if (request.controller == 0) return;
+  change.controller = cluster::coordinator_id(request.controller);
+  std::string wrong = surroundings.mistake_in({cluster::Target::Kind::kController, request.controller});
+  if (!wrong.empty()) view.wrong(problems, "controller", std::move(wrong));
 }
 
-kraft::NodeId broker_of(const ObjectView& view, const char* key, const ClusterSpec& spec, Problems& problems) {
-  if (view.count(key) > std::ssize(spec.brokers)) {
-    view.wrong(
-        problems, key,
-        fmt::format("expected the number of a broker, from 1 to {}, got {}", spec.brokers.size(), view.count(key)));
-  }
-  return view.has(key) ? cluster::broker_id(view.count(key)) : kraft::NodeId{};
-}
-
-void read_reassignment(const ObjectView& view, const ClusterSpec& spec, OperatorAction& action, Problems& problems) {
-  action.from = broker_of(view, "from", spec, problems);
-  action.to = broker_of(view, "to", spec, problems);
-  if (view.has("replication")) action.replication = view.count("replication");
+void resolve_brokers(const ObjectView& view, StatedRequest& request, const ClusterSpec& spec, Problems& problems) {
+  const auto resolve = [&](const char* key, std::int32_t number) {
+    if (number > std::ssize(spec.brokers)) {
+      view.wrong(problems, key,
+                 fmt::format("expected the number of a broker, from 1 to {}, got {}", spec.brokers.size(), number));
+    }
+    return view.has(key) ? cluster::broker_id(number) : kraft::NodeId{};
+  };
+  OperatorAction& action = request.action;
+  if (action.kind == ActionKind::kRetireBroker) action.from = resolve("broker", request.broker);
+  if (action.kind != ActionKind::kReassign) return;
+  action.from = resolve("from", request.from);
+  action.to = resolve("to", request.to);
   if (view.has("from") != view.has("to")) {
     view.wrong(problems, "", R"(expected "from" and "to" together, got only one of them)");
   } else if (view.has("to") && action.from == action.to) {
-    view.wrong(problems, "to",
-               fmt::format(R"(expected another broker than "from", got {} for both)", view.count("to")));
+    view.wrong(problems, "to", fmt::format(R"(expected another broker than "from", got {} for both)", request.to));
   }
 }
 
-cluster::DynamicConfig dynamic_values(const ObjectView& config) {
-  const char* const min_isr = keys::kMinInsyncReplicas.name;
-  const char* const unclean = keys::kUncleanLeaderElectionEnable.name;
-  cluster::DynamicConfig values;
-  if (config.has(min_isr)) values[min_isr] = std::to_string(config.count(min_isr));
-  if (config.has(unclean)) values[unclean] = config.boolean(unclean) ? "true" : "false";
-  return values;
-}
-
-void read_config_change(const ObjectView& view, OperatorAction& action, Problems& problems) {
-  action.config = dynamic_values(view.object("config"));
-  for (const std::string& key : view.texts("delete")) {
-    if (action.config.try_emplace(key).second) continue;
+void add_deleted_keys(const ObjectView& view, StatedRequest& request, Problems& problems) {
+  for (const std::string& key : request.deleted_keys) {
+    if (request.action.config.try_emplace(key).second) continue;
     view.wrong(problems, "delete", fmt::format("expected each key once, got '{}' twice", key));
   }
-  if (action.config.empty() && !problems.any_within(view.pointer())) {
+  if (request.action.config.empty() && !problems.any_within(view.pointer())) {
     view.wrong(problems, "", R"(expected a key in "config" or "delete", got none)");
   }
 }
@@ -154,23 +297,6 @@ bool is_topic_name(const std::string& name) {
   constexpr std::size_t kLongest = 249;
   const auto is_legal = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
   return !name.empty() && name != "." && name != ".." && name.size() <= kLongest && std::ranges::all_of(name, is_legal);
-}
-
-void read_members(const ObjectView& view, const ClusterSpec& spec, OperatorAction& action, Problems& problems) {
-  if (action.moves_replicas()) action.throttle = view.rate("throttle").value_or(0);
-  if (action.kind == ActionKind::kRetireBroker) action.from = broker_of(view, "broker", spec, problems);
-  if (action.kind == ActionKind::kRetireBroker || action.kind == ActionKind::kAddBroker) return;
-  action.topic = view.text("topic");
-  if (action.kind == ActionKind::kReassign) read_reassignment(view, spec, action, problems);
-  if (action.kind == ActionKind::kAlterConfig) read_config_change(view, action, problems);
-  if (action.kind != ActionKind::kCreateTopic) return;
-  action.partitions = view.count("partitions");
-  if (view.has("replication")) action.replication = view.count("replication");
-  action.config = dynamic_values(view.object("config"));
-  if (view.has("topic") && !is_topic_name(action.topic)) {
-    view.wrong(problems, "topic",
-               fmt::format("expected up to 249 letters, digits, '.', '_' and '-', got '{}'", shown(action.topic)));
-  }
 }
 
 /// Why this cluster cannot carry out the action; empty if it can.
@@ -202,6 +328,22 @@ std::int32_t default_replication(const ClusterSpec& spec) {
   const bool of_brokers =
       spec.coordination == Coordination::kZookeeper || (spec.combined && !of_controller.contains(key.name));
   return static_cast<std::int32_t>(key.number(of_brokers ? spec.brokers.front().config : of_controller));
+}
+
+void add_action(const ObjectView& view, StatedRequest& request, std::span<ClusterSpec> clusters, Problems& problems) {
+  const OperatorAction& action = request.action;
+  const bool creates = action.kind == ActionKind::kCreateTopic;
+  resolve_brokers(view, request, clusters.front(), problems);
+  if (action.kind == ActionKind::kAlterConfig) add_deleted_keys(view, request, problems);
+  if (creates && view.has("topic") && !is_topic_name(action.topic)) {
+    view.wrong(problems, "topic",
+               fmt::format("expected up to 249 letters, digits, '.', '_' and '-', got '{}'", shown(action.topic)));
+  }
+  for (ClusterSpec& spec : clusters) {
+    if (std::string why = refusal(action, spec); !why.empty()) return view.wrong(problems, "", std::move(why));
+    OperatorAction& added = spec.workload.actions.emplace_back(action);
+    if (creates && added.replication == 0) added.replication = default_replication(spec);
+  }
 }
 
 /// 0 if there is no such initial topic.
@@ -254,6 +396,12 @@ bool leave_out_deleted_topics(ClusterSpec& spec) {
 }  // namespace
 }  // namespace action_reading
 
+std::vector<ObjectType> quorum_change_objects() {
+  return action_reading::request_objects<cluster::QuorumChange::Kind>();
+}
+
+std::vector<ObjectType> action_objects() { return action_reading::request_objects<cluster::OperatorAction::Kind>(); }
+
 std::vector<Field> request_fields() {
   std::vector<Field> fields;
   fields.reserve(action_reading::kRequestTypes.size());
@@ -274,30 +422,17 @@ void read_actions(const ObjectView& root, const FaultSurroundings& surroundings,
   if (scenario.clusters.empty()) return;
   auto last_broker = static_cast<std::int32_t>(scenario.clusters.front().initial_brokers().size());
   for (const auto& [type, view] : stated_requests(root)) {
-    const auto when = condition_of(view, surroundings, problems);
+    StatedRequest request = read_request(type, view);
+    request.change.when = request.action.when = condition_of(view, surroundings, problems);
     if (!may_be_late(type, root)) check_time(view, scenario, problems);
     if (std::string why = mode_error(type, scenario); !why.empty()) {
       view.wrong(problems, "", std::move(why));
-      continue;
-    }
-    if (const auto* const kind = std::get_if<QuorumChange::Kind>(&type.kind)) {
-      QuorumChange change{.kind = *kind, .at = view.duration("at"), .when = when};
-      read_members(view, surroundings, change, problems);
-      check_admin_request(view, change, scenario.clusters, problems);
-      scenario.clusters.front().workload.quorum_changes.push_back(change);
-      continue;
-    }
-    const auto kind = std::get<ActionKind>(type.kind);
-    OperatorAction action{.kind = kind, .at = view.duration("at"), .when = when};
-    if (kind == ActionKind::kAddBroker) action.to = cluster::broker_id(++last_broker);
-    read_members(view, scenario.clusters.front(), action, problems);
-    for (ClusterSpec& spec : scenario.clusters) {
-      if (std::string why = refusal(action, spec); !why.empty()) {
-        view.wrong(problems, "", std::move(why));
-        break;
-      }
-      OperatorAction& added = spec.workload.actions.emplace_back(action);
-      if (kind == ActionKind::kCreateTopic && added.replication == 0) added.replication = default_replication(spec);
+    } else if (std::holds_alternative<QuorumChange::Kind>(type.kind)) {
+      ENSURE(scenario.clusters.size() == 1, "only KRaft mode remains");
+      add_quorum_change(view, request, surroundings, scenario.clusters.front(), problems);
+    } else {
+      if (request.action.kind == ActionKind::kAddBroker) request.action.to = cluster::broker_id(++last_broker);
+      add_action(view, request, scenario.clusters, problems);
     }
   }
 }

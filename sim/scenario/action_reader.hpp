@@ -1,5 +1,4 @@
-// Reads an operator's actions and changes of the quorum from the workload, and checks them against the cluster.
-// action_fields.cpp declares their keys for the field table.
+// An operator's requests in the workload: their keys, their reading, and their checks against the cluster.
 #pragma once
 
 #include <vector>
@@ -10,8 +9,7 @@
 
 namespace kraftsim::scenario {
 
-[[nodiscard]] Field request_time();
-[[nodiscard]] Field request_condition();
+[[nodiscard]] std::vector<ObjectType> quorum_change_objects();
 [[nodiscard]] std::vector<ObjectType> action_objects();
 /// The keys of a workload entry that are requests.
 [[nodiscard]] std::vector<Field> request_fields();

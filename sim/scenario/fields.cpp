@@ -579,11 +579,6 @@ ObjectType raft_paper() {
           }};
 }
 
-Field controller_number() {
-  return {.name = "controller", .kind = Kind::kInteger, .required = true, .min = 1, .max = kMostCoordinators,
-          .what = "The controller's number."};
-}
-
 ObjectType workload() {
   ObjectType type{
       .name = "workload",
@@ -626,31 +621,11 @@ std::vector<ObjectType> workload_objects() {
                    .what = "KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one "
                            "request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's "
                            "leader.replication.throttled.replicas (about eight per replica)."}}},
-      {.name = "add_voter",
-       .what = "Adds a controller to the voters, with its current directory id. As with Kafka's admin client, the "
-               "request is retried for 60 s only while no leader answers. It fails at once if the controller is "
-               "unreachable or behind, or if another change is pending.",
-       .fields = {request_time(), request_condition(), controller_number()}},
-      {.name = "remove_voter",
-       .what = "Removes a controller from the voters, using the directory id in the voter set.",
-       .fields = {request_time(), request_condition(), controller_number()}},
-      {.name = "finalize",
-       .what = "Finalises a feature level. A metadata.version or release requires the top-level `kafka`.",
-       .fields = {request_time(), request_condition(),
-                  {.name = "kraft_version", .kind = Kind::kInteger, .min = 1, .max = 1,
-                   .what = "1 upgrades to a dynamic quorum, whose voters are stored in the log."},
-                  {.name = "metadata_version", .kind = Kind::kChoice, .choices = metadata_versions(),
-                   .what = "A release (\"3.9\") or a level (\"3.9-IV0\"), as for kafka-features.sh upgrade --metadata. "
-                           "Every registered node must support it. Other features, such as ELR, keep their levels."},
-                  {.name = "release_version", .kind = Kind::kChoice, .choices = metadata_versions(),
-                   .what = "The same, as for kafka-features.sh upgrade --release-version. From 4.1 it also enables ELR "
-                           "and kraft.version 1, which can lower min.insync.replicas."}},
-       .one_of = {{"kraft_version", "metadata_version", "release_version"}}},
-      {.name = "unregister",
-       .what = "Removes a broker's registration. The broker registers again at its next start.",
-       .fields = {request_time(), request_condition(),
-                  {.name = "broker", .kind = Kind::kInteger, .required = true, .min = 1,
-                   .max = std::numeric_limits<std::int16_t>::max(), .what = "The broker's number."}}},
+  };
+}
+
+std::vector<ObjectType> load_objects() {
+  return {
       {.name = "clients",
        .what = "Clients with the same location, library and settings.",
        .fields = {
@@ -827,8 +802,9 @@ const std::vector<ObjectType>& object_types() {
         connection(), disk_object(), raft_paper(), liveness(),
         replay(), engine_build(), migration(), pauses_object(),
         dns(), reseed()};
-    for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects(),
-                      recovery_objects(), deployment_objects(), action_objects(), failure_rate_objects()}) {
+    for (auto more : {workload_objects(), quorum_change_objects(), load_objects(), fault_objects(),
+                      expectation_objects(), supervision_objects(), recovery_objects(), deployment_objects(),
+                      action_objects(), failure_rate_objects()}) {
       for (ObjectType& type : more) types.push_back(std::move(type));
     }
     return types;
