@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/measure/jmx_reading.hpp"
+#include "sim/scenario/keys.hpp"
 
 namespace kraftsim::scenario {
 namespace condition_rules {
@@ -101,13 +102,7 @@ std::string mismatch(const Condition& condition, const ClusterSpec& spec) {
   return {};
 }
 
-void read_comparison(const ObjectView& when, Condition& condition, Problems& problems) {
-  const auto number = [&](std::string_view key) {
-    return when.has(key) ? std::optional(when.integer(key)) : std::nullopt;
-  };
-  condition.below = number("below");
-  condition.above = number("above");
-  condition.equals = number("equals");
+void check_comparison(const ObjectView& when, const Condition& condition, Problems& problems) {
   if (problems.any_within(when.pointer())) return;
   if (!condition.below && !condition.above && !condition.equals) {
     when.wrong(problems, "metric", R"("metric" requires a comparison; add "below", "above" or "equals")");
@@ -122,10 +117,8 @@ void read_comparison(const ObjectView& when, Condition& condition, Problems& pro
   }
 }
 
-void read_state(const ObjectView& when, Condition& condition, Problems& problems) {
-  const auto state = std::ranges::find(cluster::kNodeConditions, when.text("state"));
-  if (state == cluster::kNodeConditions.end()) return;
-  condition.state = static_cast<NodeCondition>(state - cluster::kNodeConditions.begin());
+void check_state(const ObjectView& when, const Condition& condition, Problems& problems) {
+  if (!condition.state) return;
   if (!when.has("node")) when.wrong(problems, "state", R"("state" requires the nodes to watch; add "node")");
   for (const std::string_view key : kComparisons) {
     if (when.has(key)) when.wrong(problems, key, fmt::format(R"("{}" requires "metric", not "state")", key));
@@ -137,6 +130,32 @@ void read_state(const ObjectView& when, Condition& condition, Problems& problems
   }
 }
 
+void moment_keys(Keys& keys, Condition& condition) {
+  constexpr std::int64_t kLowest = -1;  // current-leader, if there is none
+  keys.type("moment", "The event or condition that a fault waits for.");
+  keys.unbound({.name = "migration", .kind = Kind::kChoice, .choices = cluster::migration_states()},
+               "A controller's migration driver enters this state (coordination \"migration\"). It takes none of the "
+               "other keys.");
+  keys.text(
+      {.name = "metric", .choices = jmx_names()}, condition.metric,
+      "One of Kafka's metrics. ActiveControllerCount, AvailableVoterCount and the ReplicaManager metrics are summed "
+      "over the nodes that report them. The others are read from the active controller, or from each node in `node`.");
+  keys.integer({.name = "below"}, condition.below, "The metric is less than this.");
+  keys.integer({.name = "above", .min = kLowest}, condition.above, "The metric is greater than this.");
+  keys.integer({.name = "equals", .min = kLowest}, condition.equals, "The metric has this value.");
+  keys.enumeration({.name = "state", .choices = {cluster::kNodeConditions.begin(), cluster::kNodeConditions.end()}},
+                   condition.state, "All nodes in `node` are in this state.");
+  keys.unbound({.name = "node", .kind = Kind::kTarget, .shape = Shape::kOneOrList},
+               "The nodes to watch. A condition on a metric is not met while one of them reports no value.");
+  keys.duration({.name = "for"}, condition.holds_for, "How long the condition must hold without a break.");
+  keys.duration({.name = "delay"}, condition.delay, "Time from the end of the wait to the fault.");
+  keys.duration({.name = "timeout", .min = 1}, condition.timeout,
+                "The longest wait. By default the fault waits until the end of the run.");
+  keys.choice({.name = "on_timeout", .fallback = "skip"}, condition.inject_on_timeout,
+              {{"skip", false}, {"inject", true}}, "Whether the fault is skipped or injected when the wait times out.");
+  keys.one_of({"migration", "metric", "state"});
+}
+
 }  // namespace
 }  // namespace condition_rules
 
@@ -145,57 +164,18 @@ bool is_reported(const measure::JmxMetric& metric, cluster::Coordination mode) {
          condition_rules::can_report(metric, cluster::coordinator_id(1), mode);
 }
 
-ObjectType when_object() {
-  std::vector<std::string_view> metrics;
-  for (const measure::JmxMetric& metric : measure::jmx_metrics()) metrics.push_back(metric.short_name());
-  constexpr std::int64_t kLowest = -1;  // current-leader, if there is none
-  return {
-      .name = "moment",
-      .what = "The event or condition that a fault waits for.",
-      .fields = {{.name = "migration",
-                  .kind = Kind::kChoice,
-                  .choices = cluster::migration_states(),
-                  .what = "A controller's migration driver enters this state (coordination \"migration\"). It takes "
-                          "none of the other keys."},
-                 {.name = "metric",
-                  .kind = Kind::kChoice,
-                  .choices = std::move(metrics),
-                  .what = "One of Kafka's metrics. ActiveControllerCount, AvailableVoterCount and the "
-                          "ReplicaManager metrics are summed over the nodes that report them. The others are read from "
-                          "the active controller, or from each node in `node`."},
-                 {.name = "below", .kind = Kind::kInteger, .what = "The metric is less than this."},
-                 {.name = "above", .kind = Kind::kInteger, .min = kLowest, .what = "The metric is greater than this."},
-                 {.name = "equals", .kind = Kind::kInteger, .min = kLowest, .what = "The metric has this value."},
-                 {.name = "state",
-                  .kind = Kind::kChoice,
-                  .choices = {cluster::kNodeConditions.begin(), cluster::kNodeConditions.end()},
-                  .what = "All nodes in `node` are in this state."},
-                 {.name = "node",
-                  .kind = Kind::kTarget,
-                  .shape = Shape::kOneOrList,
-                  .what = "The nodes to watch. A condition on a metric is not met while one of them reports no value."},
-                 {.name = "for", .kind = Kind::kDuration, .what = "How long the condition must hold without a break."},
-                 {.name = "delay", .kind = Kind::kDuration, .what = "Time from the end of the wait to the fault."},
-                 {.name = "timeout",
-                  .kind = Kind::kDuration,
-                  .min = 1,
-                  .what = "The longest wait. By default the fault waits until the end of the run."},
-                 {.name = "on_timeout",
-                  .kind = Kind::kChoice,
-                  .choices = {"skip", "inject"},
-                  .fallback = "skip",
-                  .what = "Whether the fault is skipped or injected when the wait times out."}},
-      .one_of = {{"migration", "metric", "state"}}};
+std::vector<std::string_view> jmx_names() {
+  std::vector<std::string_view> names;
+  names.reserve(measure::jmx_metrics().size());
+  for (const measure::JmxMetric& metric : measure::jmx_metrics()) names.push_back(metric.short_name());
+  return names;
 }
+
+ObjectType when_object() { return describe(condition_rules::moment_keys); }
 
 cluster::Condition build_condition(const ObjectView& when, std::vector<cluster::Target> nodes,
                                    const FaultSurroundings& surroundings, Problems& problems) {
-  cluster::Condition condition{.nodes = std::move(nodes),
-                               .metric = when.text("metric"),
-                               .holds_for = when.duration("for"),
-                               .delay = when.duration("delay"),
-                               .timeout = when.duration("timeout"),
-                               .inject_on_timeout = when.text("on_timeout") == "inject"};
+  cluster::Condition condition = read(when, condition_rules::moment_keys, {.nodes = std::move(nodes)});
   for (const cluster::Target& target : condition.nodes) {
     if (!target.label.empty()) {
       when.wrong(problems, "node", fmt::format("expected a target without a label, got '{}'", line(target)));
@@ -206,9 +186,9 @@ cluster::Condition build_condition(const ObjectView& when, std::vector<cluster::
                fmt::format("expected a node, a group or a role, got '{}', which is chosen at random", line(target)));
   }
   if (when.has("state")) {
-    condition_rules::read_state(when, condition, problems);
+    condition_rules::check_state(when, condition, problems);
   } else {
-    condition_rules::read_comparison(when, condition, problems);
+    condition_rules::check_comparison(when, condition, problems);
   }
   if (when.has("on_timeout") && !when.has("timeout")) {
     when.wrong(problems, "on_timeout", R"("on_timeout" requires "timeout")");

@@ -15,6 +15,8 @@ namespace kraftsim::scenario {
 
 /// The object type of "when".
 [[nodiscard]] ObjectType when_object();
+/// The short names of the JMX metrics, in their order.
+[[nodiscard]] std::vector<std::string_view> jmx_names();
 
 /// `when` has "metric" or "state". `nodes` are its targets, which have been checked.
 [[nodiscard]] cluster::Condition build_condition(const ObjectView& when, std::vector<cluster::Target> nodes,

@@ -7,8 +7,8 @@
 #include "core/base/check.hpp"
 #include "sim/check/marker.hpp"
 #include "sim/cluster/versions.hpp"
-#include "sim/measure/jmx.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
+#include "sim/scenario/condition_builder.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/scenario/fault_fields.hpp"
 #include "sim/scenario/action_reader.hpp"
@@ -48,12 +48,6 @@ std::vector<std::string_view> metric_names() {
     const bool bounded = metric.unit != measure::Unit::kPartitionNanoseconds;
     if (bounded) names.push_back(metric.name);
   }
-  return names;
-}
-
-std::vector<std::string_view> jmx_names() {
-  std::vector<std::string_view> names;
-  for (const measure::JmxMetric& metric : measure::jmx_metrics()) names.push_back(metric.short_name());
   return names;
 }
 
