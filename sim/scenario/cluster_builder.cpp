@@ -254,7 +254,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   }
   if (kraft) {
     const ObjectView controllers = cluster_.object("controllers");
-    spec.raft_paper = raft_paper();
+    if (scenario_.has("raft_paper")) spec.raft_paper = read(scenario_.object("raft_paper"), raft_paper_keys);
     spec.observers = controllers.count("observers");
     spec.kraft_version = static_cast<std::int16_t>(controllers.count("kraft_version"));
   }
@@ -456,35 +456,7 @@ cluster::MigrationPlan ClusterBuilder::migration(Problems& problems) const {
     problems.add(view.find(name)->place, view.pointer() + "/" + name,
                  "this key applies only to a rollback; add \"roll_back\"");
   }
-  cluster::MigrationPlan plan{.controllers = view.duration("controllers"),
-                              .brokers = view.duration("brokers"),
-                              .kraft = view.duration("kraft_brokers"),
-                              .finalize = view.duration("finalize"),
-                              .restart = view.latency("restart").value_or(engine::Quantiles()),
-                              .roll_back = view.maybe_duration("roll_back"),
-                              .delete_controller = view.duration("delete_controller"),
-                              .forget_migration = view.boolean("forget_migration"),
-                              .forget_epoch = view.boolean("forget_epoch"),
-                              .again = view.maybe_duration("again")};
-  for (int step = 0; step < cluster::kMigrationSteps; ++step) {
-    const auto each = static_cast<cluster::MigrationPlan::Step>(step);
-    if (line(each) == view.text("last_step")) plan.last = each;
-  }
-  return plan;
-}
-
-std::optional<cluster::RaftPaperPolicy> ClusterBuilder::raft_paper() const {
-  if (!scenario_.has("raft_paper")) return {};
-  const ObjectView paper = scenario_.object("raft_paper");
-  const auto timeout = paper.range("timeout").value_or(ValueReader::Range{});
-  const auto candidate = paper.range("candidate_timeout").value_or(timeout);  // if it is stated
-  return cluster::RaftPaperPolicy{.timeout_low = timeout.low,
-                                  .timeout_high = timeout.high,
-                                  .pre_vote = paper.boolean("pre_vote"),
-                                  .check_quorum = paper.boolean("check_quorum"),
-                                  .candidate_timeout_low = candidate.low,
-                                  .candidate_timeout_high = candidate.high,
-                                  .shorter_logs = paper.count("shorter_logs")};
+  return read(view, migration_keys);
 }
 
 }  // namespace kraftsim::scenario

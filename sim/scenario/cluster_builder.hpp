@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/cluster/spec.hpp"
+#include "sim/scenario/cluster_keys.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/problems.hpp"
 
@@ -60,7 +61,6 @@ class ClusterBuilder {
   [[nodiscard]] std::vector<cluster::DataClients> data_clients(cluster::Coordination mode) const;
   [[nodiscard]] std::vector<cluster::AdministrationLoad> administration() const;
   [[nodiscard]] cluster::MigrationPlan migration(Problems& problems) const;
-  [[nodiscard]] std::optional<cluster::RaftPaperPolicy> raft_paper() const;
 
   const ObjectView& scenario_;
   ObjectView cluster_;

@@ -8,6 +8,7 @@
 #include "sim/check/marker.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
+#include "sim/scenario/cluster_keys.hpp"
 #include "sim/scenario/condition_builder.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/scenario/fault_fields.hpp"
@@ -514,65 +515,6 @@ ObjectType disk_object() {
       }};
 }
 
-ObjectType migration() {
-  return {.name = "migration",
-          .what = "The steps of Kafka 3.9's \"ZooKeeper to KRaft Migration\". Each delay starts when the previous step "
-                  "completes. In a rolling restart, a broker is restarted once the previous one is serving and all "
-                  "replicas are in sync.",
-          .fields = {
-              {.name = "controllers", .kind = Kind::kDuration, .fallback = "5s",
-               .what = "Delay from time 0 until the KRaft controllers start."},
-              {.name = "brokers", .kind = Kind::kDuration, .fallback = "5s",
-               .what = "Delay until the brokers are restarted with migration enabled. The migration starts "
-                       "automatically after the last restart."},
-              {.name = "kraft_brokers", .kind = Kind::kDuration, .fallback = "10s",
-               .what = "Delay from the first dual-write until the brokers are restarted in KRaft mode."},
-              {.name = "finalize", .kind = Kind::kDuration, .fallback = "10s",
-               .what = "Delay until the controllers are restarted without zookeeper.metadata.migration.enable. "
-                       "Rollback is impossible after this step."},
-              {.name = "restart", .kind = Kind::kLatency, .fallback = "2s",
-               .what = "Downtime of a restarted process, sampled for each restart."},
-              {.name = "last_step", .kind = Kind::kChoice,
-               .choices = {"controllers", "migrating_brokers", "kraft_brokers", "finalize"}, .fallback = "finalize",
-               .what = "The last step to perform before stopping or rolling back."},
-              {.name = "roll_back", .kind = Kind::kDuration,
-               .what = "Rolls back to ZooKeeper this long after the last step."},
-              {.name = "delete_controller", .kind = Kind::kDuration, .fallback = "10s",
-               .what = "In a rollback, the delay between stopping the controllers and deleting /controller manually. "
-                       "There is no active controller during this time."},
-              {.name = "forget_migration", .kind = Kind::kBoolean, .fallback = "false",
-               .what = "Simulates a rollback in which the operator does not delete /migration."},
-              {.name = "forget_epoch", .kind = Kind::kBoolean, .fallback = "false",
-               .what = "Simulates a rollback in which the operator does not raise /controller_epoch when it is below "
-                       "the KRaft controller epoch. The ZooKeeper-mode controller then cannot update partitions that "
-                       "the KRaft controllers changed (KAFKA-20488)."},
-              {.name = "again", .kind = Kind::kDuration,
-               .what = "Repeats the migration this long after a rollback, with controllers on empty disks."},
-          }};
-}
-
-ObjectType raft_paper() {
-  return {.name = "raft_paper",
-          .what = "Elections as described in the Raft papers, with one randomised timeout for followers and "
-                  "candidates.",
-          .fields = {
-              {.name = "timeout", .kind = Kind::kDurationRange, .required = true,
-               .what = "Election timeout range, sampled at every reset."},
-              {.name = "candidate_timeout", .kind = Kind::kDurationRange,
-               .what = "Time that a candidate waits for votes, if different from `timeout` (Raft Refloated)."},
-              {.name = "pre_vote", .kind = Kind::kBoolean, .fallback = "false",
-               .what = "Enables pre-vote (Ongaro's thesis, §9.6)."},
-              {.name = "check_quorum", .kind = Kind::kBoolean, .fallback = "false",
-               .what = "Enables check-quorum (Ongaro's thesis, §6.2)."},
-              {.name = "shorter_logs",
-               .kind = Kind::kInteger,
-               .fallback = "0",
-               .max = kMostCoordinators - 1,
-               .what = "Number of voters that start with a shorter log than the others, each of a different length "
-                       "(\"different logs\", Ongaro's thesis, §9.3)."},
-          }};
-}
-
 ObjectType workload() {
   ObjectType type{
       .name = "workload",
@@ -793,8 +735,8 @@ const std::vector<ObjectType>& object_types() {
         scenario(), profile(), cluster_object(), controllers(),
         zookeeper(), brokers(), node(), machine(),
         node_clock(), topics(), network(), link(),
-        connection(), disk_object(), raft_paper(), liveness(),
-        replay(), engine_build(), migration(), pauses_object(),
+        connection(), disk_object(), describe(raft_paper_keys), liveness(),
+        replay(), engine_build(), describe(migration_keys), pauses_object(),
         dns(), reseed()};
     for (auto more : {workload_objects(), quorum_change_objects(), load_objects(), fault_objects(),
                       expectation_objects(), supervision_objects(), recovery_objects(), deployment_objects(),
