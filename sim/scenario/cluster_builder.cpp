@@ -234,20 +234,15 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
                              .percent = machine.count("percent"),
                              .name = machine.text("name")});
   }
-  for (const ObjectView& topics : cluster_.objects("topics")) {
-    spec.topics.push_back({topics.count("count"), topics.count("partitions"), topics.count("replication"),
-                           topics.count("min_insync_replicas")});
-    spec.topics.back().replicas = read_assignment(topics, initial_brokers(), problems);
-    std::vector<std::string> names = topics.texts("names");
-    if (std::ssize(names) == spec.topics.back().count) spec.topics.back().names = std::move(names);
+  for (const ObjectView& view : cluster_.objects("topics")) {
+    const StatedTopics stated = read(view, topics_keys);
+    cluster::TopicSpec& topics = spec.topics.emplace_back(stated.spec);
+    topics.replicas = read_assignment(view, stated, initial_brokers(), problems);
+    if (std::ssize(topics.names) != topics.count) topics.names.clear();
   }
   spec.workload = workload(coordination);
   local_links(spec, problems);
   links(spec, problems);
-  spec.workload.administration = administration();
-  if (coordination == Coordination::kZookeeper) {
-    std::erase_if(spec.workload.administration, [](const auto& load) { return load.throttle_bytes > 0; });
-  }
   if (moves) {
     spec.migration = migration(problems);
     return spec;
@@ -416,11 +411,11 @@ cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
       sessions.count = clients.count("zookeeper_sessions");
       if (clients.has("zookeeper_writes_every")) sessions.writes_every = clients.duration("zookeeper_writes_every");
     }
-    if (!item.has("create_topics")) continue;
-    const ObjectView topics = item.object("create_topics");
-    load.create_topics.push_back({topics.duration("every"), topics.count("partitions"), topics.count("replication"),
-                                  topics.count("keep"), topics.count("rivals"), topics.count("clients"),
-                                  topics.maybe_duration("until")});
+    if (item.has("create_topics")) load.create_topics.push_back(read(item.object("create_topics"), create_topics_keys));
+    if (!item.has("administration")) continue;
+    const cluster::AdministrationLoad administration = read(item.object("administration"), administration_keys);
+    const bool applies = coordination != Coordination::kZookeeper || administration.throttle_bytes == 0;
+    if (applies) load.administration.push_back(administration);
   }
   return load;
 }
@@ -428,25 +423,6 @@ cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
 std::int32_t ClusterBuilder::brokers() const {
   const auto adds_one = [](const ObjectView& load) { return load.has("add_broker"); };
   return initial_brokers() + static_cast<std::int32_t>(std::ranges::count_if(scenario_.objects("workload"), adds_one));
-}
-
-std::vector<cluster::AdministrationLoad> ClusterBuilder::administration() const {
-  std::vector<cluster::AdministrationLoad> loads;
-  for (const ObjectView& item : scenario_.objects("workload")) {
-    if (!item.has("administration")) continue;
-    const ObjectView load = item.object("administration");
-    using Requests = cluster::AdministrationLoad::Requests;
-    const std::string requests = load.text("requests");
-    loads.push_back({.every = load.duration("every"),
-                     .throttle_bytes = load.count("throttle_bytes"),
-                     .requests = requests == "configs" ? Requests::kConfigs
-                                 : requests == "acls"  ? Requests::kAcls
-                                 : requests == "fuzz"  ? Requests::kFuzz
-                                 : requests == "limits" ? Requests::kLimits
-                                 : requests == "schema" ? Requests::kSchema
-                                                       : Requests::kAll});
-  }
-  return loads;
 }
 
 cluster::MigrationPlan ClusterBuilder::migration(Problems& problems) const {

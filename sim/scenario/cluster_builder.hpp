@@ -59,7 +59,6 @@ class ClusterBuilder {
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
   [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;
   [[nodiscard]] std::vector<cluster::DataClients> data_clients(cluster::Coordination mode) const;
-  [[nodiscard]] std::vector<cluster::AdministrationLoad> administration() const;
   [[nodiscard]] cluster::MigrationPlan migration(Problems& problems) const;
 
   const ObjectView& scenario_;

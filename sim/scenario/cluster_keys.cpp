@@ -2,6 +2,21 @@
 #include "sim/scenario/cluster_keys.hpp"
 
 namespace kraftsim::scenario {
+namespace {
+
+constexpr std::int64_t kMostRivals = 9;
+constexpr std::int64_t kMostPartitions = 9'999;
+constexpr std::string_view kWhyMostPartitions =
+    "a KRaft controller rejects a request that needs more than 10,000 metadata records with POLICY_VIOLATION "
+    "(KAFKA-14996), and a topic needs one more than it has partitions. ZooKeeper mode has no such limit, but larger "
+    "topics are not simulated";
+
+void partitions_key(Keys& keys, std::int32_t& partitions) {
+  keys.integer({.name = "partitions", .fallback = "1", .min = 1, .max = kMostPartitions, .why_max = kWhyMostPartitions},
+               partitions, "Partitions per topic.");
+}
+
+}  // namespace
 
 void migration_keys(Keys& keys, cluster::MigrationPlan& plan) {
   using enum cluster::MigrationPlan::Step;
@@ -56,6 +71,73 @@ void raft_paper_keys(Keys& keys, cluster::RaftPaperPolicy& policy) {
   keys.integer({.name = "shorter_logs", .fallback = "0", .max = kMostCoordinators - 1}, policy.shorter_logs,
                "Number of voters that start with a shorter log than the others, each of a different length "
                "(\"different logs\", Ongaro's thesis, §9.3).");
+}
+
+void topics_keys(Keys& keys, StatedTopics& topics) {
+  cluster::TopicSpec& spec = topics.spec;
+  keys.type("topics", "A group of identically configured topics.");
+  keys.integer({.name = "count", .fallback = "1", .min = 1, .max = kLargestCount}, spec.count, "Number of topics.");
+  keys.texts({.name = "names"}, spec.names,
+             "A name for each topic. A topic of the checkpoint with the same name is replaced.");
+  partitions_key(keys, spec.partitions);
+  keys.integer({.name = "replication", .fallback = "1", .min = 1, .max = cluster::kMostBrokers}, spec.replication,
+               "Replication factor. Must not exceed the number of brokers.");
+  keys.integer({.name = "min_insync_replicas", .fallback = "0", .max = cluster::kMostBrokers}, spec.min_insync,
+               "Topic-level min.insync.replicas. 0 uses the brokers' value.");
+  keys.text({.name = "assignment"}, topics.assignment,
+            "The numbers of the brokers that hold each partition, with the preferred leader first, such as \"1:2,2:3\" "
+            "(kafka-topics.sh --replica-assignment). By default the controller chooses.");
+  keys.size({.name = "size", .max = kLargestSize}, topics.size,
+            "Size of one copy of each topic, such as \"10GB\", divided evenly among its partitions. Retention keeps it "
+            "constant. Turns the recovery model on.");
+}
+
+void create_topics_keys(Keys& keys, cluster::CreateTopicsLoad& load) {
+  keys.type("create_topics", "Creates topics at a constant rate.");
+  keys.duration({.name = "every", .required = true, .min = 1}, load.every, "Interval between topic creations.");
+  partitions_key(keys, load.partitions);
+  keys.integer({.name = "replication", .fallback = "1", .min = 1, .max = cluster::kMostBrokers}, load.replication,
+               "Replication factor.");
+  keys.integer({.name = "keep", .fallback = "100", .min = 1, .max = kLargestCount}, load.keep,
+               "Number of topics to keep. Beyond it, the oldest is deleted half an interval after each creation. With "
+               "`clients`, deletions and creations alternate.");
+  keys.integer({.name = "clients", .fallback = "0", .max = kLargestCount}, load.clients,
+               "Number of clients that share the load, each with one request in flight. With 0, one client sends "
+               "without waiting, and others join it while completed calls take longer than their interval.");
+  keys.integer({.name = "rivals", .fallback = "0", .max = kMostRivals}, load.rivals,
+               "Number of additional clients that send the same create or delete request concurrently, each through "
+               "the next broker.");
+  keys.duration({.name = "until"}, load.until,
+                "No request is sent after this time. By default the load lasts for the whole run.");
+}
+
+void administration_keys(Keys& keys, cluster::AdministrationLoad& load) {
+  using enum cluster::AdministrationLoad::Requests;
+  keys.type(
+      "administration",
+      "Administrative operations at a constant rate. In a migration they begin once a KRaft controller is active.");
+  keys.duration({.name = "every", .required = true, .min = 1}, load.every,
+                "Interval between operations. The seed determines each operation.");
+  keys.choice(
+      {.name = "requests", .fallback = "all"}, load.requests,
+      {{"all", kAll},
+       {"configs", kConfigs},
+       {"acls", kAcls},
+       {"fuzz", kFuzz},
+       {"limits", kLimits},
+       {"schema", kSchema}},
+      "`configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' defaults if there is "
+      "none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in KRaft mode, also quotas, credentials, "
+      "delegation tokens, features, and the partitions and replica assignments of created topics. A few of those "
+      "requests are invalid, and fail. `schema` (engines kafka and kafka-full): requests and topic settings that are "
+      "generated from the schemas of the running release, for the controller and for brokers. `fuzz` (KRaft only, "
+      "without producers): every controller API, often with stale or invalid fields, for testing the controller. It "
+      "reuses the topic names a to f, and registers three brokers that have no process. `limits`: the same, but some "
+      "requests have a number at the limit of its type, and some registrations lack a finalized feature.");
+  keys.integer({.name = "throttle_bytes", .fallback = "0", .max = 1 << 20}, load.throttle_bytes,
+               "KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one request, as "
+               "kafka-reassign-partitions does. The value is the size in bytes of each topic's "
+               "leader.replication.throttled.replicas (about eight per replica).");
 }
 
 }  // namespace kraftsim::scenario

@@ -23,14 +23,7 @@ namespace {
 using cluster::KeyRole;
 using cluster::kMostBrokers;
 
-constexpr std::int64_t kMost = 100'000'000;
-constexpr std::int64_t kMostRivals = 9;
 constexpr std::int64_t kMostPartitionsInUse = 10'000;
-constexpr std::int64_t kMostPartitions = 9'999;
-constexpr std::string_view kWhyMostPartitions =
-    "a KRaft controller rejects a request that needs more than 10,000 metadata records with POLICY_VIOLATION "
-    "(KAFKA-14996), and a topic needs one more than it has partitions. ZooKeeper mode has no such limit, but larger "
-    "topics are not simulated";
 
 std::vector<std::string_view> coordinations() { return {"kraft", "zookeeper", "migration"}; }
 
@@ -391,28 +384,6 @@ ObjectType node_clock() {
       }};
 }
 
-ObjectType topics() {
-  return {
-      .name = "topics",
-      .what = "A group of identically configured topics.",
-      .fields = {
-          {.name = "count", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMost,
-           .what = "Number of topics."},
-          {.name = "names", .shape = Shape::kList,
-           .what = "A name for each topic. A topic of the checkpoint with the same name is replaced."},
-          {.name = "partitions", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostPartitions,
-           .why_max = kWhyMostPartitions, .what = "Partitions per topic."},
-          {.name = "replication", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostBrokers,
-           .what = "Replication factor. Must not exceed the number of brokers."},
-          {.name = "min_insync_replicas", .kind = Kind::kInteger, .fallback = "0", .min = 0, .max = kMostBrokers,
-           .what = "Topic-level min.insync.replicas. 0 uses the brokers' value."},
-          {.name = "assignment",
-           .what = "The numbers of the brokers that hold each partition, with the preferred leader first, such as "
-                   "\"1:2,2:3\" (kafka-topics.sh --replica-assignment). By default the controller chooses."},
-          topic_size_field(),
-      }};
-}
-
 std::vector<Field> link_fields() {
   return {
       {.name = "latency", .kind = Kind::kLatency, .what = "One-way latency per message."},
@@ -533,32 +504,7 @@ ObjectType workload() {
   return type;
 }
 
-std::vector<ObjectType> workload_objects() {
-  return {
-      workload(),
-      {.name = "administration",
-       .what = "Administrative operations at a constant rate. In a migration they begin once a KRaft controller is "
-               "active.",
-       .fields = {{.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
-                   .what = "Interval between operations. The seed determines each operation."},
-                  {.name = "requests", .kind = Kind::kChoice,
-                   .choices = {"all", "configs", "acls", "fuzz", "limits", "schema"}, .fallback = "all",
-                   .what = "`configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' "
-                           "defaults if there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in "
-                           "KRaft mode, also quotas, credentials, delegation tokens, features, and the partitions and "
-                           "replica assignments of created topics. A few of those requests are invalid, and fail. "
-                           "`schema` (engines kafka and kafka-full): requests and topic settings that are generated "
-                           "from the schemas of the running release, for the controller and for brokers. "
-                           "`fuzz` (KRaft only, without producers): every controller API, often with stale or invalid "
-                           "fields, for testing the controller. It reuses the topic names a to f, and registers three "
-                           "brokers that have no process. `limits`: the same, but some requests have a number at "
-                           "the limit of its type, and some registrations lack a finalized feature."},
-                  {.name = "throttle_bytes", .kind = Kind::kInteger, .fallback = "0", .max = 1 << 20,
-                   .what = "KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one "
-                           "request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's "
-                           "leader.replication.throttled.replicas (about eight per replica)."}}},
-  };
-}
+std::vector<ObjectType> workload_objects() { return {workload(), describe(administration_keys)}; }
 
 std::vector<ObjectType> load_objects() {
   return {
@@ -575,7 +521,7 @@ std::vector<ObjectType> load_objects() {
             .what = "The client library, which determines the configuration keys and the timeouts. java has the "
                     "release of the cluster. librdkafka (2.16) is the base of Confluent's Python, Go and .NET "
                     "clients."},
-           {.name = "producers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
+           {.name = "producers", .kind = Kind::kInteger, .fallback = "0", .max = kLargestCount,
             .what = "Number of producers. Each repeatedly writes a record to every partition in use."},
            {.name = "acks", .kind = Kind::kChoice, .choices = {"0", "1", "all"}, .synonyms = {"-1"},
             .fallback = "all",
@@ -586,7 +532,7 @@ std::vector<ObjectType> load_objects() {
            produce_rate_field(),
            {.name = "record_size", .kind = Kind::kSize, .min = 1, .max = 1'000'000'000,
             .what = "Size of the records that make up `rate`; 1kB by default. Counts of records depend on it."},
-           {.name = "consumers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
+           {.name = "consumers", .kind = Kind::kInteger, .fallback = "0", .max = kLargestCount,
             .what = "Number of consumers. Together they read every partition in use."},
            {.name = "keyed", .kind = Kind::kBoolean, .fallback = "true",
             .what = "Whether the records have keys, which fix their partitions. Without keys, a producer avoids "
@@ -609,27 +555,7 @@ std::vector<ObjectType> load_objects() {
                     "consumers did to commit offsets (auto.commit.interval.ms). By default the clients only keep their "
                     "sessions alive."},
        }},
-      {.name = "create_topics",
-       .what = "Creates topics at a constant rate.",
-       .fields = {
-           {.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
-            .what = "Interval between topic creations."},
-           {.name = "partitions", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostPartitions,
-            .why_max = kWhyMostPartitions, .what = "Partitions per topic."},
-           {.name = "replication", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostBrokers,
-            .what = "Replication factor."},
-           {.name = "keep", .kind = Kind::kInteger, .fallback = "100", .min = 1, .max = kMost,
-            .what = "Number of topics to keep. Beyond it, the oldest is deleted half an interval after each creation. "
-                    "With `clients`, deletions and creations alternate."},
-           {.name = "clients", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
-            .what = "Number of clients that share the load, each with one request in flight. With 0, one client "
-                    "sends without waiting, and others join it while completed calls take longer than their interval."},
-           {.name = "rivals", .kind = Kind::kInteger, .fallback = "0", .max = kMostRivals,
-            .what = "Number of additional clients that send the same create or delete request concurrently, each "
-                    "through the next broker."},
-           {.name = "until", .kind = Kind::kDuration,
-            .what = "No request is sent after this time. By default the load lasts for the whole run."},
-       }},
+      describe(create_topics_keys),
   };
 }
 
@@ -656,7 +582,7 @@ std::vector<ObjectType> expectation_objects() {
     expectation.fields.push_back({.name = quantile, .kind = Kind::kObject, .of = "bound",
                                   .what = "Bounds on this quantile."});
   }
-  expectation.fields.push_back({.name = "most", .kind = Kind::kInteger, .max = kMost,
+  expectation.fields.push_back({.name = "most", .kind = Kind::kInteger, .max = kLargestCount,
                                 .what = "For a count metric, the maximum for the whole run: {\"metric\": "
                                         "\"records_lost\", \"most\": 0}."});
   expectation.fields.push_back({.name = "no_alert", .kind = Kind::kObject, .of = "alert",
@@ -689,10 +615,10 @@ std::vector<ObjectType> expectation_objects() {
             .required = true,
             .what = "Short name of the metric. ActiveControllerCount and AvailableVoterCount are summed over all "
                     "nodes; other metrics are evaluated per node."},
-           {.name = "above", .kind = Kind::kInteger, .min = -1, .max = kMost,
+           {.name = "above", .kind = Kind::kInteger, .min = -1, .max = kLargestCount,
             .what = "Matches values greater than this."},
-           {.name = "below", .kind = Kind::kInteger, .min = -1, .max = kMost, .what = "Matches values less than this."},
-           {.name = "not", .kind = Kind::kInteger, .min = -1, .max = kMost,
+           {.name = "below", .kind = Kind::kInteger, .min = -1, .max = kLargestCount, .what = "Matches values less than this."},
+           {.name = "not", .kind = Kind::kInteger, .min = -1, .max = kLargestCount,
             .what = "Matches any value other than this."},
            {.name = "for", .kind = Kind::kDuration, .fallback = "0s",
             .what = "The alert fires when the condition has held for this long."},
@@ -734,7 +660,7 @@ const std::vector<ObjectType>& object_types() {
     std::vector<ObjectType> types{
         scenario(), profile(), cluster_object(), controllers(),
         zookeeper(), brokers(), node(), machine(),
-        node_clock(), topics(), network(), link(),
+        node_clock(), describe(topics_keys), network(), link(),
         connection(), disk_object(), describe(raft_paper_keys), liveness(),
         replay(), engine_build(), describe(migration_keys), pauses_object(),
         dns(), reseed()};

@@ -26,6 +26,8 @@
 
 namespace kraftsim::scenario {
 
+inline constexpr std::int64_t kLargestCount = 100'000'000;  // of a key that has no limit of its own
+
 class Keys;
 /// The function that declares an object's keys. It must declare the same keys whatever the members hold.
 template <class T> using Declare = void (*)(Keys&, T&);

@@ -8,13 +8,12 @@
 
 #include "sim/cluster/faults/fault_words.hpp"
 #include "sim/cluster/recovery_costs.hpp"
-#include "sim/scenario/keys.hpp"
+#include "sim/scenario/cluster_keys.hpp"
 
 namespace kraftsim::scenario {
 namespace {
 
 // These limits keep the model's arithmetic within 64 bits.
-constexpr std::int64_t kLargestSize = 1'000'000'000'000'000;
 constexpr std::int64_t kLargestTotalSize = 100 * kLargestSize;
 constexpr std::int64_t kHighestRate = 10'000'000'000'000;
 constexpr std::int64_t kMostRecoveryPartitions = 10'000'000;
@@ -99,7 +98,7 @@ void read_sizes(const ObjectView& scenario, const std::vector<cluster::TopicSpec
   cluster::RecoverySpec& spec = stated.spec;
   std::int64_t total = 0;
   for (std::size_t i = 0; i < topics.size(); ++i) {
-    const auto of_topic = i < groups.size() ? groups[i].size("size") : std::nullopt;
+    const auto of_topic = i < groups.size() ? read(groups[i], topics_keys).size : std::nullopt;
     const auto bytes = of_topic ? std::optional(*of_topic / std::max(1, topics[i].partitions)) : stated.partition_size;
     spec.partition_sizes.push_back({.bytes = bytes.value_or(cluster::kDefaultPartitionSize),
                                     .stated = bytes.has_value(),
@@ -145,15 +144,6 @@ std::int64_t rate_without_min_isr(const ObjectView& scenario, std::int64_t total
 }
 
 }  // namespace
-
-Field topic_size_field() {
-  return {.name = "size",
-          .kind = Kind::kSize,
-          .max = kLargestSize,
-          .what =
-              "Size of one copy of each topic, such as \"10GB\", divided evenly among its partitions. Retention "
-              "keeps it constant. Turns the recovery model on."};
-}
 
 Field produce_rate_field() {
   return {.name = "rate",

@@ -11,12 +11,12 @@
 
 namespace kraftsim::scenario {
 
-std::vector<std::vector<kraft::NodeId>> read_assignment(const ObjectView& topics, std::int32_t brokers,
-                                                        Problems& problems) {
-  if (!topics.has("assignment")) return {};
-  const std::int32_t partitions = topics.count("partitions");
-  const std::int32_t replication = topics.count("replication");
-  std::istringstream in(topics.text("assignment") + ',');
+std::vector<std::vector<kraft::NodeId>> read_assignment(const ObjectView& view, const StatedTopics& topics,
+                                                        std::int32_t brokers, Problems& problems) {
+  if (!topics.assignment) return {};
+  const std::int32_t partitions = topics.spec.partitions;
+  const std::int32_t replication = topics.spec.replication;
+  std::istringstream in(*topics.assignment + ',');
   std::vector<std::vector<kraft::NodeId>> assignment;
   std::vector<kraft::NodeId> replicas;
   std::int32_t number = 0;
@@ -28,11 +28,10 @@ std::vector<std::vector<kraft::NodeId>> read_assignment(const ObjectView& topics
     if (separator == ',') assignment.push_back(std::exchange(replicas, {}));
     if (std::ssize(assignment) == partitions && (in >> std::ws).eof()) return assignment;
   }
-  topics.wrong(
-      problems, "assignment",
-      fmt::format("expected {} different brokers (\"replication\") from 1 to {} for each of {} \"partitions\", "
-                  "with ':' between brokers and ',' between partitions, got '{}'",
-                  replication, brokers, partitions, shown(topics.text("assignment"))));
+  view.wrong(problems, "assignment",
+             fmt::format("expected {} different brokers (\"replication\") from 1 to {} for each of {} \"partitions\", "
+                         "with ':' between brokers and ',' between partitions, got '{}'",
+                         replication, brokers, partitions, shown(*topics.assignment)));
   return {};
 }
 

@@ -6,12 +6,13 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
-#include "sim/scenario/object_view.hpp"
+#include "sim/scenario/cluster_keys.hpp"
 
 namespace kraftsim::scenario {
 
 /// The replicas of each partition. Empty if the key is absent or invalid.
-[[nodiscard]] std::vector<std::vector<kraft::NodeId>> read_assignment(const ObjectView& topics, std::int32_t brokers,
+[[nodiscard]] std::vector<std::vector<kraft::NodeId>> read_assignment(const ObjectView& view,
+                                                                      const StatedTopics& topics, std::int32_t brokers,
                                                                       Problems& problems);
 
 }  // namespace kraftsim::scenario
