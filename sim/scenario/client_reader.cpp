@@ -11,6 +11,7 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
+#include "sim/scenario/keys.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -20,24 +21,60 @@ using cluster::OffsetCommit;
 
 constexpr std::int64_t kOldConsumerRequestTimeoutMs = 305'000;
 constexpr std::int64_t kDefaultRecordSize = 1000;
+constexpr std::int64_t kMostPartitionsInUse = 10'000;
 
-ClientLibrary library_of(const ObjectView& clients) {
-  const bool is_librdkafka = clients.text("library") == line(ClientLibrary::kLibrdkafka);
-  return is_librdkafka ? ClientLibrary::kLibrdkafka : ClientLibrary::kJava;
-}
-
-OffsetCommit commit_of(const ObjectView& clients) {
-  for (const OffsetCommit each : {OffsetCommit::kAuto, OffsetCommit::kSync}) {
-    if (clients.text("commit") == line(each)) return each;
-  }
-  return OffsetCommit::kNone;
-}
-
-cluster::Acks acks_of(const ObjectView& clients) {
-  for (const cluster::Acks each : {cluster::Acks::kNone, cluster::Acks::kLeader}) {
-    if (clients.text("acks") == line(each)) return each;
-  }
-  return cluster::Acks::kAll;
+void clients_keys(Keys& keys, StatedClients& stated) {
+  using cluster::Acks;
+  cluster::DataClients& clients = stated.settings;
+  clients.record_size = kDefaultRecordSize;
+  keys.type("clients", "Clients with the same location, library and settings.");
+  keys.text({.name = "name"}, stated.name,
+            "The entry's name in reports and in the targets \"clients:NAME\" and \"group_coordinator:NAME\". Defaults "
+            "to its number among the clients entries, from 1.");
+  keys.text({.name = "rack"}, clients.rack,
+            "The rack or site of the producers and consumers. Links and network faults of that rack, or of \"*\", then "
+            "include them, and they lose power with it.");
+  keys.choice({.name = "library", .fallback = "java"}, clients.library,
+              {{"java", ClientLibrary::kJava}, {"librdkafka", ClientLibrary::kLibrdkafka}},
+              "The client library, which determines the configuration keys and the timeouts. java has the release of "
+              "the cluster. librdkafka (2.16) is the base of Confluent's Python, Go and .NET clients.");
+  keys.integer({.name = "producers", .fallback = "0", .max = kLargestCount}, stated.producers,
+               "Number of producers. Each repeatedly writes a record to every partition in use.");
+  keys.choice({.name = "acks", .synonyms = {"-1"}, .fallback = "all"}, clients.acks,
+              {{"0", Acks::kNone}, {"1", Acks::kLeader}, {"all", Acks::kAll}},
+              "The acknowledgements that producers wait for: none, the leader's, or those of all in-sync replicas. As "
+              "in Kafka, -1 means all.");
+  keys.duration({.name = "every", .fallback = "250ms", .min = 1}, clients.every,
+                "Interval between a producer's records. This is also the resolution of outage measurements.");
+  keys.rate({.name = "rate"}, clients.rate,
+            "Total rate at which these producers write, such as \"10MB/s\", spread evenly over all partitions of the "
+            "initial topics. The rates of several groups add up. It fills the producers' buffers during an outage, and "
+            "turns the recovery model on.");
+  keys.size({.name = "record_size", .min = 1, .max = 1'000'000'000}, clients.record_size,
+            "Size of the records that make up `rate`; 1kB by default. Counts of records depend on it.");
+  keys.integer({.name = "consumers", .fallback = "0", .max = kLargestCount}, stated.consumers,
+               "Number of consumers. Together they read every partition in use.");
+  keys.boolean({.name = "keyed", .fallback = "true"}, clients.has_keys,
+               "Whether the records have keys, which fix their partitions. Without keys, a producer avoids partitions "
+               "that have no leader, and a Java producer also those with a long queue.");
+  keys.choice(
+      {.name = "commit"}, clients.commit, {{"auto", OffsetCommit::kAuto}, {"sync", OffsetCommit::kSync}},
+      "Makes the consumers a consumer group, which commits its offsets periodically (auto) or after every poll, before "
+      "the next (sync). By default they assign their partitions themselves, and need no group coordinator.");
+  keys.integer({.name = "partitions", .fallback = "24", .min = 1, .max = kMostPartitionsInUse}, clients.partitions,
+               "Number of partitions that these producers and consumers use, starting with the first partition of the "
+               "initial topics. If it is not stated, they also use one partition per broker of each combination of "
+               "replication factor and min.insync.replicas.");
+  clients.samples_classes = !keys.is_stated("partitions");
+  stated.config = keys.unbound({.name = "config", .kind = Kind::kConfig, .role = cluster::KeyRole::kClient},
+                               "Producer and consumer configuration keys of the library, such as request.timeout.ms "
+                               "for java or socket.timeout.ms for librdkafka (`kraftsim list config`).");
+  keys.integer({.name = "zookeeper_sessions", .fallback = "0", .max = kMostSessions}, stated.sessions.count,
+               "Number of ZooKeeper sessions of clients other than brokers. Ignored in KRaft mode.");
+  keys.duration(
+      {.name = "zookeeper_writes_every"}, stated.sessions.writes_every,
+      "Makes each ZooKeeper client write repeatedly, with this delay after each response, as old consumers did to "
+      "commit offsets (auto.commit.interval.ms). By default the clients only keep their sessions alive.");
 }
 
 cluster::ConfigValues release_defaults(const cluster::DataClients& clients, std::string_view release,
@@ -55,10 +92,10 @@ cluster::ConfigValues release_defaults(const cluster::DataClients& clients, std:
 }
 
 void check_library_keys(const ObjectView& clients, Problems& problems) {
-  const Value* const config = clients.find("config");
-  if (config == nullptr) return;
-  const ClientLibrary library = library_of(clients);
-  for (const Member& member : config->members) {
+  const StatedClients stated = read_clients(clients);
+  if (stated.config == nullptr) return;
+  const ClientLibrary library = stated.settings.library;
+  for (const Member& member : stated.config->members) {
     const cluster::ClientKey* const key = cluster::find_client_key(member.name);
     if (key == nullptr || !key->library || *key->library == library) continue;
     const std::string use_other = fmt::format(R"(set "library": "{}")", line(*key->library));
@@ -75,37 +112,32 @@ bool has_data_clients(const ObjectView& clients) { return clients.count("produce
 
 }  // namespace
 
+ObjectType clients_object() { return describe(clients_keys); }
+
+StatedClients read_clients(const ObjectView& view) { return read(view, clients_keys); }
+
 std::vector<ClientsEntry> clients_entries(const ObjectView& scenario) {
   std::vector<ClientsEntry> entries;
   for (const ObjectView& load : scenario.objects("workload")) {
     if (!load.has("clients")) continue;
     const ObjectView view = load.object("clients");
-    entries.push_back({view, view.has("name") ? view.text("name") : std::to_string(entries.size() + 1)});
+    entries.push_back({view, read_clients(view).name.value_or(std::to_string(entries.size() + 1))});
   }
   return entries;
 }
 
 std::vector<cluster::DataClients> data_clients_of(const ClientsEntry& entry, std::string_view release,
                                                   cluster::Coordination mode) {
-  const ObjectView& view = entry.view;
+  const StatedClients stated = read_clients(entry.view);
+  const Value* const fetch_rack = stated.config == nullptr ? nullptr : stated.config->find(keys::kClientRack.name);
   std::vector<cluster::DataClients> both;
   for (const bool reads : {false, true}) {
-    cluster::DataClients clients{.reads = reads,
-                                 .count = view.count(reads ? "consumers" : "producers"),
-                                 .partitions = view.count("partitions"),
-                                 .acks = acks_of(view),
-                                 .every = view.duration("every"),
-                                 .name = entry.name,
-                                 .library = library_of(view),
-                                 .commit = reads ? commit_of(view) : OffsetCommit::kNone,
-                                 .rate = view.rate("rate").value_or(0),
-                                 .record_size = view.size("record_size").value_or(kDefaultRecordSize),
-                                 .samples_classes = !view.has("partitions"),
-                                 .has_keys = view.boolean("keyed")};
-    const Value* const config = view.find("config");
-    const Value* const fetch_rack = config == nullptr ? nullptr : config->find(keys::kClientRack.name);
+    cluster::DataClients clients = stated.settings;
+    clients.reads = reads;
+    clients.count = reads ? stated.consumers : stated.producers;
+    clients.name = entry.name;
+    if (!reads) clients.commit = OffsetCommit::kNone;
     if (reads && fetch_rack != nullptr) clients.fetch_rack = fetch_rack->text;
-    if (view.has("rack")) clients.rack = view.text("rack");
     clients.config = release_defaults(clients, release, mode);
     if (clients.count > 0) both.push_back(std::move(clients));
   }

@@ -1,7 +1,7 @@
 // Reads and checks the producers and consumers of `clients` entries, and adds the offsets topic that their groups need.
-// The fields themselves are declared in fields.cpp.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +13,18 @@
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
+
+/// The values of a `clients` entry.
+struct StatedClients {
+  std::optional<std::string> name{};
+  std::int32_t producers = 0;
+  std::int32_t consumers = 0;
+  cluster::DataClients settings{};  // of both
+  const Value* config = nullptr;
+  cluster::ZookeeperClients sessions{};
+};
+[[nodiscard]] ObjectType clients_object();
+[[nodiscard]] StatedClients read_clients(const ObjectView& view);
 
 /// A `clients` entry of the workload, and the name by which targets and reports refer to it.
 struct ClientsEntry {

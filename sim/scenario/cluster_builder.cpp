@@ -405,11 +405,9 @@ cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
   cluster::Workload load;
   load.data_clients = data_clients(coordination);
   for (const ObjectView& item : scenario_.objects("workload")) {
-    const ObjectView clients = item.object("clients");
-    if (clients.count("zookeeper_sessions") > 0) {
-      cluster::ZookeeperClients& sessions = load.zookeeper_clients.emplace_back();
-      sessions.count = clients.count("zookeeper_sessions");
-      if (clients.has("zookeeper_writes_every")) sessions.writes_every = clients.duration("zookeeper_writes_every");
+    if (item.has("clients")) {
+      const cluster::ZookeeperClients sessions = read_clients(item.object("clients")).sessions;
+      if (sessions.count > 0) load.zookeeper_clients.push_back(sessions);
     }
     if (item.has("create_topics")) load.create_topics.push_back(read(item.object("create_topics"), create_topics_keys));
     if (!item.has("administration")) continue;

@@ -8,6 +8,7 @@
 #include "sim/check/marker.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/measure/catalogue/metrics.hpp"
+#include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/cluster_keys.hpp"
 #include "sim/scenario/condition_builder.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
@@ -22,8 +23,6 @@ namespace {
 
 using cluster::KeyRole;
 using cluster::kMostBrokers;
-
-constexpr std::int64_t kMostPartitionsInUse = 10'000;
 
 std::vector<std::string_view> coordinations() { return {"kraft", "zookeeper", "migration"}; }
 
@@ -506,58 +505,7 @@ ObjectType workload() {
 
 std::vector<ObjectType> workload_objects() { return {workload(), describe(administration_keys)}; }
 
-std::vector<ObjectType> load_objects() {
-  return {
-      {.name = "clients",
-       .what = "Clients with the same location, library and settings.",
-       .fields = {
-           {.name = "name",
-            .what = "The entry's name in reports and in the targets \"clients:NAME\" and \"group_coordinator:NAME\". "
-                    "Defaults to its number among the clients entries, from 1."},
-           {.name = "rack",
-            .what = "The rack or site of the producers and consumers. Links and network faults of that rack, or of "
-                    "\"*\", then include them, and they lose power with it."},
-           {.name = "library", .kind = Kind::kChoice, .choices = {"java", "librdkafka"}, .fallback = "java",
-            .what = "The client library, which determines the configuration keys and the timeouts. java has the "
-                    "release of the cluster. librdkafka (2.16) is the base of Confluent's Python, Go and .NET "
-                    "clients."},
-           {.name = "producers", .kind = Kind::kInteger, .fallback = "0", .max = kLargestCount,
-            .what = "Number of producers. Each repeatedly writes a record to every partition in use."},
-           {.name = "acks", .kind = Kind::kChoice, .choices = {"0", "1", "all"}, .synonyms = {"-1"},
-            .fallback = "all",
-            .what = "The acknowledgements that producers wait for: none, the leader's, or those of all in-sync "
-                    "replicas. As in Kafka, -1 means all."},
-           {.name = "every", .kind = Kind::kDuration, .fallback = "250ms", .min = 1,
-            .what = "Interval between a producer's records. This is also the resolution of outage measurements."},
-           produce_rate_field(),
-           {.name = "record_size", .kind = Kind::kSize, .min = 1, .max = 1'000'000'000,
-            .what = "Size of the records that make up `rate`; 1kB by default. Counts of records depend on it."},
-           {.name = "consumers", .kind = Kind::kInteger, .fallback = "0", .max = kLargestCount,
-            .what = "Number of consumers. Together they read every partition in use."},
-           {.name = "keyed", .kind = Kind::kBoolean, .fallback = "true",
-            .what = "Whether the records have keys, which fix their partitions. Without keys, a producer avoids "
-                    "partitions that have no leader, and a Java producer also those with a long queue."},
-           {.name = "commit", .kind = Kind::kChoice, .choices = {"auto", "sync"},
-            .what = "Makes the consumers a consumer group, which commits its offsets periodically (auto) or after "
-                    "every poll, before the next (sync). By default they assign their partitions themselves, and need "
-                    "no group coordinator."},
-           {.name = "partitions", .kind = Kind::kInteger, .fallback = "24", .min = 1, .max = kMostPartitionsInUse,
-            .what = "Number of partitions that these producers and consumers use, starting with the first partition of "
-                    "the initial topics. If it is not stated, they also use one partition per broker of each "
-                    "combination of replication factor and min.insync.replicas."},
-           {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kClient,
-            .what = "Producer and consumer configuration keys of the library, such as request.timeout.ms for java or "
-                    "socket.timeout.ms for librdkafka (`kraftsim list config`)."},
-           {.name = "zookeeper_sessions", .kind = Kind::kInteger, .fallback = "0", .max = kMostSessions,
-            .what = "Number of ZooKeeper sessions of clients other than brokers. Ignored in KRaft mode."},
-           {.name = "zookeeper_writes_every", .kind = Kind::kDuration,
-            .what = "Makes each ZooKeeper client write repeatedly, with this delay after each response, as old "
-                    "consumers did to commit offsets (auto.commit.interval.ms). By default the clients only keep their "
-                    "sessions alive."},
-       }},
-      describe(create_topics_keys),
-  };
-}
+std::vector<ObjectType> load_objects() { return {clients_object(), describe(create_topics_keys)}; }
 
 std::vector<ObjectType> expectation_objects() {
   ObjectType expectation{

@@ -8,6 +8,7 @@
 
 #include "sim/cluster/faults/fault_words.hpp"
 #include "sim/cluster/recovery_costs.hpp"
+#include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/cluster_keys.hpp"
 
 namespace kraftsim::scenario {
@@ -129,30 +130,20 @@ std::optional<std::int64_t> rate_of_clients(const ObjectView& scenario, Problems
 
 /// A rate that no group of clients states is divided among the producers. Without producers it has acks=all.
 std::int64_t rate_without_min_isr(const ObjectView& scenario, std::int64_t total) {
-  const std::vector<ObjectView> loads = scenario.objects("workload");
-  const bool has_rates =
-      std::ranges::any_of(loads, [](const auto& load) { return load.object("clients").has("rate"); });
+  const std::vector<ClientsEntry> entries = clients_entries(scenario);
+  const bool has_rates = std::ranges::any_of(entries, [](const ClientsEntry& entry) { return entry.view.has("rate"); });
   std::int64_t all = 0;
   std::int64_t unchecked = 0;
-  for (const ObjectView& load : loads) {
-    const ObjectView clients = load.object("clients");
-    const std::int64_t weight = has_rates ? clients.rate("rate").value_or(0) : clients.count("producers");
+  for (const ClientsEntry& entry : entries) {
+    const StatedClients clients = read_clients(entry.view);
+    const std::int64_t weight = has_rates ? clients.settings.rate : clients.producers;
     all += weight;
-    if (clients.text("acks") == "0" || clients.text("acks") == "1") unchecked += weight;
+    if (clients.settings.acks != cluster::Acks::kAll) unchecked += weight;
   }
   return all == 0 ? 0 : cluster::scaled(total, unchecked, all);
 }
 
 }  // namespace
-
-Field produce_rate_field() {
-  return {.name = "rate",
-          .kind = Kind::kRate,
-          .what =
-              "Total rate at which these producers write, such as \"10MB/s\", spread evenly over all partitions of "
-              "the initial topics. The rates of several groups add up. It fills the producers' buffers during an "
-              "outage, and turns the recovery model on."};
-}
 
 std::vector<ObjectType> recovery_objects() { return {describe(recovery_keys), describe(recovery_profile_keys)}; }
 

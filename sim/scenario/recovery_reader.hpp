@@ -11,7 +11,6 @@
 
 namespace kraftsim::scenario {
 
-[[nodiscard]] Field produce_rate_field();
 /// The `recovery` objects of a scenario and of a profile.
 [[nodiscard]] std::vector<ObjectType> recovery_objects();
 
