@@ -31,67 +31,6 @@ using kraft::NodeId;
 
 constexpr std::size_t kMostLinks = 1'000'000;
 
-void overlay(const ObjectView& view, world::LinkProfile& link) {
-  if (const auto latency = view.latency("latency")) link.latency = *latency;
-  if (const auto bandwidth = view.rate("bandwidth")) link.bandwidth_bytes_per_s = *bandwidth;
-  if (const auto loss = view.fraction("loss")) link.loss_millionths = *loss;
-}
-
-/// The part of a negotiation on `link` that is not the link's median round trip.
-engine::Quantiles without_round_trip(const engine::Quantiles& negotiation, const world::LinkProfile& link) {
-  const kraft::Duration round_trip = 2 * link.latency.quantile(500'000);
-  std::vector<engine::Quantiles::Point> points = negotiation.points();
-  for (engine::Quantiles::Point& point : points) point.value = std::max(point.value - round_trip, kraft::Duration{});
-  return points.empty() ? negotiation : engine::Quantiles::from_points(std::move(points));
-}
-
-/// `link` is the default link of the same file.
-void overlay(const ObjectView& view, const world::LinkProfile& link, world::ConnectionProfile& connection) {
-  if (view.has("handshake")) connection.handshake = view.boolean("handshake");
-  if (const auto processing = view.latency("negotiation_processing")) connection.negotiation = *processing;
-  if (const auto total = view.latency("negotiation")) connection.negotiation = without_round_trip(*total, link);
-  if (const auto wait = view.maybe_duration("setup_timeout")) {
-    world::Backoff& timeout = connection.limits.setup_timeout;
-    timeout = {.initial = *wait, .max = std::max(*wait, timeout.max)};
-  }
-  if (const auto wait = view.maybe_duration("setup_timeout_max")) connection.limits.setup_timeout.max = *wait;
-  if (view.has("syn_linear_timeouts")) {
-    connection.syn_linear_timeouts = static_cast<std::uint32_t>(view.count("syn_linear_timeouts"));
-  }
-  if (const auto wait = view.maybe_duration("retransmission_timeout")) connection.retransmission_timeout = *wait;
-  if (const auto wait = view.maybe_duration("retransmission_timeout_max")) {
-    connection.retransmission_timeout_max = *wait;
-  }
-  if (const auto wait = view.maybe_duration("close_after_kill")) connection.close_after_kill = *wait;
-}
-
-void overlay(const ObjectView& view, world::DiskProfile& disk) {
-  if (const auto write = view.latency("write")) disk.write = *write;
-  if (const auto fsync = view.latency("fsync")) disk.fsync = *fsync;
-  if (const auto bandwidth = view.rate("bandwidth")) disk.bandwidth_bytes_per_s = *bandwidth;
-}
-
-void overlay(const Value* times, cluster::ServiceTimes& service) {
-  if (times == nullptr) return;
-  for (const Member& member : times->members) {
-    if (member.name == "source") continue;
-    if (const auto time = ValueReader(nullptr).latency(member.value, {})) service[member.name] = *time;
-  }
-}
-
-void overlay(const ObjectView& view, std::vector<cluster::PauseSpec>& pauses) {
-  if (!view.has("after") || !view.has("for")) return;
-  const auto lengths = view.items("for");
-  pauses.clear();
-  for (const auto& after : view.items("after")) {
-    if (pauses.size() == lengths.size()) return;  // more of one than of the other: the builder says so
-    const Value& length = *lengths[pauses.size()].value;
-    constexpr kraft::Duration kLeast{1};
-    pauses.push_back({.after = ValueReader(nullptr).duration(*after.value, {}, kLeast).value_or(kLeast),
-                      .length = ValueReader(nullptr).duration(length, {}, kLeast).value_or(kLeast)});
-  }
-}
-
 void overlay(const Value* config, Coordination coordination, KeyRole role, cluster::ConfigValues& values) {
   if (config == nullptr) return;
   for (const Member& member : config->members) {
@@ -105,9 +44,8 @@ void overlay(const Value* config, Coordination coordination, KeyRole role, clust
 
 /// Disk, service times and configuration of a role or of one node, on top of what `node` has.
 void overlay(const ObjectView& view, Coordination coordination, KeyRole role, NodeSpec& node) {
-  overlay(view.object("disk"), node.disk);
-  node.disk_size = view.object("disk").size("size").value_or(node.disk_size);
-  overlay(view.find("service"), node.service);
+  overlay(view.object("disk"), disk_keys, node);
+  overlay_service(view.find("service"), node.service);
   overlay(view.find("config"), coordination, role, node.config);
 }
 
@@ -122,12 +60,11 @@ std::set<NodeId> nodes_of(const ObjectView& view, std::string_view name, const C
 }
 
 /// The nodes and the hosts of clients at one end of a link.
-std::set<NodeId> link_ends(const ObjectView& view, std::string_view name, const ClusterSpec& spec) {
-  std::set<NodeId> ends = nodes_of(view, name, spec);
-  for (const auto& item : view.items(name)) {
-    const auto target = ValueReader(nullptr).target(*item.value, {});
-    if (!target) continue;
-    for (const NodeId host : client_hosts(*target, spec.workload.data_clients)) ends.insert(host);
+std::set<NodeId> link_ends(const std::vector<Target>& targets, const ClusterSpec& spec) {
+  std::set<NodeId> ends;
+  for (const Target& target : targets) {
+    if (const auto nodes = fixed_nodes(target, spec)) ends.insert(nodes->begin(), nodes->end());
+    for (const NodeId host : client_hosts(target, spec.workload.data_clients)) ends.insert(host);
   }
   return ends;
 }
@@ -159,26 +96,16 @@ std::vector<std::set<NodeId>> sites_of(const ClusterSpec& spec) {
 
 ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const Value* profile)
     : scenario_(scenario), cluster_(scenario.object("cluster")) {
-  surroundings_.service = zookeeper::default_service_times();
+  environment_.node.service = zookeeper::default_service_times();
   if (profile != nullptr) lay_over(ObjectView(object_type("profile"), profile, {}, {}));
   lay_over(scenario);
 }
 
 void ClusterBuilder::lay_over(const ObjectView& view) {
-  overlay(view.object("network"), surroundings_.link);
-  if (view.object("network").has("latency") || view.object("network").has("local_latency")) {
-    surroundings_.local_latency = view.object("network").latency("local_latency");
-  }
-  overlay(view.object("network").object("connection"), surroundings_.link, surroundings_.connection);
-  const ObjectView dns = view.object("network").object("dns");
-  world::DnsProfile& caching = surroundings_.connection.dns;
-  caching.ttl = dns.maybe_duration("ttl").value_or(caching.ttl);
-  caching.negative_ttl = dns.maybe_duration("negative_ttl").value_or(caching.negative_ttl);
-  caching.propagation = dns.maybe_duration("propagation").value_or(caching.propagation);
-  overlay(view.object("disk"), surroundings_.disk);
-  surroundings_.disk_size = view.object("disk").size("size").value_or(surroundings_.disk_size);
-  overlay(view.find("service"), surroundings_.service);
-  overlay(view.object("pauses"), surroundings_.pauses);
+  overlay(view.object("network"), network_keys, environment_);
+  overlay(view.object("disk"), disk_keys, environment_.node);
+  overlay_service(view.find("service"), environment_.node.service);
+  overlay(view.object("pauses"), pauses_keys, environment_.pauses);
 }
 
 std::string_view ClusterBuilder::release() const {
@@ -197,9 +124,9 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   ClusterSpec spec;
   spec.coordination = coordination;
   spec.ids = read_node_ids(cluster_);
-  spec.link = surroundings_.link;
-  spec.connection = surroundings_.connection;
-  spec.pauses = surroundings_.pauses;
+  spec.link = environment_.link;
+  spec.connection = environment_.connection;
+  spec.pauses = environment_.pauses;
   spec.uptime = cluster_.duration("uptime");
   spec.availability = scenario_.boolean("availability");
   spec.release = release(coordination);
@@ -260,18 +187,14 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
 NodeSpec ClusterBuilder::node(std::string_view of, Coordination coordination, KeyRole role, std::int32_t number) const {
   const ObjectView view = cluster_.object(of);
   const bool ensemble = coordination == Coordination::kMigration && role == KeyRole::kZookeeperServer;
-  NodeSpec node{.id = role == KeyRole::kBroker ? cluster::broker_id(number)
-                      : ensemble               ? cluster::ensemble_id(number)
-                                               : cluster::coordinator_id(number),
-                .rack = {},
-                .config = {},
-                .disk = surroundings_.disk,
-                .service = surroundings_.service};
+  NodeSpec node = environment_.node;
+  node.id = role == KeyRole::kBroker ? cluster::broker_id(number)
+            : ensemble               ? cluster::ensemble_id(number)
+                                     : cluster::coordinator_id(number);
   if (const Value* stated = view.find("racks")) {
     const auto racks = stated->kind == Value::Kind::kArray ? std::span(stated->items) : std::span(stated, 1);
     if (!racks.empty()) node.rack = racks[static_cast<std::size_t>(number - 1) % racks.size()].text;
   }
-  node.disk_size = surroundings_.disk_size;
   if (role == KeyRole::kBroker) node.log_dirs = view.count("log_dirs");
   if (role == KeyRole::kController && coordination == Coordination::kKraft) {
     node.engine = parse_engine(scenario_.text("engine")).value_or(node.engine);
@@ -338,16 +261,16 @@ void ClusterBuilder::share_files(ClusterSpec& spec) const {
     hears.voters = says.voters;
     hears.cluster_id = says.cluster_id;
     // The process has one metadata log, which is counted on the controller.
-    if (controller.disk_size == surroundings_.disk_size) controller.disk_size = broker.disk_size;
+    if (controller.disk_size == environment_.node.disk_size) controller.disk_size = broker.disk_size;
     broker.disk_size = 0;
   }
 }
 
 /// They come first, so that the links that the scenario states replace them.
 void ClusterBuilder::local_links(ClusterSpec& spec, Problems& problems) const {
-  if (!surroundings_.local_latency) return;
-  world::LinkProfile link = surroundings_.link;
-  link.latency = *surroundings_.local_latency;
+  if (!environment_.local_latency) return;
+  world::LinkProfile link = environment_.link;
+  link.latency = *environment_.local_latency;
   for (const std::set<NodeId>& site : sites_of(spec)) {
     if (spec.links.size() + site.size() * site.size() > kMostLinks) {
       scenario_.wrong(problems, "cluster",
@@ -365,10 +288,9 @@ void ClusterBuilder::local_links(ClusterSpec& spec, Problems& problems) const {
 
 void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
   for (const ObjectView& view : scenario_.object("network").objects("links")) {
-    world::LinkProfile link = surroundings_.link;
-    overlay(view, link);
-    const auto from = link_ends(view, "from", spec);
-    const auto to = link_ends(view, "to", spec);
+    const StatedLink stated = read(view, link_keys, {.link = environment_.link});
+    const auto from = link_ends(stated.from, spec);
+    const auto to = link_ends(stated.to, spec);
     if (spec.links.size() + from.size() * to.size() > kMostLinks) {
       problems.add(view.place(), view.pointer(), fmt::format("expected at most {} link overrides", kMostLinks));
       return;
@@ -376,8 +298,8 @@ void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
     for (const NodeId a : from) {
       for (const NodeId b : to) {
         if (a == b || !cluster::can_be_linked(a, b)) continue;
-        spec.links.push_back({a, b, link});
-        if (view.boolean("both")) spec.links.push_back({b, a, link});
+        spec.links.push_back({a, b, stated.link});
+        if (stated.both) spec.links.push_back({b, a, stated.link});
       }
     }
   }

@@ -10,6 +10,7 @@
 
 #include "sim/cluster/spec.hpp"
 #include "sim/scenario/cluster_keys.hpp"
+#include "sim/scenario/environment_keys.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/problems.hpp"
 
@@ -38,17 +39,6 @@ class ClusterBuilder {
   [[nodiscard]] cluster::ClusterSpec build(cluster::Coordination coordination, Problems& problems) const;
 
  private:
-  /// The physical world of a scenario.
-  struct Surroundings {
-    world::LinkProfile link;
-    std::optional<engine::Quantiles> local_latency;
-    world::ConnectionProfile connection;
-    world::DiskProfile disk;
-    std::int64_t disk_size = 0;
-    cluster::ServiceTimes service;
-    std::vector<cluster::PauseSpec> pauses;
-  };
-
   void lay_over(const ObjectView& view);
   [[nodiscard]] cluster::NodeSpec node(std::string_view of, cluster::Coordination coordination, cluster::KeyRole role,
                                        std::int32_t number) const;
@@ -63,7 +53,7 @@ class ClusterBuilder {
 
   const ObjectView& scenario_;
   ObjectView cluster_;
-  Surroundings surroundings_;
+  Environment environment_;
 };
 
 }  // namespace kraftsim::scenario

@@ -12,6 +12,7 @@
 #include "sim/scenario/cluster_keys.hpp"
 #include "sim/scenario/condition_builder.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
+#include "sim/scenario/environment_keys.hpp"
 #include "sim/scenario/fault_fields.hpp"
 #include "sim/scenario/action_reader.hpp"
 #include "sim/scenario/recovery_reader.hpp"
@@ -50,9 +51,6 @@ std::vector<std::string_view> markers() {
   return names;
 }
 
-Field source() {
-  return {.name = "source", .what = "Source of these values."};
-}
 Field racks() {
   return {.name = "racks", .shape = Shape::kList,
           .what = "Rack names, assigned to the nodes round-robin. By default nodes have no rack."};
@@ -220,21 +218,6 @@ ObjectType profile() {
       }};
 }
 
-ObjectType pauses_object() {
-  return {
-      .name = "pauses",
-      .what = "A sequence of process pauses, as recorded in a GC log. Every process replays the sequence in a loop "
-              "from a random position, which preserves the spacing of the pauses. They do not count as faults: checks "
-              "that wait for the last fault to end ignore them.",
-      .fields = {
-          {.name = "after", .kind = Kind::kDuration, .shape = Shape::kList, .required = true, .min = 1,
-           .what = "Running time before each pause."},
-          {.name = "for", .kind = Kind::kDuration, .shape = Shape::kList, .required = true, .min = 1,
-           .what = "Duration of each pause."},
-          source(),
-      }};
-}
-
 ObjectType cluster_object() {
   return {
       .name = "cluster",
@@ -383,108 +366,6 @@ ObjectType node_clock() {
       }};
 }
 
-std::vector<Field> link_fields() {
-  return {
-      {.name = "latency", .kind = Kind::kLatency, .what = "One-way latency per message."},
-      {.name = "bandwidth", .kind = Kind::kRate, .what = "Bandwidth per direction of a link. Unlimited by default."},
-      {.name = "loss", .kind = Kind::kFraction,
-       .what = "Fraction of segments lost. TCP turns each loss into a retransmission delay."},
-  };
-}
-
-ObjectType network() {
-  ObjectType type{.name = "network", .what = "Links between nodes.", .fields = link_fields()};
-  type.fields.push_back({.name = "local_latency", .kind = Kind::kLatency,
-                         .what = "One-way latency within a rack or a combined node. Defaults to `latency`; a "
-                                 "scenario's `latency` also replaces the profile's value of this key."});
-  type.fields.push_back({.name = "connection", .kind = Kind::kObject, .of = "connection",
-                         .what = "TCP behaviour and Kafka's connection setup."});
-  type.fields.push_back({.name = "dns", .kind = Kind::kObject, .of = "dns", .what = "Caching of name lookups."});
-  type.fields.push_back({.name = "links", .kind = Kind::kObject, .shape = Shape::kList, .of = "link",
-                         .what = "Overrides for individual links."});
-  type.fields.push_back(source());
-  return type;
-}
-
-ObjectType dns() {
-  return {
-      .name = "dns",
-      .what = "Every process looks up a peer's name when it connects, and caches the result. This matters for nodes "
-              "with `supervision.new_address` and during a `dns_failure`.",
-      .fields = {
-          {.name = "ttl", .kind = Kind::kDuration,
-           .what = "How long an address is cached (networkaddress.cache.ttl). Defaults to 30s, as in the JVM."},
-          {.name = "negative_ttl", .kind = Kind::kDuration,
-           .what = "How long a failed lookup is cached (networkaddress.cache.negative.ttl). Defaults to 10s."},
-          {.name = "propagation", .kind = Kind::kDuration,
-           .what = "How long DNS still returns the old address after a node has got a new one. Defaults to 0s."},
-      }};
-}
-
-ObjectType link() {
-  ObjectType type{
-      .name = "link",
-      .what = "Overrides for the links from one set of nodes to another.",
-      .fields = {
-          {.name = "from", .kind = Kind::kTarget, .shape = Shape::kOneOrList, .required = true,
-           .what = "Nodes by number, or \"brokers\", \"coordinators\", \"rack:a\", \"clients\", \"clients:1\", \"*\"."},
-          {.name = "to", .kind = Kind::kTarget, .shape = Shape::kOneOrList, .required = true,
-           .what = "The destination nodes."},
-          {.name = "both", .kind = Kind::kBoolean, .fallback = "false",
-           .what = "Also applies to the opposite direction."},
-      }};
-  for (Field& field : link_fields()) type.fields.push_back(std::move(field));
-  return type;
-}
-
-ObjectType connection() {
-  return {
-      .name = "connection",
-      .what = "TCP behaviour and Kafka's connection setup.",
-      .fields = {
-          {.name = "handshake", .kind = Kind::kBoolean,
-           .what = "Whether a connection needs a handshake before use. If false, connections are always established."},
-          {.name = "negotiation_processing", .kind = Kind::kLatency,
-           .what = "Time that ApiVersions and SASL take after the handshake, in addition to one round trip on the "
-                   "connection's link."},
-          {.name = "negotiation", .kind = Kind::kLatency,
-           .what = "The same time including the round trip, as measured on a link with the network's `latency`. Other "
-                   "links add or subtract their difference. It replaces `negotiation_processing`."},
-          {.name = "setup_timeout", .kind = Kind::kDuration, .min = 1,
-           .what = "Timeout of a first connection attempt (socket.connection.setup.timeout.ms). It doubles after each "
-                   "failed attempt. Defaults to 10s."},
-          {.name = "setup_timeout_max", .kind = Kind::kDuration, .min = 1,
-           .what = "Upper limit of that timeout (socket.connection.setup.timeout.max.ms). Defaults to 30s, or to "
-                   "`setup_timeout` if that is longer."},
-          {.name = "syn_linear_timeouts", .kind = Kind::kInteger, .max = 127,
-           .what = "Linux's tcp_syn_linear_timeouts. With the default of 4, a SYN is retransmitted after 1, 2, 3, 4, "
-                   "5, 7 and 11 s. Use 0 for kernels before 6.5: after 1, 3, 7 and 15 s."},
-          {.name = "retransmission_timeout", .kind = Kind::kDuration, .min = 1,
-           .what = "Minimum retransmission timeout. The round trip is added to it, and the sum doubles with each "
-                   "timeout. Defaults to 208ms."},
-          {.name = "retransmission_timeout_max", .kind = Kind::kDuration, .min = 1,
-           .what = "Maximum retransmission timeout. Defaults to 120s."},
-          {.name = "close_after_kill", .kind = Kind::kDuration,
-           .what = "Time from a crash until the kernel closes the process's connections. It frees the memory first. "
-                   "Defaults to 0s."},
-      }};
-}
-
-ObjectType disk_object() {
-  return {
-      .name = "disk",
-      .what = "Disk latency, throughput and capacity.",
-      .fields = {
-          {.name = "write", .kind = Kind::kLatency, .what = "Latency of a write to the page cache."},
-          {.name = "fsync", .kind = Kind::kLatency, .what = "Latency of an fsync."},
-          {.name = "bandwidth", .kind = Kind::kRate, .what = "Throughput limit. Unlimited by default."},
-          {.name = "size", .kind = Kind::kSize, .min = 1'000, .max = 1'000'000'000'000'000,
-           .what = "Space for the KRaft metadata log and its snapshots; topic data is not counted. A node exits when "
-                   "it is full. Unlimited by default."},
-          source(),
-      }};
-}
-
 ObjectType workload() {
   ObjectType type{
       .name = "workload",
@@ -608,10 +489,10 @@ const std::vector<ObjectType>& object_types() {
     std::vector<ObjectType> types{
         scenario(), profile(), cluster_object(), controllers(),
         zookeeper(), brokers(), node(), machine(),
-        node_clock(), describe(topics_keys), network(), link(),
-        connection(), disk_object(), describe(raft_paper_keys), liveness(),
-        replay(), engine_build(), describe(migration_keys), pauses_object(),
-        dns(), reseed()};
+        node_clock(), describe(topics_keys), describe(network_keys), describe(link_keys),
+        describe(connection_keys), describe(disk_keys), describe(raft_paper_keys), liveness(),
+        replay(), engine_build(), describe(migration_keys), describe(pauses_keys),
+        describe(dns_keys), reseed()};
     for (auto more : {workload_objects(), quorum_change_objects(), load_objects(), fault_objects(),
                       expectation_objects(), supervision_objects(), recovery_objects(), deployment_objects(),
                       action_objects(), failure_rate_objects()}) {
