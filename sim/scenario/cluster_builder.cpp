@@ -1,9 +1,8 @@
-// Each kind of value has one function that lays what is stated over what there is; the profile goes first.
+// The stated values are read once; each metadata mode then builds its cluster from them.
 #include "sim/scenario/cluster_builder.hpp"
 
 #include <algorithm>
 #include <map>
-#include <span>
 #include <set>
 
 #include <fmt/format.h>
@@ -31,7 +30,7 @@ using kraft::NodeId;
 
 constexpr std::size_t kMostLinks = 1'000'000;
 
-void overlay(const Value* config, Coordination coordination, KeyRole role, cluster::ConfigValues& values) {
+void overlay_config(const Value* config, Coordination coordination, KeyRole role, cluster::ConfigValues& values) {
   if (config == nullptr) return;
   for (const Member& member : config->members) {
     for (const KnownKey& known : known_keys()) {
@@ -42,28 +41,18 @@ void overlay(const Value* config, Coordination coordination, KeyRole role, clust
   }
 }
 
-/// Disk, service times and configuration of a role or of one node, on top of what `node` has.
-void overlay(const ObjectView& view, Coordination coordination, KeyRole role, NodeSpec& node) {
-  overlay(view.object("disk"), disk_keys, node);
-  overlay_service(view.find("service"), node.service);
-  overlay(view.find("config"), coordination, role, node.config);
-}
-
-std::set<NodeId> nodes_of(const ObjectView& view, std::string_view name, const ClusterSpec& spec) {
+std::set<NodeId> nodes_of(const std::vector<Target>& targets, const ClusterSpec& spec) {
   std::set<NodeId> nodes;
-  for (const auto& item : view.items(name)) {
-    const auto target = ValueReader(nullptr).target(*item.value, {});
-    const auto meant = target ? fixed_nodes(*target, spec) : std::nullopt;
-    if (meant) nodes.insert(meant->begin(), meant->end());
+  for (const Target& target : targets) {
+    if (const auto meant = fixed_nodes(target, spec)) nodes.insert(meant->begin(), meant->end());
   }
   return nodes;
 }
 
 /// The nodes and the hosts of clients at one end of a link.
 std::set<NodeId> link_ends(const std::vector<Target>& targets, const ClusterSpec& spec) {
-  std::set<NodeId> ends;
+  std::set<NodeId> ends = nodes_of(targets, spec);
   for (const Target& target : targets) {
-    if (const auto nodes = fixed_nodes(target, spec)) ends.insert(nodes->begin(), nodes->end());
     for (const NodeId host : client_hosts(target, spec.workload.data_clients)) ends.insert(host);
   }
   return ends;
@@ -99,6 +88,8 @@ ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const Value* profile)
   environment_.node.service = zookeeper::default_service_times();
   if (profile != nullptr) lay_over(ObjectView(object_type("profile"), profile, {}, {}));
   lay_over(scenario);
+  const StatedRole role{.node = environment_.node};
+  stated_ = read(cluster_, cluster_keys, {.controllers = role, .zookeeper = role, .brokers = role});
 }
 
 void ClusterBuilder::lay_over(const ObjectView& view) {
@@ -127,21 +118,21 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   spec.link = environment_.link;
   spec.connection = environment_.connection;
   spec.pauses = environment_.pauses;
-  spec.uptime = cluster_.duration("uptime");
+  spec.uptime = stated_.uptime;
   spec.availability = scenario_.boolean("availability");
   spec.release = release(coordination);
   const bool moves = coordination == Coordination::kMigration;
   const bool kraft = coordination == Coordination::kKraft || moves;
   for (std::int32_t number = 1; number <= coordinators(coordination); ++number) {
-    spec.coordinators.push_back(kraft ? node("controllers", coordination, KeyRole::kController, number)
-                                      : node("zookeeper", coordination, KeyRole::kZookeeperServer, number));
+    spec.coordinators.push_back(kraft ? node(stated_.controllers, coordination, KeyRole::kController, number)
+                                      : node(stated_.zookeeper, coordination, KeyRole::kZookeeperServer, number));
   }
   for (std::int32_t number = 1; moves && number <= coordinators(Coordination::kZookeeper); ++number) {
-    spec.coordinators.push_back(node("zookeeper", coordination, KeyRole::kZookeeperServer, number));
+    spec.coordinators.push_back(node(stated_.zookeeper, coordination, KeyRole::kZookeeperServer, number));
   }
   spec.added_brokers = brokers() - initial_brokers();
   for (std::int32_t number = 1; number <= initial_brokers() + spec.added_brokers; ++number) {
-    spec.brokers.push_back(node("brokers", coordination, KeyRole::kBroker, number));
+    spec.brokers.push_back(node(stated_.brokers, coordination, KeyRole::kBroker, number));
   }
   exceptions(spec);
   spec.kafka_replication =
@@ -150,16 +141,13 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
     for (NodeSpec& each : spec.coordinators) each.engine = cluster::Engine::kKafka;
     for (NodeSpec& each : spec.brokers) each.engine = cluster::Engine::kKafka;
   }
-  spec.combined = kraft && cluster_.boolean("combined");
+  spec.combined = kraft && stated_.combined;
   share_files(spec);
   releases(spec);
   read_supervision(cluster_, spec, problems);
-  for (const ObjectView& machine : cluster_.objects("machines")) {
-    const std::set<NodeId> nodes = nodes_of(machine, "nodes", spec);
-    spec.machines.push_back({.nodes = {nodes.begin(), nodes.end()},
-                             .cores = machine.has("cores") ? machine.count("cores") : 0,
-                             .percent = machine.count("percent"),
-                             .name = machine.text("name")});
+  for (const StatedMachine& machine : stated_.machines) {
+    const std::set<NodeId> nodes = nodes_of(machine.nodes, spec);
+    spec.machines.emplace_back(machine.spec).nodes.assign(nodes.begin(), nodes.end());
   }
   for (const ObjectView& view : cluster_.objects("topics")) {
     const StatedTopics stated = read(view, topics_keys);
@@ -175,39 +163,33 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
     return spec;
   }
   if (kraft) {
-    const ObjectView controllers = cluster_.object("controllers");
     if (scenario_.has("raft_paper")) spec.raft_paper = read(scenario_.object("raft_paper"), raft_paper_keys);
-    spec.observers = controllers.count("observers");
-    spec.kraft_version = static_cast<std::int16_t>(controllers.count("kraft_version"));
+    spec.observers = stated_.controllers.observers;
+    spec.kraft_version = stated_.controllers.kraft_version;
   }
   return spec;
 }
 
 /// The role's node of that number, before exceptions.
-NodeSpec ClusterBuilder::node(std::string_view of, Coordination coordination, KeyRole role, std::int32_t number) const {
-  const ObjectView view = cluster_.object(of);
+NodeSpec ClusterBuilder::node(const StatedRole& of, Coordination coordination, KeyRole role,
+                              std::int32_t number) const {
   const bool ensemble = coordination == Coordination::kMigration && role == KeyRole::kZookeeperServer;
-  NodeSpec node = environment_.node;
+  NodeSpec node = of.node;
   node.id = role == KeyRole::kBroker ? cluster::broker_id(number)
             : ensemble               ? cluster::ensemble_id(number)
                                      : cluster::coordinator_id(number);
-  if (const Value* stated = view.find("racks")) {
-    const auto racks = stated->kind == Value::Kind::kArray ? std::span(stated->items) : std::span(stated, 1);
-    if (!racks.empty()) node.rack = racks[static_cast<std::size_t>(number - 1) % racks.size()].text;
-  }
-  if (role == KeyRole::kBroker) node.log_dirs = view.count("log_dirs");
+  if (!of.racks.empty()) node.rack = of.racks[static_cast<std::size_t>(number - 1) % of.racks.size()];
   if (role == KeyRole::kController && coordination == Coordination::kKraft) {
     node.engine = parse_engine(scenario_.text("engine")).value_or(node.engine);
   }
-  overlay(view, coordination, role, node);
+  overlay_config(of.config, coordination, role, node.config);
   return node;
 }
 
 /// What "nodes" says about single nodes.
 void ClusterBuilder::exceptions(ClusterSpec& spec) const {
-  const Value* nodes = cluster_.find("nodes");
-  if (nodes == nullptr) return;
-  for (const Member& member : nodes->members) {
+  if (stated_.nodes == nullptr) return;
+  for (const Member& member : stated_.nodes->members) {
     const auto target = cluster::parse_target(member.name);
     if (!target) continue;
     const auto ids = fixed_nodes(*target, spec);
@@ -216,18 +198,13 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
     const bool broker = cluster::is_broker(ids->front());
     auto& among = broker ? spec.brokers : spec.coordinators;
     NodeSpec& node = *std::ranges::find(among, ids->front(), &NodeSpec::id);
-    if (cluster::is_release(view.text("kafka"))) node.release = view.text("kafka");
-    if (view.has("rack")) node.rack = view.text("rack");
-    if (view.has("clock")) {
-      const ObjectView clock = view.object("clock");
-      node.clock_skew = clock.duration("ahead");
-      node.clock_drift_ppm = clock.count("drift_ppm");
-    }
-    overlay(view, spec.coordination, key_role(node.id, spec.coordination), node);
+    const StatedNode stated = read(view, node_keys, {.node = node});
+    node = stated.node;
+    overlay_config(stated.config, spec.coordination, key_role(node.id, spec.coordination), node.config);
     if (spec.coordination != Coordination::kKraft) continue;
-    if (view.has("engine")) node.engine = parse_engine(view.text("engine")).value_or(node.engine);
-    if (view.has("voters")) node.voters = cluster::parse_voters(view.text("voters"));
-    if (view.has("cluster_id")) node.cluster_id = view.text("cluster_id");
+    if (stated.engine) node.engine = parse_engine(*stated.engine).value_or(node.engine);
+    if (stated.voters) node.voters = cluster::parse_voters(*stated.voters);
+    if (stated.cluster_id) node.cluster_id = *stated.cluster_id;
   }
 }
 
@@ -246,7 +223,7 @@ void ClusterBuilder::releases(ClusterSpec& spec) const {
       cluster::set_release(node, own, spec.coordination, key_role(node.id, spec.coordination));
     }
   }
-  const std::string level = cluster_.text("metadata_version");
+  const std::string& level = stated_.metadata_version;
   if (std::ranges::count(metadata_versions(), level) > 0) spec.metadata_version = level;
 }
 
@@ -316,7 +293,7 @@ std::vector<cluster::DataClients> ClusterBuilder::data_clients(Coordination mode
       if (!cluster_.has("checkpoint")) {  // otherwise add_checkpoint limits it
         clients.partitions = static_cast<std::int32_t>(std::min<std::int64_t>(clients.partitions, partitions));
       }
-      overlay(entry.view.find("config"), mode, KeyRole::kClient, clients.config);
+      overlay_config(entry.view.find("config"), mode, KeyRole::kClient, clients.config);
       if (clients.partitions > 0) all.push_back(std::move(clients));
     }
   }

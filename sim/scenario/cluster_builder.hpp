@@ -21,14 +21,14 @@ class ClusterBuilder {
   /// Without a profile, values that are not stated are the types' own. `scenario` outlives this.
   ClusterBuilder(const ObjectView& scenario, const Value* profile);
 
-  [[nodiscard]] std::int32_t initial_brokers() const { return cluster_.object("brokers").count("count"); }
+  [[nodiscard]] std::int32_t initial_brokers() const { return stated_.brokers.count; }
   /// Including those that an operator adds.
   [[nodiscard]] std::int32_t brokers() const;
-  [[nodiscard]] std::int32_t voters() const { return cluster_.object("controllers").count("count"); }
+  [[nodiscard]] std::int32_t voters() const { return stated_.controllers.count; }
   /// Of KRaft's those that do not vote as well.
   [[nodiscard]] std::int32_t coordinators(cluster::Coordination coordination) const {
-    if (coordination == cluster::Coordination::kZookeeper) return cluster_.object("zookeeper").count("count");
-    return voters() + cluster_.object("controllers").count("observers");
+    if (coordination == cluster::Coordination::kZookeeper) return stated_.zookeeper.count;
+    return voters() + stated_.controllers.observers;
   }
 
   /// As "kafka" says; empty: the newest.
@@ -40,7 +40,7 @@ class ClusterBuilder {
 
  private:
   void lay_over(const ObjectView& view);
-  [[nodiscard]] cluster::NodeSpec node(std::string_view of, cluster::Coordination coordination, cluster::KeyRole role,
+  [[nodiscard]] cluster::NodeSpec node(const StatedRole& of, cluster::Coordination coordination, cluster::KeyRole role,
                                        std::int32_t number) const;
   void exceptions(cluster::ClusterSpec& spec) const;
   void releases(cluster::ClusterSpec& spec) const;
@@ -54,6 +54,7 @@ class ClusterBuilder {
   const ObjectView& scenario_;
   ObjectView cluster_;
   Environment environment_;
+  StatedCluster stated_;
 };
 
 }  // namespace kraftsim::scenario

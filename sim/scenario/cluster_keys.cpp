@@ -1,6 +1,13 @@
 // The descriptions are written for the authors of scenarios: editors and the manual show them.
 #include "sim/scenario/cluster_keys.hpp"
 
+#include <limits>
+#include <tuple>
+
+#include "sim/cluster/versions.hpp"
+#include "sim/scenario/environment_keys.hpp"
+#include "sim/scenario/upgrade_checks.hpp"
+
 namespace kraftsim::scenario {
 namespace {
 
@@ -16,7 +23,144 @@ void partitions_key(Keys& keys, std::int32_t& partitions) {
                partitions, "Partitions per topic.");
 }
 
+void placement_keys(Keys& keys, StatedRole& role) {
+  keys.texts({.name = "racks"}, role.racks,
+             "Rack names, assigned to the nodes round-robin. By default nodes have no rack.");
+  keys.unbound(
+      {.name = "ids", .kind = Kind::kInteger, .shape = Shape::kList, .max = std::numeric_limits<std::int32_t>::max()},
+      "The nodes' ids in a real cluster, in order. Reports use them, and a target can, as in \"broker:id=0\". Further "
+      "nodes get the next free ids. By default nodes are numbered from 1.");
+}
+
+void hardware_overrides(Keys& keys, cluster::NodeSpec& node) {
+  keys.object({.name = "disk"}, disk_keys, node, "Overrides the scenario's disk settings.");
+  overlay_service(keys.unbound({.name = "service", .kind = Kind::kService},
+                               "Overrides the scenario's service times (CPU time per operation)."),
+                  node.service);
+}
+
+void supervision_key(Keys& keys) {
+  keys.unbound({.name = "supervision", .kind = Kind::kObject, .of = "supervision"},
+               "Restarts and probes by a service manager. Keys of a node override those of its role, which override "
+               "those of the cluster. A combined node takes its broker's keys over its controller's.");
+}
+
 }  // namespace
+
+void cluster_keys(Keys& keys, StatedCluster& cluster) {
+  keys.type("cluster", "Nodes and topics.");
+  keys.object({.name = "controllers"}, controllers_keys, cluster.controllers, "The KRaft controllers.");
+  keys.object({.name = "zookeeper"}, zookeeper_keys, cluster.zookeeper, "The ZooKeeper ensemble.");
+  keys.object({.name = "brokers"}, brokers_keys, cluster.brokers, "The brokers.");
+  keys.unbound({.name = "topics", .kind = Kind::kObject, .shape = Shape::kList, .of = "topics"},
+               "Topics that exist at the start of the run.");
+  keys.unbound({.name = "checkpoint"},
+               "Path of a metadata snapshot, relative to this file. Its topics also exist at the start of the run, and "
+               "keep their replica assignments. `kraftsim import` writes such a snapshot.");
+  keys.duration({.name = "uptime", .fallback = "24h"}, cluster.uptime,
+                "How long the cluster has been running before the warm-up. Connections from its start-up that are idle "
+                "for connections.max.idle.ms have closed, and cached DNS lookups have expired. \"0s\" is a newly "
+                "started cluster. Periodic tasks always count from the simulated start.");
+  keys.boolean({.name = "combined", .fallback = "false"}, cluster.combined,
+               "Runs controller N and broker N in one process (process.roles=broker,controller), so a pause or crash "
+               "affects both. Has no effect in ZooKeeper mode.");
+  keys.text({.name = "metadata_version", .choices = metadata_versions()}, cluster.metadata_version,
+            "The metadata.version that is finalized at the start, as a release (\"3.9\") or a level (\"3.9-IV0\"). "
+            "Defaults to the newest that all nodes support. Requires `kafka` (kraft only).");
+  keys.objects({.name = "machines"}, machine_keys, cluster.machines,
+               "Machines shared by several nodes. Every other node has its own machine with unlimited cores.");
+  keys.unbound({.name = "ephemeral", .kind = Kind::kTarget, .shape = Shape::kOneOrList},
+               "Nodes that lose their storage when their pod is replaced: nodes by number, \"brokers\", "
+               "\"coordinators\" or \"*\". Only `kraftsim assess` uses it; in a fault, use \"wipe\".");
+  cluster.nodes = keys.unbound({.name = "nodes", .kind = Kind::kNodes},
+                               "Per-node overrides, keyed by \"controller:2\", \"zookeeper:1\", \"coordinator:1\" (a "
+                               "controller or ZooKeeper server, depending on the mode) or \"broker:3\".");
+  supervision_key(keys);
+}
+
+void controllers_keys(Keys& keys, StatedRole& role) {
+  keys.type("controllers", "The KRaft controllers, with ids from 1: first the voters, then the observers.");
+  keys.integer({.name = "count", .fallback = "3", .min = 1, .max = kMostCoordinators}, role.count, "Number of voters.");
+  placement_keys(keys, role);
+  keys.integer({.name = "observers", .fallback = "0", .max = kMostCoordinators}, role.observers,
+               "Number of additional controllers, which do not vote until they are added to the quorum.");
+  keys.integer({.name = "kraft_version", .fallback = "0", .max = 1}, role.kraft_version,
+               "Initial kraft.version (KIP-853). 0: a static quorum, defined in the configuration; 1: a dynamic "
+               "quorum, stored in the log.");
+  role.config = keys.unbound({.name = "config", .kind = Kind::kConfig, .role = cluster::KeyRole::kController},
+                             "Kafka configuration keys, in Kafka's units.");
+  hardware_overrides(keys, role.node);
+  supervision_key(keys);
+}
+
+void zookeeper_keys(Keys& keys, StatedRole& role) {
+  keys.type("zookeeper", "The voting servers of the ZooKeeper ensemble, with ids from 1.");
+  keys.integer({.name = "count", .fallback = "3", .min = 1, .max = kMostCoordinators}, role.count,
+               "Number of servers.");
+  placement_keys(keys, role);
+  role.config = keys.unbound({.name = "config", .kind = Kind::kConfig, .role = cluster::KeyRole::kZookeeperServer},
+                             "ZooKeeper configuration keys, in ZooKeeper's units.");
+  hardware_overrides(keys, role.node);
+  supervision_key(keys);
+}
+
+void brokers_keys(Keys& keys, StatedRole& role) {
+  keys.type("brokers", "The brokers: broker:1, broker:2 and so on. Their Kafka node ids start at 101.");
+  keys.integer({.name = "count", .fallback = "3", .max = cluster::kMostBrokers}, role.count, "Number of brokers.");
+  placement_keys(keys, role);
+  keys.integer({.name = "log_dirs", .fallback = "1", .min = 1, .max = 100}, role.node.log_dirs,
+               "Log directories per broker. Partitions are spread across them (JBOD, kraft only).");
+  role.config = keys.unbound(
+      {.name = "config", .kind = Kind::kConfig, .role = cluster::KeyRole::kBroker},
+      "Kafka configuration keys, in Kafka's units. Each metadata mode uses only the keys that apply to it.");
+  hardware_overrides(keys, role.node);
+  supervision_key(keys);
+}
+
+void node_keys(Keys& keys, StatedNode& stated) {
+  cluster::NodeSpec& node = stated.node;
+  keys.type("node", "Overrides for one node.");
+  keys.text({.name = "rack"}, node.rack, "The node's rack.");
+  stated.config = keys.unbound({.name = "config", .kind = Kind::kConfig}, "Configuration keys for the node's role.");
+  hardware_overrides(keys, node);
+  std::vector<std::string_view> engines(cluster::kEngineNames.begin(), cluster::kEngineNames.end());
+  std::erase(engines, line(cluster::Engine::kKafkaFull));
+  keys.text({.name = "engine", .choices = engines}, stated.engine,
+            "The engine of this node (kraft only). On a broker, kafka-raft is Kafka's Raft client, and kafka adds its "
+            "BrokerLifecycleManager. Overriding the scenario's `engine` with --engine or --set discards this value.");
+  std::optional<StatedClock> clock;
+  keys.object({.name = "clock"}, clock_keys, clock, "Initial clock offset and drift.");
+  if (clock) std::tie(node.clock_skew, node.clock_drift_ppm) = *clock;
+  std::string release;
+  keys.text({.name = "kafka", .choices = cluster::kafka_versions(), .accepts_patch_releases = true}, release,
+            "The Kafka release of this node, if it differs from the scenario's `kafka`.");
+  if (cluster::is_release(release)) node.release = release;
+  keys.text({.name = "voters"}, stated.voters,
+            "Overrides controller.quorum.voters to simulate a misconfiguration: \"1@host:9093,2@localhost:9093\". A "
+            "localhost address reaches only the node itself; any other address is treated as correct. With an empty "
+            "value the node does not start (kraft only).");
+  keys.text({.name = "cluster_id"}, stated.cluster_id,
+            "The cluster id that the node's disk was formatted with, to simulate a mismatch (kraft only).");
+  supervision_key(keys);
+}
+
+void clock_keys(Keys& keys, StatedClock& clock) {
+  keys.type("node_clock", "Initial offset and drift of a node's clock.");
+  keys.duration({.name = "ahead", .fallback = "0s"}, clock.first, "Offset ahead of true time.");
+  keys.integer({.name = "drift_ppm", .fallback = "0", .min = -500'000, .max = 500'000}, clock.second,
+               "Drift in microseconds per second. A negative value makes the clock slow.");
+}
+
+void machine_keys(Keys& keys, StatedMachine& machine) {
+  keys.type("machine", "A machine that several nodes share. They lose power together.");
+  keys.targets({.name = "nodes", .required = true}, machine.nodes,
+               "Nodes by number, or \"brokers\", \"coordinators\", \"*\".");
+  keys.integer({.name = "cores", .min = 1, .max = 1024}, machine.spec.cores, "Number of cores. Unlimited by default.");
+  keys.text({.name = "name"}, machine.spec.name, "The host's name in reports.");
+  keys.integer(
+      {.name = "percent", .fallback = "100", .min = 1, .max = 100'000}, machine.spec.percent,
+      "Processing time as a percentage of normal. Use more than 100 if other processes compete for the cores.");
+}
 
 void migration_keys(Keys& keys, cluster::MigrationPlan& plan) {
   using enum cluster::MigrationPlan::Step;

@@ -17,23 +17,13 @@
 #include "sim/scenario/action_reader.hpp"
 #include "sim/scenario/recovery_reader.hpp"
 #include "sim/scenario/supervision_reader.hpp"
-#include "sim/scenario/upgrade_checks.hpp"
 
 namespace kraftsim::scenario {
 namespace {
 
-using cluster::KeyRole;
-using cluster::kMostBrokers;
-
 std::vector<std::string_view> coordinations() { return {"kraft", "zookeeper", "migration"}; }
 
 std::vector<std::string_view> engines() { return {cluster::kEngineNames.begin(), cluster::kEngineNames.end()}; }
-
-std::vector<std::string_view> node_engines() {
-  std::vector<std::string_view> names = engines();
-  std::erase(names, line(cluster::Engine::kKafkaFull));
-  return names;
-}
 
 /// Those that a duration or a count can bound.
 std::vector<std::string_view> metric_names() {
@@ -49,23 +39,6 @@ std::vector<std::string_view> markers() {
   std::vector<std::string_view> names;
   for (const check::MarkerName& marker : check::marker_names()) names.push_back(marker.name);
   return names;
-}
-
-Field racks() {
-  return {.name = "racks", .shape = Shape::kList,
-          .what = "Rack names, assigned to the nodes round-robin. By default nodes have no rack."};
-}
-Field ids() {
-  return {.name = "ids", .kind = Kind::kInteger, .shape = Shape::kList, .max = std::numeric_limits<std::int32_t>::max(),
-          .what = "The nodes' ids in a real cluster, in order. Reports use them, and a target can, as in "
-                  "\"broker:id=0\". Further nodes get the next free ids. By default nodes are numbered from 1."};
-}
-Field disk() {
-  return {.name = "disk", .kind = Kind::kObject, .of = "disk", .what = "Overrides the scenario's disk settings."};
-}
-Field service() {
-  return {.name = "service", .kind = Kind::kService,
-          .what = "Overrides the scenario's service times (CPU time per operation)."};
 }
 
 Field pauses() {
@@ -218,154 +191,6 @@ ObjectType profile() {
       }};
 }
 
-ObjectType cluster_object() {
-  return {
-      .name = "cluster",
-      .what = "Nodes and topics.",
-      .fields = {
-          {.name = "controllers", .kind = Kind::kObject, .of = "controllers", .what = "The KRaft controllers."},
-          {.name = "zookeeper", .kind = Kind::kObject, .of = "zookeeper", .what = "The ZooKeeper ensemble."},
-          {.name = "brokers", .kind = Kind::kObject, .of = "brokers", .what = "The brokers."},
-          {.name = "topics", .kind = Kind::kObject, .shape = Shape::kList, .of = "topics",
-           .what = "Topics that exist at the start of the run."},
-          {.name = "checkpoint",
-           .what = "Path of a metadata snapshot, relative to this file. Its topics also exist at the start of the run, "
-                   "and keep their replica assignments. `kraftsim import` writes such a snapshot."},
-          {.name = "uptime", .kind = Kind::kDuration, .fallback = "24h",
-           .what = "How long the cluster has been running before the warm-up. Connections from its start-up that are "
-                   "idle for connections.max.idle.ms have closed, and cached DNS lookups have expired. \"0s\" is a "
-                   "newly started cluster. Periodic tasks always count from the simulated start."},
-          {.name = "combined", .kind = Kind::kBoolean, .fallback = "false",
-           .what = "Runs controller N and broker N in one process (process.roles=broker,controller), so a pause or "
-                   "crash affects both. Has no effect in ZooKeeper mode."},
-          {.name = "metadata_version", .kind = Kind::kChoice, .choices = metadata_versions(),
-           .what = "The metadata.version that is finalized at the start, as a release (\"3.9\") or a level "
-                   "(\"3.9-IV0\"). Defaults to the newest that all nodes support. Requires `kafka` (kraft only)."},
-          {.name = "machines", .kind = Kind::kObject, .shape = Shape::kList, .of = "machine",
-           .what = "Machines shared by several nodes. Every other node has its own machine with unlimited cores."},
-          {.name = "ephemeral", .kind = Kind::kTarget, .shape = Shape::kOneOrList,
-           .what = "Nodes that lose their storage when their pod is replaced: nodes by number, \"brokers\", "
-                   "\"coordinators\" or \"*\". Only `kraftsim assess` uses it; in a fault, use \"wipe\"."},
-          {.name = "nodes", .kind = Kind::kNodes,
-           .what = "Per-node overrides, keyed by \"controller:2\", \"zookeeper:1\", \"coordinator:1\" (a controller or "
-                   "ZooKeeper server, depending on the mode) or \"broker:3\"."},
-          supervision_field(),
-      }};
-}
-
-ObjectType controllers() {
-  return {
-      .name = "controllers",
-      .what = "The KRaft controllers, with ids from 1: first the voters, then the observers.",
-      .fields = {
-          {.name = "count", .kind = Kind::kInteger, .fallback = "3", .min = 1, .max = kMostCoordinators,
-           .what = "Number of voters."},
-          racks(),
-          ids(),
-          {.name = "observers", .kind = Kind::kInteger, .fallback = "0", .max = kMostCoordinators,
-           .what = "Number of additional controllers, which do not vote until they are added to the quorum."},
-          {.name = "kraft_version", .kind = Kind::kInteger, .fallback = "0", .max = 1,
-           .what = "Initial kraft.version (KIP-853). 0: a static quorum, defined in the configuration; 1: a dynamic "
-                   "quorum, stored in the log."},
-          {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kController,
-           .what = "Kafka configuration keys, in Kafka's units."},
-          disk(),
-          service(),
-          supervision_field(),
-      }};
-}
-
-ObjectType zookeeper() {
-  return {
-      .name = "zookeeper",
-      .what = "The voting servers of the ZooKeeper ensemble, with ids from 1.",
-      .fields = {
-          {.name = "count", .kind = Kind::kInteger, .fallback = "3", .min = 1, .max = kMostCoordinators,
-           .what = "Number of servers."},
-          racks(),
-          ids(),
-          {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kZookeeperServer,
-           .what = "ZooKeeper configuration keys, in ZooKeeper's units."},
-          disk(),
-          service(),
-          supervision_field(),
-      }};
-}
-
-ObjectType brokers() {
-  return {
-      .name = "brokers",
-      .what = "The brokers: broker:1, broker:2 and so on. Their Kafka node ids start at 101.",
-      .fields = {
-          {.name = "count", .kind = Kind::kInteger, .fallback = "3", .max = kMostBrokers, .what = "Number of brokers."},
-          racks(),
-          ids(),
-          {.name = "log_dirs", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = 100,
-           .what = "Log directories per broker. Partitions are spread across them (JBOD, kraft only)."},
-          {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kBroker,
-           .what = "Kafka configuration keys, in Kafka's units. Each metadata mode uses only the keys that apply to "
-                   "it."},
-          disk(),
-          service(),
-          supervision_field(),
-      }};
-}
-
-ObjectType node() {
-  return {
-      .name = "node",
-      .what = "Overrides for one node.",
-      .fields = {
-          {.name = "rack", .what = "The node's rack."},
-          {.name = "config", .kind = Kind::kConfig, .what = "Configuration keys for the node's role."},
-          disk(),
-          service(),
-          {.name = "engine", .kind = Kind::kChoice, .choices = node_engines(),
-           .what = "The engine of this node (kraft only). On a broker, kafka-raft is Kafka's Raft client, and kafka "
-                   "adds its BrokerLifecycleManager. Overriding the scenario's `engine` with --engine or --set "
-                   "discards this value."},
-          {.name = "clock", .kind = Kind::kObject, .of = "node_clock",
-           .what = "Initial clock offset and drift."},
-          {.name = "kafka", .kind = Kind::kChoice, .choices = cluster::kafka_versions(), .accepts_patch_releases = true,
-           .what = "The Kafka release of this node, if it differs from the scenario's `kafka`."},
-          {.name = "voters",
-           .what = "Overrides controller.quorum.voters to simulate a misconfiguration: "
-                   "\"1@host:9093,2@localhost:9093\". A localhost address reaches only the node itself; any other "
-                   "address is treated as correct. With an empty value the node does not start (kraft only)."},
-          {.name = "cluster_id",
-           .what = "The cluster id that the node's disk was formatted with, to simulate a mismatch (kraft only)."},
-          supervision_field(),
-      }};
-}
-
-ObjectType machine() {
-  return {
-      .name = "machine",
-      .what = "A machine that several nodes share. They lose power together.",
-      .fields = {
-          {.name = "nodes", .kind = Kind::kTarget, .shape = Shape::kOneOrList, .required = true,
-           .what = "Nodes by number, or \"brokers\", \"coordinators\", \"*\"."},
-          {.name = "cores", .kind = Kind::kInteger, .min = 1, .max = 1024,
-           .what = "Number of cores. Unlimited by default."},
-          {.name = "name", .what = "The host's name in reports."},
-          {.name = "percent", .kind = Kind::kInteger, .fallback = "100", .min = 1, .max = 100'000,
-           .what = "Processing time as a percentage of normal. Use more than 100 if other processes compete for the "
-                   "cores."},
-      }};
-}
-
-ObjectType node_clock() {
-  return {
-      .name = "node_clock",
-      .what = "Initial offset and drift of a node's clock.",
-      .fields = {
-          {.name = "ahead", .kind = Kind::kDuration, .fallback = "0s",
-           .what = "Offset ahead of true time."},
-          {.name = "drift_ppm", .kind = Kind::kInteger, .fallback = "0", .min = -500'000, .max = 500'000,
-           .what = "Drift in microseconds per second. A negative value makes the clock slow."},
-      }};
-}
-
 ObjectType workload() {
   ObjectType type{
       .name = "workload",
@@ -487,12 +312,11 @@ const std::vector<ObjectType>& object_types() {
   // tidy: allow(static) because it is constant and of a type that cannot be constexpr
   static const std::vector<ObjectType> kTypes = [] {
     std::vector<ObjectType> types{
-        scenario(), profile(), cluster_object(), controllers(),
-        zookeeper(), brokers(), node(), machine(),
-        node_clock(), describe(topics_keys), describe(network_keys), describe(link_keys),
-        describe(connection_keys), describe(disk_keys), describe(raft_paper_keys), liveness(),
-        replay(), engine_build(), describe(migration_keys), describe(pauses_keys),
-        describe(dns_keys), reseed()};
+        scenario(), profile(), describe(cluster_keys), describe(controllers_keys), describe(zookeeper_keys),
+        describe(brokers_keys), describe(node_keys), describe(machine_keys), describe(clock_keys),
+        describe(topics_keys), describe(network_keys), describe(link_keys), describe(connection_keys),
+        describe(disk_keys), describe(raft_paper_keys), liveness(), replay(), engine_build(),
+        describe(migration_keys), describe(pauses_keys), describe(dns_keys), reseed()};
     for (auto more : {workload_objects(), quorum_change_objects(), load_objects(), fault_objects(),
                       expectation_objects(), supervision_objects(), recovery_objects(), deployment_objects(),
                       action_objects(), failure_rate_objects()}) {

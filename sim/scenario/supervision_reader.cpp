@@ -181,15 +181,6 @@ std::string_view role_of(kraft::NodeId node, cluster::Coordination mode) {
 }  // namespace supervision
 }  // namespace
 
-Field supervision_field() {
-  return {.name = "supervision",
-          .kind = Kind::kObject,
-          .of = "supervision",
-          .what =
-              "Restarts and probes by a service manager. Keys of a node override those of its role, which override "
-              "those of the cluster. A combined node takes its broker's keys over its controller's."};
-}
-
 std::vector<ObjectType> supervision_objects() {
   return {describe(supervision::supervision_keys), describe(supervision::probe_keys)};
 }

@@ -11,7 +11,6 @@
 
 namespace kraftsim::scenario {
 
-[[nodiscard]] Field supervision_field();
 [[nodiscard]] std::vector<ObjectType> supervision_objects();
 
 /// Sets NodeSpec::supervision and NodeSpec::new_address. `cluster` is the scenario's object of that name.
