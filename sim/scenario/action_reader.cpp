@@ -402,13 +402,8 @@ std::vector<ObjectType> quorum_change_objects() {
 
 std::vector<ObjectType> action_objects() { return action_reading::request_objects<cluster::OperatorAction::Kind>(); }
 
-std::vector<Field> request_fields() {
-  std::vector<Field> fields;
-  fields.reserve(action_reading::kRequestTypes.size());
-  for (const action_reading::RequestType& type : action_reading::kRequestTypes) {
-    fields.push_back({.name = type.name, .kind = Kind::kObject, .of = type.name, .what = type.summary});
-  }
-  return fields;
+void for_each_request(const std::function<void(std::string_view name, std::string_view summary)>& visit) {
+  for (const action_reading::RequestType& type : action_reading::kRequestTypes) visit(type.name, type.summary);
 }
 
 void warn_of_late_requests(const ObjectView& root, const Scenario& scenario, Problems& problems) {

@@ -1,6 +1,8 @@
 // An operator's requests in the workload: their keys, their reading, and their checks against the cluster.
 #pragma once
 
+#include <functional>
+#include <string_view>
 #include <vector>
 
 #include "sim/scenario/fault_builder.hpp"
@@ -12,7 +14,7 @@ namespace kraftsim::scenario {
 [[nodiscard]] std::vector<ObjectType> quorum_change_objects();
 [[nodiscard]] std::vector<ObjectType> action_objects();
 /// The keys of a workload entry that are requests.
-[[nodiscard]] std::vector<Field> request_fields();
+void for_each_request(const std::function<void(std::string_view name, std::string_view summary)>& visit);
 
 void read_actions(const ObjectView& root, const FaultSurroundings& surroundings, Scenario& scenario,
                   Problems& problems);

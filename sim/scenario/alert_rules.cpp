@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <utility>
 
 #include "sim/scenario/condition_builder.hpp"
 
@@ -16,20 +15,6 @@ namespace {
 
 using measure::AlertRule;
 using measure::JmxRange;
-
-AlertRule rule_of(const ObjectView& alert) {
-  using Is = AlertRule::Is;
-  const auto metrics = measure::jmx_metrics();
-  const auto metric = std::ranges::find(metrics, alert.text("metric"), &measure::JmxMetric::short_name);
-  AlertRule rule{.lasts = alert.duration("for")};
-  if (metric != metrics.end()) rule.metric = static_cast<std::size_t>(metric - metrics.begin());
-  for (const auto& [name, is] : {std::pair("above", Is::kAbove), {"below", Is::kBelow}, {"not", Is::kNot}}) {
-    if (!alert.has(name)) continue;
-    rule.is = is;
-    rule.limit = alert.integer(name);
-  }
-  return rule;
-}
 
 /// The highest value of a metric in one cluster.
 struct Ceiling {
@@ -81,8 +66,25 @@ std::string obstacle(const AlertRule& rule, const Scenario& scenario, const clus
 }  // namespace
 }  // namespace alert_rules
 
+void alert_keys(Keys& keys, measure::AlertRule& rule) {
+  const auto limit = [&](std::string_view name, measure::AlertRule::Is is, std::string_view what) {
+    keys.integer({.name = name, .min = -1, .max = kLargestCount}, rule.limit, what);
+    if (keys.is_stated(name)) rule.is = is;
+  };
+  keys.type("alert", "An alert rule on a Kafka JMX metric.");
+  keys.enumeration({.name = "metric", .choices = jmx_names(), .required = true}, rule.metric,
+                   "Short name of the metric. ActiveControllerCount and AvailableVoterCount are summed over all nodes; "
+                   "other metrics are evaluated per node.");
+  limit("above", measure::AlertRule::Is::kAbove, "Matches values greater than this.");
+  limit("below", measure::AlertRule::Is::kBelow, "Matches values less than this.");
+  limit("not", measure::AlertRule::Is::kNot, "Matches any value other than this.");
+  keys.duration({.name = "for", .fallback = "0s"}, rule.lasts,
+                "The alert fires when the condition has held for this long.");
+  keys.one_of({"above", "below", "not"});
+}
+
 measure::AlertRule read_alert_rule(const ObjectView& alert, Problems& problems) {
-  const measure::AlertRule rule = alert_rules::rule_of(alert);
+  const measure::AlertRule rule = read(alert, alert_keys);
   const measure::JmxMetric& metric = measure::jmx_metrics()[rule.metric];
   const std::int64_t lowest = metric.range == measure::JmxRange::kFromMinusOne ? -1 : 0;
   if (rule.is == measure::AlertRule::Is::kBelow && rule.limit <= lowest && !problems.any_within(alert.pointer())) {
@@ -94,7 +96,7 @@ measure::AlertRule read_alert_rule(const ObjectView& alert, Problems& problems) 
 }
 
 std::string alert_warning(const ObjectView& alert, const Scenario& scenario, const cluster::ClusterSpec& spec) {
-  const std::string obstacle = alert_rules::obstacle(alert_rules::rule_of(alert), scenario, spec);
+  const std::string obstacle = alert_rules::obstacle(read(alert, alert_keys), scenario, spec);
   return obstacle.empty() ? obstacle : "this alert cannot fire in this scenario: " + obstacle;
 }
 

@@ -6,12 +6,13 @@
 #include <string>
 
 #include "sim/measure/alerts.hpp"
-#include "sim/scenario/object_view.hpp"
+#include "sim/scenario/keys.hpp"
 #include "sim/scenario/problems.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
 
+void alert_keys(Keys& keys, measure::AlertRule& rule);
 [[nodiscard]] measure::AlertRule read_alert_rule(const ObjectView& alert, Problems& problems);
 /// The warning for a valid rule that cannot fire in this cluster of the scenario; empty if it can.
 [[nodiscard]] std::string alert_warning(const ObjectView& alert, const Scenario& scenario,

@@ -24,6 +24,7 @@
 #include "sim/scenario/deployment/real_names.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
 #include "sim/support/duration_text.hpp"
+#include "sim/zookeeper/service_costs.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -32,12 +33,21 @@ using cluster::Target;
 
 constexpr std::int64_t kMostReplicas = 10'000'000;  // of one entry of topics
 
+/// Without a profile, the hardware that the scenario does not state has the defaults of its types.
+StatedScenario read_root(const ObjectView& scenario, const ObjectView& profile) {
+  Environment environment;
+  environment.node.service = zookeeper::default_service_times();
+  overlay(profile, profile_keys, environment);
+  return read(scenario, scenario_keys, {.environment = std::move(environment)});
+}
+
 class Builder {
  public:
   Builder(const Value& root, const Value* profile, std::optional<Coordination> only, Problems& problems)
       : view_(object_type("scenario"), &root, {}, root.place),
         profile_(object_type("profile"), profile, {}, root.place),
-        clusters_(view_, profile),
+        stated_(read_root(view_, profile_)),
+        clusters_(view_, stated_),
         problems_(problems) {
     for (const auto& item : view_.items("coordination")) {
       if (item.value->text == "kraft") add_coordination(Coordination::kKraft, item);
@@ -49,17 +59,10 @@ class Builder {
   }
 
   Scenario build() {
-    scenario_.name = view_.text("name");
-    scenario_.description = view_.text("description");
-    scenario_.duration = view_.duration("duration");
-    scenario_.warm_up = view_.latency("warm_up").value_or(engine::Quantiles());
-    scenario_.cold_start = view_.boolean("cold_start");
     if (scenario_.cold_start) scenario_.warm_up = engine::Quantiles();
-    scenario_.jmx = view_.duration("jmx");
-    scenario_.stop_at_first_failover = view_.boolean("stop_at_first_failover");
-    scenario_.replay = replay();
+    scenario_.replay.seed = seed_of(view_.object("replay"));
     for (const ObjectView& each : view_.objects("reseed")) {
-      scenario_.reseed.push_back({.at = Time(each.duration("at")), .seed = seed_of(each)});
+      scenario_.reseed.push_back({.at = Time(read(each, reseed_keys)), .seed = seed_of(each)});
     }
     std::ranges::stable_sort(scenario_.reseed, {}, &Reseeding::at);
     scenario_.coordination = wanted_;
@@ -81,7 +84,6 @@ class Builder {
         .clusters = scenario_.clusters,
         .mistake_in_link_end = [this](const Target& target) { return mistake_in_link_end(target); }};
     read_actions(view_, surroundings, scenario_, problems_);
-    scenario_.skip_settled = view_.boolean("skip_settled");
     scenario_.failure_rates = build_failure_rates(view_.objects("failure_rates"), surroundings, problems_);
     scenario_.faults = build_faults(view_.objects("faults"), surroundings, problems_);
     for (cluster::ClusterSpec& spec : scenario_.clusters) complete_engine_releases(spec, scenario_.faults);
@@ -94,8 +96,8 @@ class Builder {
       if (fault.condition) std::ranges::transform(fault.condition->nodes, fault.condition->nodes.begin(), usual_form);
     }
     expectations();
-    liveness();
-    sometimes();
+    needs_kraft("liveness", "to check liveness, use \"expect\": [{\"verdict\": \"live\"}]");
+    needs_kraft("sometimes", "remove it, because only Raft replicas hit coverage markers");
     return std::move(scenario_);
   }
 
@@ -123,21 +125,8 @@ class Builder {
   [[nodiscard]] TimerPhase timer_phase() const {
     const auto is_study = [](const cluster::ClusterSpec& spec) { return spec.raft_paper.has_value(); };
     if (scenario_.cold_start || std::ranges::any_of(scenario_.clusters, is_study)) return TimerPhase::kFixed;
-    if (!view_.has("timer_phase")) {
-      return default_timer_phase(view_.maybe_duration("warm_up").has_value(), view_.has("replay"));
-    }
-    return view_.text("timer_phase") == line(TimerPhase::kRandom) ? TimerPhase::kRandom : TimerPhase::kFixed;
-  }
-
-  [[nodiscard]] Replay replay() {
-    const ObjectView view = view_.object("replay");
-    Replay saved{seed_of(view), view.boolean("shuffle_ties"), view.text("invariant"), view.text("digest"),
-                 view.text("property")};
-    for (const ObjectView& build : view.objects("builds")) {
-      saved.builds.push_back(
-          {build.text("release"), build.text("jars"), build.text("program"), build.boolean("local")});
-    }
-    return saved;
+    const bool has_constant_warm_up = view_.maybe_duration("warm_up").has_value();
+    return stated_.timer_phase.value_or(default_timer_phase(has_constant_warm_up, view_.has("replay")));
   }
 
   [[nodiscard]] std::uint64_t seed_of(const ObjectView& view) {
@@ -327,6 +316,10 @@ class Builder {
     if (view.has("again") && !view.has("roll_back")) {
       view.wrong(problems_, "again", "a migration can be repeated only after a rollback; add \"roll_back\"");
     }
+    if (view.has("roll_back") || std::ranges::count(wanted_, Coordination::kMigration) == 0) return;
+    for (const char* name : {"delete_controller", "forget_migration", "forget_epoch", "again"}) {
+      if (view.has(name)) view.wrong(problems_, name, "this key applies only to a rollback; add \"roll_back\"");
+    }
   }
 
   void check_voters(const ObjectView& node) {
@@ -462,44 +455,16 @@ class Builder {
     view_.wrong(problems_, name, fmt::format("this key requires coordination \"kraft\"; {}", instead));
   }
 
-  void sometimes() {
-    needs_kraft("sometimes", "remove it, because only Raft replicas hit coverage markers");
-    for (const auto& item : view_.items("sometimes")) {
-      if (const auto marker = check::parse_marker(item.value->text)) scenario_.sometimes.push_back(*marker);
-    }
-  }
-
-  void liveness() {
-    needs_kraft("liveness", "to check liveness, use \"expect\": [{\"verdict\": \"live\"}]");
-    if (!view_.has("liveness")) return;
-    const ObjectView view = view_.object("liveness");
-    const std::string core = view.text("core");
-    scenario_.liveness = LivenessDemand{.after_last_fault = view.text("after") == "last_fault",
-                                        .core = core == "all"        ? check::CorePolicy::kAll
-                                                : core == "running"  ? check::CorePolicy::kRunning
-                                                : core == "majority" ? check::CorePolicy::kMajority
-                                                                     : check::CorePolicy::kAuto,
-                                        .bound = view.maybe_duration("bound")};
-  }
-
   // ---- expectations ----
 
   void expectations() {
     for (const ObjectView& view : view_.objects("expect")) {
-      Expectation expected;
-      if (const std::string name = view.text("coordination"); !name.empty()) {
-        expected.coordination = name == "kraft"       ? Coordination::kKraft
-                                : name == "zookeeper" ? Coordination::kZookeeper
-                                                      : Coordination::kMigration;
-        if (!names(*expected.coordination)) {
-          view.wrong(problems_, "coordination",
-                     fmt::format("this scenario does not run in \"{}\" mode; see /coordination", name));
-        }
+      Expectation expected = read(view, expectation_keys);
+      if (expected.coordination && !names(*expected.coordination)) {
+        view.wrong(problems_, "coordination",
+                   fmt::format("this scenario does not run in \"{}\" mode; see /coordination",
+                               line(*expected.coordination)));
       }
-      expected.within = view.duration("within");
-      expected.metric = view.text("metric");
-      expected.verdict = view.text("verdict");
-      expected.over_sweep = view.text("over") == "sweep";
       if (expected.over_sweep && !view.has("metric")) {
         view.wrong(problems_, "over", "expected \"run\", got \"sweep\": only a metric can be bounded over a sweep");
       }
@@ -536,22 +501,16 @@ class Builder {
       view.wrong(problems_, {}, fmt::format(fmt::runtime(right), known->name));
       return;
     }
-    if (counts) {
-      scenario_.expect.push_back(metric);
-      scenario_.expect.back().most = view.integer("most");
-      return;
-    }
+    if (counts) return scenario_.expect.push_back(metric);
     bool any = false;
     for (const Field& field : object_type("expectation").fields) {
       if (field.of != "bound" || !view.has(field.name)) continue;
       any = true;
       const ObjectView bound = view.object(field.name);
-      Expectation expected = metric;
+      Expectation expected = read(bound, bound_keys, metric);
       expected.quantile_millionths = field.name == "min"   ? 0
                                      : field.name == "max" ? 1'000'000
                                                            : parse_quantile_name(field.name).value_or(0);
-      expected.below = bound.maybe_duration("below");
-      expected.above = bound.maybe_duration("above");
       if (!bound.has("below") && !bound.has("above")) {
         bound.wrong(problems_, {}, "expected \"below\", \"above\" or both");
       } else if (expected.below && expected.above && *expected.below <= *expected.above) {
@@ -565,11 +524,12 @@ class Builder {
 
   ObjectView view_;
   ObjectView profile_;
+  StatedScenario stated_;
   ClusterBuilder clusters_;
   Problems& problems_;
   std::vector<Coordination> named_;   // by the file
   std::vector<Coordination> wanted_;  // by the caller
-  Scenario scenario_;
+  Scenario& scenario_ = stated_.scenario;
 };
 
 }  // namespace

@@ -15,7 +15,6 @@
 #include "sim/scenario/deployment/real_names.hpp"
 #include "sim/scenario/supervision_reader.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
-#include "sim/zookeeper/service_costs.hpp"
 #include "sim/scenario/replica_assignment.hpp"
 
 namespace kraftsim::scenario {
@@ -83,20 +82,10 @@ std::vector<std::set<NodeId>> sites_of(const ClusterSpec& spec) {
 
 }  // namespace
 
-ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const Value* profile)
-    : scenario_(scenario), cluster_(scenario.object("cluster")) {
-  environment_.node.service = zookeeper::default_service_times();
-  if (profile != nullptr) lay_over(ObjectView(object_type("profile"), profile, {}, {}));
-  lay_over(scenario);
+ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const StatedScenario& root)
+    : scenario_(scenario), cluster_(scenario.object("cluster")), root_(root), environment_(root.environment) {
   const StatedRole role{.node = environment_.node};
   stated_ = read(cluster_, cluster_keys, {.controllers = role, .zookeeper = role, .brokers = role});
-}
-
-void ClusterBuilder::lay_over(const ObjectView& view) {
-  overlay(view.object("network"), network_keys, environment_);
-  overlay(view.object("disk"), disk_keys, environment_.node);
-  overlay_service(view.find("service"), environment_.node.service);
-  overlay(view.object("pauses"), pauses_keys, environment_.pauses);
 }
 
 std::string_view ClusterBuilder::release() const {
@@ -119,7 +108,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   spec.connection = environment_.connection;
   spec.pauses = environment_.pauses;
   spec.uptime = stated_.uptime;
-  spec.availability = scenario_.boolean("availability");
+  spec.availability = root_.availability;
   spec.release = release(coordination);
   const bool moves = coordination == Coordination::kMigration;
   const bool kraft = coordination == Coordination::kKraft || moves;
@@ -135,8 +124,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
     spec.brokers.push_back(node(stated_.brokers, coordination, KeyRole::kBroker, number));
   }
   exceptions(spec);
-  spec.kafka_replication =
-      coordination == Coordination::kKraft && parse_engine(scenario_.text("engine")) == cluster::Engine::kKafkaFull;
+  spec.kafka_replication = coordination == Coordination::kKraft && root_.engine == cluster::Engine::kKafkaFull;
   if (spec.kafka_replication) {
     for (NodeSpec& each : spec.coordinators) each.engine = cluster::Engine::kKafka;
     for (NodeSpec& each : spec.brokers) each.engine = cluster::Engine::kKafka;
@@ -159,11 +147,11 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   local_links(spec, problems);
   links(spec, problems);
   if (moves) {
-    spec.migration = migration(problems);
+    spec.migration = root_.migration;
     return spec;
   }
   if (kraft) {
-    if (scenario_.has("raft_paper")) spec.raft_paper = read(scenario_.object("raft_paper"), raft_paper_keys);
+    spec.raft_paper = root_.raft_paper;
     spec.observers = stated_.controllers.observers;
     spec.kraft_version = stated_.controllers.kraft_version;
   }
@@ -179,9 +167,7 @@ NodeSpec ClusterBuilder::node(const StatedRole& of, Coordination coordination, K
             : ensemble               ? cluster::ensemble_id(number)
                                      : cluster::coordinator_id(number);
   if (!of.racks.empty()) node.rack = of.racks[static_cast<std::size_t>(number - 1) % of.racks.size()];
-  if (role == KeyRole::kController && coordination == Coordination::kKraft) {
-    node.engine = parse_engine(scenario_.text("engine")).value_or(node.engine);
-  }
+  if (role == KeyRole::kController && coordination == Coordination::kKraft) node.engine = root_.engine;
   overlay_config(of.config, coordination, role, node.config);
   return node;
 }
@@ -320,16 +306,6 @@ cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
 std::int32_t ClusterBuilder::brokers() const {
   const auto adds_one = [](const ObjectView& load) { return load.has("add_broker"); };
   return initial_brokers() + static_cast<std::int32_t>(std::ranges::count_if(scenario_.objects("workload"), adds_one));
-}
-
-cluster::MigrationPlan ClusterBuilder::migration(Problems& problems) const {
-  const ObjectView view = scenario_.object("migration");
-  for (const char* name : {"delete_controller", "forget_migration", "forget_epoch", "again"}) {
-    if (!view.has(name) || view.has("roll_back")) continue;
-    problems.add(view.find(name)->place, view.pointer() + "/" + name,
-                 "this key applies only to a rollback; add \"roll_back\"");
-  }
-  return read(view, migration_keys);
 }
 
 }  // namespace kraftsim::scenario

@@ -10,16 +10,16 @@
 
 #include "sim/cluster/spec.hpp"
 #include "sim/scenario/cluster_keys.hpp"
-#include "sim/scenario/environment_keys.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/problems.hpp"
+#include "sim/scenario/scenario_keys.hpp"
 
 namespace kraftsim::scenario {
 
 class ClusterBuilder {
  public:
-  /// Without a profile, values that are not stated are the types' own. `scenario` outlives this.
-  ClusterBuilder(const ObjectView& scenario, const Value* profile);
+  /// `root` has the values of `scenario`. Both outlive this.
+  ClusterBuilder(const ObjectView& scenario, const StatedScenario& root);
 
   [[nodiscard]] std::int32_t initial_brokers() const { return stated_.brokers.count; }
   /// Including those that an operator adds.
@@ -39,7 +39,6 @@ class ClusterBuilder {
   [[nodiscard]] cluster::ClusterSpec build(cluster::Coordination coordination, Problems& problems) const;
 
  private:
-  void lay_over(const ObjectView& view);
   [[nodiscard]] cluster::NodeSpec node(const StatedRole& of, cluster::Coordination coordination, cluster::KeyRole role,
                                        std::int32_t number) const;
   void exceptions(cluster::ClusterSpec& spec) const;
@@ -49,11 +48,11 @@ class ClusterBuilder {
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
   [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;
   [[nodiscard]] std::vector<cluster::DataClients> data_clients(cluster::Coordination mode) const;
-  [[nodiscard]] cluster::MigrationPlan migration(Problems& problems) const;
 
   const ObjectView& scenario_;
   ObjectView cluster_;
-  Environment environment_;
+  const StatedScenario& root_;
+  const Environment& environment_;
   StatedCluster stated_;
 };
 

@@ -34,9 +34,7 @@ void placement_keys(Keys& keys, StatedRole& role) {
 
 void hardware_overrides(Keys& keys, cluster::NodeSpec& node) {
   keys.object({.name = "disk"}, disk_keys, node, "Overrides the scenario's disk settings.");
-  overlay_service(keys.unbound({.name = "service", .kind = Kind::kService},
-                               "Overrides the scenario's service times (CPU time per operation)."),
-                  node.service);
+  service_key(keys, {.name = "service"}, node, "Overrides the scenario's service times (CPU time per operation).");
 }
 
 void supervision_key(Keys& keys) {

@@ -127,11 +127,13 @@ void pauses_keys(Keys& keys, std::vector<cluster::PauseSpec>& pauses) {
   }
 }
 
-void overlay_service(const Value* times, cluster::ServiceTimes& service) {
+void service_key(Keys& keys, Field key, cluster::NodeSpec& node, std::string_view what) {
+  key.kind = Kind::kService;
+  const Value* const times = keys.unbound(key, what);
   if (times == nullptr) return;
   for (const Member& member : times->members) {
     if (member.name == "source") continue;
-    if (const auto time = ValueReader(nullptr).latency(member.value, {})) service[member.name] = *time;
+    if (const auto time = ValueReader(nullptr).latency(member.value, {})) node.service[member.name] = *time;
   }
 }
 

@@ -34,7 +34,7 @@ void connection_keys(Keys& keys, Environment& environment);
 void dns_keys(Keys& keys, world::DnsProfile& dns);
 void disk_keys(Keys& keys, cluster::NodeSpec& node);
 void pauses_keys(Keys& keys, std::vector<cluster::PauseSpec>& pauses);
-/// Sets the service times that a `service` object states. `times` may be null.
-void overlay_service(const Value* times, cluster::ServiceTimes& service);
+/// A key whose value is an object of service times.
+void service_key(Keys& keys, Field key, cluster::NodeSpec& node, std::string_view what);
 
 }  // namespace kraftsim::scenario
