@@ -28,7 +28,6 @@ using ActionKind = OperatorAction::Kind;
 /// What the object of a request states. Its type decides whether `change` or `action` is used. Nodes have the numbers
 /// of the file, and 0 if the key is absent or was refused.
 struct StatedRequest {
-  Duration at{};
   QuorumChange change{};
   OperatorAction action{};
   std::int32_t controller = 0;
@@ -136,7 +135,7 @@ struct RequestType {
 
   void declare(Keys& keys, StatedRequest& request) const {
     keys.type(name, what);
-    keys.duration({.name = "at"}, request.at,
+    keys.duration({.name = "at"}, request.action.at,
                   "Time of the request, or the start of the wait for `when`. Required without `when`.");
     keys.unbound({.name = "when", .kind = Kind::kObject, .of = "moment"}, "A condition that the request waits for.");
     if (own_keys != nullptr) own_keys(keys, request);
@@ -202,7 +201,7 @@ StatedRequest read_request(const RequestType& type, const ObjectView& view) {
   if (const auto* const kind = std::get_if<ActionKind>(&type.kind)) request.action.kind = *kind;
   Keys keys(view, Keys::Defaults::kApplied);
   type.declare(keys, request);
-  request.change.at = request.action.at = request.at;
+  request.change.at = request.action.at;
   return request;
 }
 
@@ -262,26 +261,6 @@ void add_quorum_change(const ObjectView& view, const StatedRequest& request, con
   if (!wrong.empty()) view.wrong(problems, "controller", std::move(wrong));
 }
 
-void resolve_brokers(const ObjectView& view, StatedRequest& request, const ClusterSpec& spec, Problems& problems) {
-  const auto resolve = [&](const char* key, std::int32_t number) {
-    if (number > std::ssize(spec.brokers)) {
-      view.wrong(problems, key,
-                 fmt::format("expected the number of a broker, from 1 to {}, got {}", spec.brokers.size(), number));
-    }
-    return view.has(key) ? cluster::broker_id(number) : kraft::NodeId{};
-  };
-  OperatorAction& action = request.action;
-  if (action.kind == ActionKind::kRetireBroker) action.from = resolve("broker", request.broker);
-  if (action.kind != ActionKind::kReassign) return;
-  action.from = resolve("from", request.from);
-  action.to = resolve("to", request.to);
-  if (view.has("from") != view.has("to")) {
-    view.wrong(problems, "", R"(expected "from" and "to" together, got only one of them)");
-  } else if (view.has("to") && action.from == action.to) {
-    view.wrong(problems, "to", fmt::format(R"(expected another broker than "from", got {} for both)", request.to));
-  }
-}
-
 void add_deleted_keys(const ObjectView& view, StatedRequest& request, Problems& problems) {
   for (const std::string& key : request.deleted_keys) {
     if (request.action.config.try_emplace(key).second) continue;
@@ -297,6 +276,32 @@ bool is_topic_name(const std::string& name) {
   constexpr std::size_t kLongest = 249;
   const auto is_legal = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
   return !name.empty() && name != "." && name != ".." && name.size() <= kLongest && std::ranges::all_of(name, is_legal);
+}
+
+/// Turns the stated values of an action into its members, and reports those that contradict each other.
+void complete_action(const ObjectView& view, StatedRequest& request, const ClusterSpec& spec, Problems& problems) {
+  const auto resolve = [&](const char* key, std::int32_t number) {
+    if (number > std::ssize(spec.brokers)) {
+      view.wrong(problems, key,
+                 fmt::format("expected the number of a broker, from 1 to {}, got {}", spec.brokers.size(), number));
+    }
+    return view.has(key) ? cluster::broker_id(number) : kraft::NodeId{};
+  };
+  OperatorAction& action = request.action;
+  if (action.kind == ActionKind::kRetireBroker) action.from = resolve("broker", request.broker);
+  if (action.kind == ActionKind::kAlterConfig) add_deleted_keys(view, request, problems);
+  if (action.kind == ActionKind::kCreateTopic && view.has("topic") && !is_topic_name(action.topic)) {
+    view.wrong(problems, "topic",
+               fmt::format("expected up to 249 letters, digits, '.', '_' and '-', got '{}'", shown(action.topic)));
+  }
+  if (action.kind != ActionKind::kReassign) return;
+  action.from = resolve("from", request.from);
+  action.to = resolve("to", request.to);
+  if (view.has("from") != view.has("to")) {
+    view.wrong(problems, "", R"(expected "from" and "to" together, got only one of them)");
+  } else if (view.has("to") && action.from == action.to) {
+    view.wrong(problems, "to", fmt::format(R"(expected another broker than "from", got {} for both)", request.to));
+  }
 }
 
 /// Why this cluster cannot carry out the action; empty if it can.
@@ -330,19 +335,12 @@ std::int32_t default_replication(const ClusterSpec& spec) {
   return static_cast<std::int32_t>(key.number(of_brokers ? spec.brokers.front().config : of_controller));
 }
 
-void add_action(const ObjectView& view, StatedRequest& request, std::span<ClusterSpec> clusters, Problems& problems) {
-  const OperatorAction& action = request.action;
-  const bool creates = action.kind == ActionKind::kCreateTopic;
-  resolve_brokers(view, request, clusters.front(), problems);
-  if (action.kind == ActionKind::kAlterConfig) add_deleted_keys(view, request, problems);
-  if (creates && view.has("topic") && !is_topic_name(action.topic)) {
-    view.wrong(problems, "topic",
-               fmt::format("expected up to 249 letters, digits, '.', '_' and '-', got '{}'", shown(action.topic)));
-  }
+void add_action(const ObjectView& view, const OperatorAction& action, std::span<ClusterSpec> clusters,
+                Problems& problems) {
   for (ClusterSpec& spec : clusters) {
     if (std::string why = refusal(action, spec); !why.empty()) return view.wrong(problems, "", std::move(why));
     OperatorAction& added = spec.workload.actions.emplace_back(action);
-    if (creates && added.replication == 0) added.replication = default_replication(spec);
+    if (added.kind == ActionKind::kCreateTopic && added.replication == 0) added.replication = default_replication(spec);
   }
 }
 
@@ -420,14 +418,16 @@ void read_actions(const ObjectView& root, const FaultSurroundings& surroundings,
     StatedRequest request = read_request(type, view);
     request.change.when = request.action.when = condition_of(view, surroundings, problems);
     if (!may_be_late(type, root)) check_time(view, scenario, problems);
+    const bool is_action = std::holds_alternative<ActionKind>(type.kind);
+    if (is_action) complete_action(view, request, scenario.clusters.front(), problems);
     if (std::string why = mode_error(type, scenario); !why.empty()) {
       view.wrong(problems, "", std::move(why));
-    } else if (std::holds_alternative<QuorumChange::Kind>(type.kind)) {
+    } else if (!is_action) {
       ENSURE(scenario.clusters.size() == 1, "only KRaft mode remains");
       add_quorum_change(view, request, surroundings, scenario.clusters.front(), problems);
     } else {
       if (request.action.kind == ActionKind::kAddBroker) request.action.to = cluster::broker_id(++last_broker);
-      add_action(view, request, scenario.clusters, problems);
+      add_action(view, request.action, scenario.clusters, problems);
     }
   }
 }
