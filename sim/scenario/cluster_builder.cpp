@@ -143,14 +143,11 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
     topics.replicas = read_assignment(view, stated, initial_brokers(), problems);
     if (std::ssize(topics.names) != topics.count) topics.names.clear();
   }
-  spec.workload = workload(coordination);
+  spec.workload = workload(spec);
   local_links(spec, problems);
   links(spec, problems);
-  if (moves) {
-    spec.migration = root_.migration;
-    return spec;
-  }
-  if (kraft) {
+  if (moves) spec.migration = root_.migration;
+  if (coordination == Coordination::kKraft) {
     spec.raft_paper = root_.raft_paper;
     spec.observers = stated_.controllers.observers;
     spec.kraft_version = stated_.controllers.kraft_version;
@@ -268,36 +265,27 @@ void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
   }
 }
 
-std::vector<cluster::DataClients> ClusterBuilder::data_clients(Coordination mode) const {
+cluster::Workload ClusterBuilder::workload(const ClusterSpec& spec) const {
+  const Coordination mode = spec.coordination;
   std::int64_t partitions = 0;
-  for (const ObjectView& topics : cluster_.objects("topics")) {
-    partitions += std::int64_t{topics.count("count")} * topics.count("partitions");
-  }
-  std::vector<cluster::DataClients> all;
+  for (const cluster::TopicSpec& topics : spec.topics) partitions += std::int64_t{topics.count} * topics.partitions;
+  cluster::Workload load;
   for (const ClientsEntry& entry : clients_entries(scenario_)) {
-    for (cluster::DataClients& clients : data_clients_of(entry, release(mode), mode)) {
+    const StatedClients stated = read_clients(entry.view);
+    if (stated.sessions.count > 0) load.zookeeper_clients.push_back(stated.sessions);
+    for (cluster::DataClients& clients : data_clients_of(entry, spec.release, mode)) {
       if (!cluster_.has("checkpoint")) {  // otherwise add_checkpoint limits it
         clients.partitions = static_cast<std::int32_t>(std::min<std::int64_t>(clients.partitions, partitions));
       }
-      overlay_config(entry.view.find("config"), mode, KeyRole::kClient, clients.config);
-      if (clients.partitions > 0) all.push_back(std::move(clients));
+      overlay_config(stated.config, mode, KeyRole::kClient, clients.config);
+      if (clients.partitions > 0) load.data_clients.push_back(std::move(clients));
     }
   }
-  return all;
-}
-
-cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
-  cluster::Workload load;
-  load.data_clients = data_clients(coordination);
   for (const ObjectView& item : scenario_.objects("workload")) {
-    if (item.has("clients")) {
-      const cluster::ZookeeperClients sessions = read_clients(item.object("clients")).sessions;
-      if (sessions.count > 0) load.zookeeper_clients.push_back(sessions);
-    }
     if (item.has("create_topics")) load.create_topics.push_back(read(item.object("create_topics"), create_topics_keys));
     if (!item.has("administration")) continue;
     const cluster::AdministrationLoad administration = read(item.object("administration"), administration_keys);
-    const bool applies = coordination != Coordination::kZookeeper || administration.throttle_bytes == 0;
+    const bool applies = mode != Coordination::kZookeeper || administration.throttle_bytes == 0;
     if (applies) load.administration.push_back(administration);
   }
   return load;

@@ -4,9 +4,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string_view>
-#include <vector>
 
 #include "sim/cluster/spec.hpp"
 #include "sim/scenario/cluster_keys.hpp"
@@ -46,8 +44,8 @@ class ClusterBuilder {
   void share_files(cluster::ClusterSpec& spec) const;
   void local_links(cluster::ClusterSpec& spec, Problems& problems) const;
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
-  [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;
-  [[nodiscard]] std::vector<cluster::DataClients> data_clients(cluster::Coordination mode) const;
+  /// `spec` has its release and its topics.
+  [[nodiscard]] cluster::Workload workload(const cluster::ClusterSpec& spec) const;
 
   const ObjectView& scenario_;
   ObjectView cluster_;

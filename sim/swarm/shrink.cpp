@@ -74,6 +74,10 @@ std::set<cluster::Engine> engines_of(const Scenario& scenario) {
 /// What becomes of the number of a node when nodes are taken away; none: it is one of them.
 using Renumber = std::function<std::optional<std::int64_t>(std::int64_t)>;
 
+Renumber without_node(std::int64_t gone) {
+  return [=](std::int64_t number) { return number == gone ? std::nullopt : std::optional(number - (number > gone)); };
+}
+
 /// The nodes of one section of "cluster".
 struct NodeRole {
   const char* section;
@@ -491,10 +495,7 @@ class Shrinker {
     }
     const std::int64_t all = best_.value(observers, std::int64_t{0});
     for (std::int64_t gone = voters + 1; gone < voters + all; ++gone) {
-      const Renumber drop = [&](std::int64_t number) {
-        return number == gone ? std::nullopt : std::optional(number > gone ? number - 1 : number);
-      };
-      if (try_removal(with_nodes(best_, controllers, "observers", all - 1, drop))) return true;
+      if (try_removal(with_nodes(best_, controllers, "observers", all - 1, without_node(gone)))) return true;
     }
     return false;
   }
@@ -512,10 +513,7 @@ class Shrinker {
     }
     const std::int64_t count = count_of(best_, role.section) - 1;
     for (std::int64_t gone = 1; count >= least && gone <= count + 1; ++gone) {
-      const Renumber close_ranks = [gone](std::int64_t number) {
-        return number == gone ? std::nullopt : std::optional(number < gone ? number : number - 1);
-      };
-      if (try_removal(with_nodes(best_, role, "count", count, close_ranks))) return true;
+      if (try_removal(with_nodes(best_, role, "count", count, without_node(gone)))) return true;
     }
     return smaller;
   }
