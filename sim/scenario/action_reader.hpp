@@ -1,4 +1,5 @@
 // An operator's requests in the workload: their keys, their reading, and their checks against the cluster.
+// All requests take one path, so each gets the same checks of its metadata mode and its time.
 #pragma once
 
 #include <functional>

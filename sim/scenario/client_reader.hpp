@@ -1,4 +1,5 @@
 // Reads and checks the producers and consumers of `clients` entries, and adds the offsets topic that their groups need.
+// It also declares the keys of those entries.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
 // The keys of the objects that become a ClusterSpec, and the types that hold their values where a spec has no member.
+// They do not depend on the metadata mode; cluster_builder.hpp applies them to each.
 #pragma once
 
 #include <cstdint>

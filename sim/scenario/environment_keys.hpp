@@ -1,4 +1,5 @@
 // The keys of the hardware, which a profile states and a scenario overrides: network, disks, service times and pauses.
+// The profile and then the scenario are read into the same Environment.
 #pragma once
 
 #include <optional>

@@ -38,8 +38,8 @@ template <class T>
 /// Sets only the stated values, for an object that overrides another.
 template <class T> void overlay(const ObjectView& view, Declare<T> declare, T& object);
 
-/// Either describes an object or reads one. It reports no errors: the checker has done that, and the member of a refused
-/// value is unspecified. A member can be a std::optional, which stays empty if the key has no value.
+/// Either describes an object or reads one. It reports no errors: the checker has done that, and the member of a
+/// refused value is unspecified. A member can be a std::optional, which stays empty if the key has no value.
 class Keys {
  public:
   using Text = std::string_view;

@@ -1,4 +1,5 @@
 // The keys at the top of a scenario and of a profile, and those of the sections that become members of Scenario.
+// The rules that join several values are in builder.cpp.
 #pragma once
 
 #include <optional>

@@ -2,7 +2,8 @@
 // invariant, or misses the same expectation for the same cause.
 //
 // An expectation is a statement about one cluster, so only faults and load are reduced for it; expectation_failure.hpp
-// defines the same cause. An invariant must hold for every cluster, so nodes and settings are removed too.
+// defines the same cause. An invariant must hold for every cluster, so nodes and settings are removed too:
+// every key that the field table makes optional, except the metadata mode and those that identify the file and its run.
 // A user's property is treated like an expectation, and keeps the duration: nothing is known of what it needs.
 //
 // Delta debugging (Zeller and Hildebrandt, 2002) over the document: lengths and load first, which makes the other runs
