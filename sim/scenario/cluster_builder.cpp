@@ -1,9 +1,8 @@
-// Each kind of value has one function that lays what is stated over what there is; the profile goes first.
+// The stated values are read once; each metadata mode then builds its cluster from them.
 #include "sim/scenario/cluster_builder.hpp"
 
 #include <algorithm>
 #include <map>
-#include <span>
 #include <set>
 
 #include <fmt/format.h>
@@ -16,7 +15,6 @@
 #include "sim/scenario/deployment/real_names.hpp"
 #include "sim/scenario/supervision_reader.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
-#include "sim/zookeeper/service_costs.hpp"
 #include "sim/scenario/replica_assignment.hpp"
 
 namespace kraftsim::scenario {
@@ -31,68 +29,7 @@ using kraft::NodeId;
 
 constexpr std::size_t kMostLinks = 1'000'000;
 
-void overlay(const ObjectView& view, world::LinkProfile& link) {
-  if (const auto latency = view.latency("latency")) link.latency = *latency;
-  if (const auto bandwidth = view.rate("bandwidth")) link.bandwidth_bytes_per_s = *bandwidth;
-  if (const auto loss = view.fraction("loss")) link.loss_millionths = *loss;
-}
-
-/// The part of a negotiation on `link` that is not the link's median round trip.
-engine::Quantiles without_round_trip(const engine::Quantiles& negotiation, const world::LinkProfile& link) {
-  const kraft::Duration round_trip = 2 * link.latency.quantile(500'000);
-  std::vector<engine::Quantiles::Point> points = negotiation.points();
-  for (engine::Quantiles::Point& point : points) point.value = std::max(point.value - round_trip, kraft::Duration{});
-  return points.empty() ? negotiation : engine::Quantiles::from_points(std::move(points));
-}
-
-/// `link` is the default link of the same file.
-void overlay(const ObjectView& view, const world::LinkProfile& link, world::ConnectionProfile& connection) {
-  if (view.has("handshake")) connection.handshake = view.boolean("handshake");
-  if (const auto processing = view.latency("negotiation_processing")) connection.negotiation = *processing;
-  if (const auto total = view.latency("negotiation")) connection.negotiation = without_round_trip(*total, link);
-  if (const auto wait = view.maybe_duration("setup_timeout")) {
-    world::Backoff& timeout = connection.limits.setup_timeout;
-    timeout = {.initial = *wait, .max = std::max(*wait, timeout.max)};
-  }
-  if (const auto wait = view.maybe_duration("setup_timeout_max")) connection.limits.setup_timeout.max = *wait;
-  if (view.has("syn_linear_timeouts")) {
-    connection.syn_linear_timeouts = static_cast<std::uint32_t>(view.count("syn_linear_timeouts"));
-  }
-  if (const auto wait = view.maybe_duration("retransmission_timeout")) connection.retransmission_timeout = *wait;
-  if (const auto wait = view.maybe_duration("retransmission_timeout_max")) {
-    connection.retransmission_timeout_max = *wait;
-  }
-  if (const auto wait = view.maybe_duration("close_after_kill")) connection.close_after_kill = *wait;
-}
-
-void overlay(const ObjectView& view, world::DiskProfile& disk) {
-  if (const auto write = view.latency("write")) disk.write = *write;
-  if (const auto fsync = view.latency("fsync")) disk.fsync = *fsync;
-  if (const auto bandwidth = view.rate("bandwidth")) disk.bandwidth_bytes_per_s = *bandwidth;
-}
-
-void overlay(const Value* times, cluster::ServiceTimes& service) {
-  if (times == nullptr) return;
-  for (const Member& member : times->members) {
-    if (member.name == "source") continue;
-    if (const auto time = ValueReader(nullptr).latency(member.value, {})) service[member.name] = *time;
-  }
-}
-
-void overlay(const ObjectView& view, std::vector<cluster::PauseSpec>& pauses) {
-  if (!view.has("after") || !view.has("for")) return;
-  const auto lengths = view.items("for");
-  pauses.clear();
-  for (const auto& after : view.items("after")) {
-    if (pauses.size() == lengths.size()) return;  // more of one than of the other: the builder says so
-    const Value& length = *lengths[pauses.size()].value;
-    constexpr kraft::Duration kLeast{1};
-    pauses.push_back({.after = ValueReader(nullptr).duration(*after.value, {}, kLeast).value_or(kLeast),
-                      .length = ValueReader(nullptr).duration(length, {}, kLeast).value_or(kLeast)});
-  }
-}
-
-void overlay(const Value* config, Coordination coordination, KeyRole role, cluster::ConfigValues& values) {
+void overlay_config(const Value* config, Coordination coordination, KeyRole role, cluster::ConfigValues& values) {
   if (config == nullptr) return;
   for (const Member& member : config->members) {
     for (const KnownKey& known : known_keys()) {
@@ -103,31 +40,19 @@ void overlay(const Value* config, Coordination coordination, KeyRole role, clust
   }
 }
 
-/// Disk, service times and configuration of a role or of one node, on top of what `node` has.
-void overlay(const ObjectView& view, Coordination coordination, KeyRole role, NodeSpec& node) {
-  overlay(view.object("disk"), node.disk);
-  node.disk_size = view.object("disk").size("size").value_or(node.disk_size);
-  overlay(view.find("service"), node.service);
-  overlay(view.find("config"), coordination, role, node.config);
-}
-
-std::set<NodeId> nodes_of(const ObjectView& view, std::string_view name, const ClusterSpec& spec) {
+std::set<NodeId> nodes_of(const std::vector<Target>& targets, const ClusterSpec& spec) {
   std::set<NodeId> nodes;
-  for (const auto& item : view.items(name)) {
-    const auto target = ValueReader(nullptr).target(*item.value, {});
-    const auto meant = target ? fixed_nodes(*target, spec) : std::nullopt;
-    if (meant) nodes.insert(meant->begin(), meant->end());
+  for (const Target& target : targets) {
+    if (const auto meant = fixed_nodes(target, spec)) nodes.insert(meant->begin(), meant->end());
   }
   return nodes;
 }
 
 /// The nodes and the hosts of clients at one end of a link.
-std::set<NodeId> link_ends(const ObjectView& view, std::string_view name, const ClusterSpec& spec) {
-  std::set<NodeId> ends = nodes_of(view, name, spec);
-  for (const auto& item : view.items(name)) {
-    const auto target = ValueReader(nullptr).target(*item.value, {});
-    if (!target) continue;
-    for (const NodeId host : client_hosts(*target, spec.workload.data_clients)) ends.insert(host);
+std::set<NodeId> link_ends(const std::vector<Target>& targets, const ClusterSpec& spec) {
+  std::set<NodeId> ends = nodes_of(targets, spec);
+  for (const Target& target : targets) {
+    for (const NodeId host : client_hosts(target, spec.workload.data_clients)) ends.insert(host);
   }
   return ends;
 }
@@ -157,28 +82,10 @@ std::vector<std::set<NodeId>> sites_of(const ClusterSpec& spec) {
 
 }  // namespace
 
-ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const Value* profile)
-    : scenario_(scenario), cluster_(scenario.object("cluster")) {
-  surroundings_.service = zookeeper::default_service_times();
-  if (profile != nullptr) lay_over(ObjectView(object_type("profile"), profile, {}, {}));
-  lay_over(scenario);
-}
-
-void ClusterBuilder::lay_over(const ObjectView& view) {
-  overlay(view.object("network"), surroundings_.link);
-  if (view.object("network").has("latency") || view.object("network").has("local_latency")) {
-    surroundings_.local_latency = view.object("network").latency("local_latency");
-  }
-  overlay(view.object("network").object("connection"), surroundings_.link, surroundings_.connection);
-  const ObjectView dns = view.object("network").object("dns");
-  world::DnsProfile& caching = surroundings_.connection.dns;
-  caching.ttl = dns.maybe_duration("ttl").value_or(caching.ttl);
-  caching.negative_ttl = dns.maybe_duration("negative_ttl").value_or(caching.negative_ttl);
-  caching.propagation = dns.maybe_duration("propagation").value_or(caching.propagation);
-  overlay(view.object("disk"), surroundings_.disk);
-  surroundings_.disk_size = view.object("disk").size("size").value_or(surroundings_.disk_size);
-  overlay(view.find("service"), surroundings_.service);
-  overlay(view.object("pauses"), surroundings_.pauses);
+ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const StatedScenario& root)
+    : scenario_(scenario), cluster_(scenario.object("cluster")), root_(root), environment_(root.environment) {
+  const StatedRole role{.node = environment_.node};
+  stated_ = read(cluster_, cluster_keys, {.controllers = role, .zookeeper = role, .brokers = role});
 }
 
 std::string_view ClusterBuilder::release() const {
@@ -197,99 +104,75 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   ClusterSpec spec;
   spec.coordination = coordination;
   spec.ids = read_node_ids(cluster_);
-  spec.link = surroundings_.link;
-  spec.connection = surroundings_.connection;
-  spec.pauses = surroundings_.pauses;
-  spec.uptime = cluster_.duration("uptime");
-  spec.availability = scenario_.boolean("availability");
+  spec.link = environment_.link;
+  spec.connection = environment_.connection;
+  spec.pauses = environment_.pauses;
+  spec.uptime = stated_.uptime;
+  spec.availability = root_.availability;
   spec.release = release(coordination);
   const bool moves = coordination == Coordination::kMigration;
   const bool kraft = coordination == Coordination::kKraft || moves;
   for (std::int32_t number = 1; number <= coordinators(coordination); ++number) {
-    spec.coordinators.push_back(kraft ? node("controllers", coordination, KeyRole::kController, number)
-                                      : node("zookeeper", coordination, KeyRole::kZookeeperServer, number));
+    spec.coordinators.push_back(kraft ? node(stated_.controllers, coordination, KeyRole::kController, number)
+                                      : node(stated_.zookeeper, coordination, KeyRole::kZookeeperServer, number));
   }
   for (std::int32_t number = 1; moves && number <= coordinators(Coordination::kZookeeper); ++number) {
-    spec.coordinators.push_back(node("zookeeper", coordination, KeyRole::kZookeeperServer, number));
+    spec.coordinators.push_back(node(stated_.zookeeper, coordination, KeyRole::kZookeeperServer, number));
   }
   spec.added_brokers = brokers() - initial_brokers();
   for (std::int32_t number = 1; number <= initial_brokers() + spec.added_brokers; ++number) {
-    spec.brokers.push_back(node("brokers", coordination, KeyRole::kBroker, number));
+    spec.brokers.push_back(node(stated_.brokers, coordination, KeyRole::kBroker, number));
   }
   exceptions(spec);
-  spec.kafka_replication =
-      coordination == Coordination::kKraft && parse_engine(scenario_.text("engine")) == cluster::Engine::kKafkaFull;
+  spec.kafka_replication = coordination == Coordination::kKraft && root_.engine == cluster::Engine::kKafkaFull;
   if (spec.kafka_replication) {
     for (NodeSpec& each : spec.coordinators) each.engine = cluster::Engine::kKafka;
     for (NodeSpec& each : spec.brokers) each.engine = cluster::Engine::kKafka;
   }
-  spec.combined = kraft && cluster_.boolean("combined");
+  spec.combined = kraft && stated_.combined;
   share_files(spec);
   releases(spec);
   read_supervision(cluster_, spec, problems);
-  for (const ObjectView& machine : cluster_.objects("machines")) {
-    const std::set<NodeId> nodes = nodes_of(machine, "nodes", spec);
-    spec.machines.push_back({.nodes = {nodes.begin(), nodes.end()},
-                             .cores = machine.has("cores") ? machine.count("cores") : 0,
-                             .percent = machine.count("percent"),
-                             .name = machine.text("name")});
+  for (const StatedMachine& machine : stated_.machines) {
+    const std::set<NodeId> nodes = nodes_of(machine.nodes, spec);
+    spec.machines.emplace_back(machine.spec).nodes.assign(nodes.begin(), nodes.end());
   }
-  for (const ObjectView& topics : cluster_.objects("topics")) {
-    spec.topics.push_back({topics.count("count"), topics.count("partitions"), topics.count("replication"),
-                           topics.count("min_insync_replicas")});
-    spec.topics.back().replicas = read_assignment(topics, initial_brokers(), problems);
-    std::vector<std::string> names = topics.texts("names");
-    if (std::ssize(names) == spec.topics.back().count) spec.topics.back().names = std::move(names);
+  for (const ObjectView& view : cluster_.objects("topics")) {
+    const StatedTopics stated = read(view, topics_keys);
+    cluster::TopicSpec& topics = spec.topics.emplace_back(stated.spec);
+    topics.replicas = read_assignment(view, stated, initial_brokers(), problems);
+    if (std::ssize(topics.names) != topics.count) topics.names.clear();
   }
-  spec.workload = workload(coordination);
+  spec.workload = workload(spec);
   local_links(spec, problems);
   links(spec, problems);
-  spec.workload.administration = administration();
-  if (coordination == Coordination::kZookeeper) {
-    std::erase_if(spec.workload.administration, [](const auto& load) { return load.throttle_bytes > 0; });
-  }
-  if (moves) {
-    spec.migration = migration(problems);
-    return spec;
-  }
-  if (kraft) {
-    const ObjectView controllers = cluster_.object("controllers");
-    spec.raft_paper = raft_paper();
-    spec.observers = controllers.count("observers");
-    spec.kraft_version = static_cast<std::int16_t>(controllers.count("kraft_version"));
+  if (moves) spec.migration = root_.migration;
+  if (coordination == Coordination::kKraft) {
+    spec.raft_paper = root_.raft_paper;
+    spec.observers = stated_.controllers.observers;
+    spec.kraft_version = stated_.controllers.kraft_version;
   }
   return spec;
 }
 
 /// The role's node of that number, before exceptions.
-NodeSpec ClusterBuilder::node(std::string_view of, Coordination coordination, KeyRole role, std::int32_t number) const {
-  const ObjectView view = cluster_.object(of);
+NodeSpec ClusterBuilder::node(const StatedRole& of, Coordination coordination, KeyRole role,
+                              std::int32_t number) const {
   const bool ensemble = coordination == Coordination::kMigration && role == KeyRole::kZookeeperServer;
-  NodeSpec node{.id = role == KeyRole::kBroker ? cluster::broker_id(number)
-                      : ensemble               ? cluster::ensemble_id(number)
-                                               : cluster::coordinator_id(number),
-                .rack = {},
-                .config = {},
-                .disk = surroundings_.disk,
-                .service = surroundings_.service};
-  if (const Value* stated = view.find("racks")) {
-    const auto racks = stated->kind == Value::Kind::kArray ? std::span(stated->items) : std::span(stated, 1);
-    if (!racks.empty()) node.rack = racks[static_cast<std::size_t>(number - 1) % racks.size()].text;
-  }
-  node.disk_size = surroundings_.disk_size;
-  if (role == KeyRole::kBroker) node.log_dirs = view.count("log_dirs");
-  if (role == KeyRole::kController && coordination == Coordination::kKraft) {
-    node.engine = parse_engine(scenario_.text("engine")).value_or(node.engine);
-  }
-  overlay(view, coordination, role, node);
+  NodeSpec node = of.node;
+  node.id = role == KeyRole::kBroker ? cluster::broker_id(number)
+            : ensemble               ? cluster::ensemble_id(number)
+                                     : cluster::coordinator_id(number);
+  if (!of.racks.empty()) node.rack = of.racks[static_cast<std::size_t>(number - 1) % of.racks.size()];
+  if (role == KeyRole::kController && coordination == Coordination::kKraft) node.engine = root_.engine;
+  overlay_config(of.config, coordination, role, node.config);
   return node;
 }
 
 /// What "nodes" says about single nodes.
 void ClusterBuilder::exceptions(ClusterSpec& spec) const {
-  const Value* nodes = cluster_.find("nodes");
-  if (nodes == nullptr) return;
-  for (const Member& member : nodes->members) {
+  if (stated_.nodes == nullptr) return;
+  for (const Member& member : stated_.nodes->members) {
     const auto target = cluster::parse_target(member.name);
     if (!target) continue;
     const auto ids = fixed_nodes(*target, spec);
@@ -298,18 +181,13 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
     const bool broker = cluster::is_broker(ids->front());
     auto& among = broker ? spec.brokers : spec.coordinators;
     NodeSpec& node = *std::ranges::find(among, ids->front(), &NodeSpec::id);
-    if (cluster::is_release(view.text("kafka"))) node.release = view.text("kafka");
-    if (view.has("rack")) node.rack = view.text("rack");
-    if (view.has("clock")) {
-      const ObjectView clock = view.object("clock");
-      node.clock_skew = clock.duration("ahead");
-      node.clock_drift_ppm = clock.count("drift_ppm");
-    }
-    overlay(view, spec.coordination, key_role(node.id, spec.coordination), node);
+    const StatedNode stated = read(view, node_keys, {.node = node});
+    node = stated.node;
+    overlay_config(stated.config, spec.coordination, key_role(node.id, spec.coordination), node.config);
     if (spec.coordination != Coordination::kKraft) continue;
-    if (view.has("engine")) node.engine = parse_engine(view.text("engine")).value_or(node.engine);
-    if (view.has("voters")) node.voters = cluster::parse_voters(view.text("voters"));
-    if (view.has("cluster_id")) node.cluster_id = view.text("cluster_id");
+    if (stated.engine) node.engine = parse_engine(*stated.engine).value_or(node.engine);
+    if (stated.voters) node.voters = cluster::parse_voters(*stated.voters);
+    if (stated.cluster_id) node.cluster_id = *stated.cluster_id;
   }
 }
 
@@ -328,7 +206,7 @@ void ClusterBuilder::releases(ClusterSpec& spec) const {
       cluster::set_release(node, own, spec.coordination, key_role(node.id, spec.coordination));
     }
   }
-  const std::string level = cluster_.text("metadata_version");
+  const std::string& level = stated_.metadata_version;
   if (std::ranges::count(metadata_versions(), level) > 0) spec.metadata_version = level;
 }
 
@@ -343,16 +221,16 @@ void ClusterBuilder::share_files(ClusterSpec& spec) const {
     hears.voters = says.voters;
     hears.cluster_id = says.cluster_id;
     // The process has one metadata log, which is counted on the controller.
-    if (controller.disk_size == surroundings_.disk_size) controller.disk_size = broker.disk_size;
+    if (controller.disk_size == environment_.node.disk_size) controller.disk_size = broker.disk_size;
     broker.disk_size = 0;
   }
 }
 
 /// They come first, so that the links that the scenario states replace them.
 void ClusterBuilder::local_links(ClusterSpec& spec, Problems& problems) const {
-  if (!surroundings_.local_latency) return;
-  world::LinkProfile link = surroundings_.link;
-  link.latency = *surroundings_.local_latency;
+  if (!environment_.local_latency) return;
+  world::LinkProfile link = environment_.link;
+  link.latency = *environment_.local_latency;
   for (const std::set<NodeId>& site : sites_of(spec)) {
     if (spec.links.size() + site.size() * site.size() > kMostLinks) {
       scenario_.wrong(problems, "cluster",
@@ -370,10 +248,9 @@ void ClusterBuilder::local_links(ClusterSpec& spec, Problems& problems) const {
 
 void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
   for (const ObjectView& view : scenario_.object("network").objects("links")) {
-    world::LinkProfile link = surroundings_.link;
-    overlay(view, link);
-    const auto from = link_ends(view, "from", spec);
-    const auto to = link_ends(view, "to", spec);
+    const StatedLink stated = read(view, link_keys, {.link = environment_.link});
+    const auto from = link_ends(stated.from, spec);
+    const auto to = link_ends(stated.to, spec);
     if (spec.links.size() + from.size() * to.size() > kMostLinks) {
       problems.add(view.place(), view.pointer(), fmt::format("expected at most {} link overrides", kMostLinks));
       return;
@@ -381,46 +258,35 @@ void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
     for (const NodeId a : from) {
       for (const NodeId b : to) {
         if (a == b || !cluster::can_be_linked(a, b)) continue;
-        spec.links.push_back({a, b, link});
-        if (view.boolean("both")) spec.links.push_back({b, a, link});
+        spec.links.push_back({a, b, stated.link});
+        if (stated.both) spec.links.push_back({b, a, stated.link});
       }
     }
   }
 }
 
-std::vector<cluster::DataClients> ClusterBuilder::data_clients(Coordination mode) const {
+cluster::Workload ClusterBuilder::workload(const ClusterSpec& spec) const {
+  const Coordination mode = spec.coordination;
   std::int64_t partitions = 0;
-  for (const ObjectView& topics : cluster_.objects("topics")) {
-    partitions += std::int64_t{topics.count("count")} * topics.count("partitions");
-  }
-  std::vector<cluster::DataClients> all;
+  for (const cluster::TopicSpec& topics : spec.topics) partitions += std::int64_t{topics.count} * topics.partitions;
+  cluster::Workload load;
   for (const ClientsEntry& entry : clients_entries(scenario_)) {
-    for (cluster::DataClients& clients : data_clients_of(entry, release(mode), mode)) {
+    const StatedClients stated = read_clients(entry.view);
+    if (stated.sessions.count > 0) load.zookeeper_clients.push_back(stated.sessions);
+    for (cluster::DataClients& clients : data_clients_of(entry, spec.release, mode)) {
       if (!cluster_.has("checkpoint")) {  // otherwise add_checkpoint limits it
         clients.partitions = static_cast<std::int32_t>(std::min<std::int64_t>(clients.partitions, partitions));
       }
-      overlay(entry.view.find("config"), mode, KeyRole::kClient, clients.config);
-      if (clients.partitions > 0) all.push_back(std::move(clients));
+      overlay_config(stated.config, mode, KeyRole::kClient, clients.config);
+      if (clients.partitions > 0) load.data_clients.push_back(std::move(clients));
     }
   }
-  return all;
-}
-
-cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
-  cluster::Workload load;
-  load.data_clients = data_clients(coordination);
   for (const ObjectView& item : scenario_.objects("workload")) {
-    const ObjectView clients = item.object("clients");
-    if (clients.count("zookeeper_sessions") > 0) {
-      cluster::ZookeeperClients& sessions = load.zookeeper_clients.emplace_back();
-      sessions.count = clients.count("zookeeper_sessions");
-      if (clients.has("zookeeper_writes_every")) sessions.writes_every = clients.duration("zookeeper_writes_every");
-    }
-    if (!item.has("create_topics")) continue;
-    const ObjectView topics = item.object("create_topics");
-    load.create_topics.push_back({topics.duration("every"), topics.count("partitions"), topics.count("replication"),
-                                  topics.count("keep"), topics.count("rivals"), topics.count("clients"),
-                                  topics.maybe_duration("until")});
+    if (item.has("create_topics")) load.create_topics.push_back(read(item.object("create_topics"), create_topics_keys));
+    if (!item.has("administration")) continue;
+    const cluster::AdministrationLoad administration = read(item.object("administration"), administration_keys);
+    const bool applies = mode != Coordination::kZookeeper || administration.throttle_bytes == 0;
+    if (applies) load.administration.push_back(administration);
   }
   return load;
 }
@@ -428,63 +294,6 @@ cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
 std::int32_t ClusterBuilder::brokers() const {
   const auto adds_one = [](const ObjectView& load) { return load.has("add_broker"); };
   return initial_brokers() + static_cast<std::int32_t>(std::ranges::count_if(scenario_.objects("workload"), adds_one));
-}
-
-std::vector<cluster::AdministrationLoad> ClusterBuilder::administration() const {
-  std::vector<cluster::AdministrationLoad> loads;
-  for (const ObjectView& item : scenario_.objects("workload")) {
-    if (!item.has("administration")) continue;
-    const ObjectView load = item.object("administration");
-    using Requests = cluster::AdministrationLoad::Requests;
-    const std::string requests = load.text("requests");
-    loads.push_back({.every = load.duration("every"),
-                     .throttle_bytes = load.count("throttle_bytes"),
-                     .requests = requests == "configs" ? Requests::kConfigs
-                                 : requests == "acls"  ? Requests::kAcls
-                                 : requests == "fuzz"  ? Requests::kFuzz
-                                 : requests == "limits" ? Requests::kLimits
-                                 : requests == "schema" ? Requests::kSchema
-                                                       : Requests::kAll});
-  }
-  return loads;
-}
-
-cluster::MigrationPlan ClusterBuilder::migration(Problems& problems) const {
-  const ObjectView view = scenario_.object("migration");
-  for (const char* name : {"delete_controller", "forget_migration", "forget_epoch", "again"}) {
-    if (!view.has(name) || view.has("roll_back")) continue;
-    problems.add(view.find(name)->place, view.pointer() + "/" + name,
-                 "this key applies only to a rollback; add \"roll_back\"");
-  }
-  cluster::MigrationPlan plan{.controllers = view.duration("controllers"),
-                              .brokers = view.duration("brokers"),
-                              .kraft = view.duration("kraft_brokers"),
-                              .finalize = view.duration("finalize"),
-                              .restart = view.latency("restart").value_or(engine::Quantiles()),
-                              .roll_back = view.maybe_duration("roll_back"),
-                              .delete_controller = view.duration("delete_controller"),
-                              .forget_migration = view.boolean("forget_migration"),
-                              .forget_epoch = view.boolean("forget_epoch"),
-                              .again = view.maybe_duration("again")};
-  for (int step = 0; step < cluster::kMigrationSteps; ++step) {
-    const auto each = static_cast<cluster::MigrationPlan::Step>(step);
-    if (line(each) == view.text("last_step")) plan.last = each;
-  }
-  return plan;
-}
-
-std::optional<cluster::RaftPaperPolicy> ClusterBuilder::raft_paper() const {
-  if (!scenario_.has("raft_paper")) return {};
-  const ObjectView paper = scenario_.object("raft_paper");
-  const auto timeout = paper.range("timeout").value_or(ValueReader::Range{});
-  const auto candidate = paper.range("candidate_timeout").value_or(timeout);  // if it is stated
-  return cluster::RaftPaperPolicy{.timeout_low = timeout.low,
-                                  .timeout_high = timeout.high,
-                                  .pre_vote = paper.boolean("pre_vote"),
-                                  .check_quorum = paper.boolean("check_quorum"),
-                                  .candidate_timeout_low = candidate.low,
-                                  .candidate_timeout_high = candidate.high,
-                                  .shorter_logs = paper.count("shorter_logs")};
 }
 
 }  // namespace kraftsim::scenario

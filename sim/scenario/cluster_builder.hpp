@@ -4,29 +4,29 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string_view>
-#include <vector>
 
 #include "sim/cluster/spec.hpp"
+#include "sim/scenario/cluster_keys.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/problems.hpp"
+#include "sim/scenario/scenario_keys.hpp"
 
 namespace kraftsim::scenario {
 
 class ClusterBuilder {
  public:
-  /// Without a profile, values that are not stated are the types' own. `scenario` outlives this.
-  ClusterBuilder(const ObjectView& scenario, const Value* profile);
+  /// `root` has the values of `scenario`. Both outlive this.
+  ClusterBuilder(const ObjectView& scenario, const StatedScenario& root);
 
-  [[nodiscard]] std::int32_t initial_brokers() const { return cluster_.object("brokers").count("count"); }
+  [[nodiscard]] std::int32_t initial_brokers() const { return stated_.brokers.count; }
   /// Including those that an operator adds.
   [[nodiscard]] std::int32_t brokers() const;
-  [[nodiscard]] std::int32_t voters() const { return cluster_.object("controllers").count("count"); }
+  [[nodiscard]] std::int32_t voters() const { return stated_.controllers.count; }
   /// Of KRaft's those that do not vote as well.
   [[nodiscard]] std::int32_t coordinators(cluster::Coordination coordination) const {
-    if (coordination == cluster::Coordination::kZookeeper) return cluster_.object("zookeeper").count("count");
-    return voters() + cluster_.object("controllers").count("observers");
+    if (coordination == cluster::Coordination::kZookeeper) return stated_.zookeeper.count;
+    return voters() + stated_.controllers.observers;
   }
 
   /// As "kafka" says; empty: the newest.
@@ -37,34 +37,21 @@ class ClusterBuilder {
   [[nodiscard]] cluster::ClusterSpec build(cluster::Coordination coordination, Problems& problems) const;
 
  private:
-  /// The physical world of a scenario.
-  struct Surroundings {
-    world::LinkProfile link;
-    std::optional<engine::Quantiles> local_latency;
-    world::ConnectionProfile connection;
-    world::DiskProfile disk;
-    std::int64_t disk_size = 0;
-    cluster::ServiceTimes service;
-    std::vector<cluster::PauseSpec> pauses;
-  };
-
-  void lay_over(const ObjectView& view);
-  [[nodiscard]] cluster::NodeSpec node(std::string_view of, cluster::Coordination coordination, cluster::KeyRole role,
+  [[nodiscard]] cluster::NodeSpec node(const StatedRole& of, cluster::Coordination coordination, cluster::KeyRole role,
                                        std::int32_t number) const;
   void exceptions(cluster::ClusterSpec& spec) const;
   void releases(cluster::ClusterSpec& spec) const;
   void share_files(cluster::ClusterSpec& spec) const;
   void local_links(cluster::ClusterSpec& spec, Problems& problems) const;
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
-  [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;
-  [[nodiscard]] std::vector<cluster::DataClients> data_clients(cluster::Coordination mode) const;
-  [[nodiscard]] std::vector<cluster::AdministrationLoad> administration() const;
-  [[nodiscard]] cluster::MigrationPlan migration(Problems& problems) const;
-  [[nodiscard]] std::optional<cluster::RaftPaperPolicy> raft_paper() const;
+  /// `spec` has its release and its topics.
+  [[nodiscard]] cluster::Workload workload(const cluster::ClusterSpec& spec) const;
 
   const ObjectView& scenario_;
   ObjectView cluster_;
-  Surroundings surroundings_;
+  const StatedScenario& root_;
+  const Environment& environment_;
+  StatedCluster stated_;
 };
 
 }  // namespace kraftsim::scenario
