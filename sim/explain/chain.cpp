@@ -110,8 +110,9 @@ class Chain {
       const cluster::Fault& fault = faults_[root].fault;
       const Duration length = cluster::length(fault.action);
       const bool is_over = length > Duration{} && fault.at + length <= effect_.at;
-      const bool of_a_disk = holds_alternative<cluster::FailLogDirFault>(fault.action);  // which the broker reports
-      if (is_over || of_a_disk || cluster::effects(fault.action).ends_processes) continue;
+      const cluster::FaultTraits traits = cluster::traits(fault.action);
+      const bool is_reported = traits.loss == cluster::LostData::kLogDirectory;  // by the broker
+      if (is_over || is_reported || traits.ends_processes()) continue;
       for (const NodeId node : faults_[root].nodes) {
         if (cluster::is_broker(node)) brokers.try_emplace(node, std::max(effect_.at, fault.at));
       }

@@ -46,8 +46,8 @@ std::set<std::size_t> relevant_faults(const std::vector<Settled>& faults, const 
   std::set<std::size_t> relevant;
   for (const Settled& fault : faults) {
     // A rolling restart that waits for something else has not injected a fault that the run could record.
-    const bool is_about_it = effect.entry && effect.entry->kind == measure::Kind::kRollIncomplete &&
-                             holds_alternative<cluster::RollingRestartFault>(fault.fault.action);
+    const bool is_about_it =
+        effect.entry && effect.entry->kind == measure::Kind::kRollIncomplete && traits(fault.fault.action).is_roll();
     if (has_causes && !is_about_it ? is_recorded_cause(fault, effect) : fault.fault.at <= effect.until) {
       relevant.insert(fault.planned);
     }
@@ -70,7 +70,7 @@ void add_declared_options(const Document& document, const Scenario& scenario, co
       const std::size_t known = tried.size();
       add_resets(action, object_type(field->of), {Kind::kBoolean, Kind::kChoice, Kind::kDuration}, action.name + ".",
                  tried);
-      const bool is_procedure = holds_alternative<cluster::RollingRestartFault>(scenario.faults[planned].action);
+      const bool is_procedure = traits(scenario.faults[planned].action).is_roll();
       for (std::size_t i = known; i < tried.size(); ++i) tried[i].is_remedy = is_procedure;
     }
   }

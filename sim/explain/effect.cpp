@@ -40,7 +40,7 @@ const measure::Metric* quantity_metric(measure::Kind kind) {
 
 bool has_fixed_times(const cluster::Fault& fault) {
   return fault.latest <= fault.at && fault.when.empty() && !fault.condition && fault.every.is_constant() &&
-         !holds_alternative<cluster::RollingRestartFault>(fault.action);
+         !traits(fault.action).is_roll();
 }
 
 /// The fault is not a recorded cause of the entry. It began only after the entry's end, or has caused a separate event.

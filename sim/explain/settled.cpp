@@ -15,7 +15,7 @@ std::vector<Settled> faults_of(const RunResult& run) {
   for (const cluster::Fault& fault : run.faults) {
     Settled settled{.fault = fault, .is_supervised = run.measures.supervisor_restarts.has_value()};
     std::optional<std::size_t> planned;
-    if (holds_alternative<cluster::RollingRestartFault>(fault.action)) {
+    if (traits(fault.action).is_roll()) {
       for (std::size_t i = 0; i < run.measures.faults.size(); ++i) {
         const measure::Struck& step = run.measures.faults[i];
         const bool is_during = step.at >= roll->from && step.at <= roll->to.value_or(kraft::kNever);

@@ -39,7 +39,7 @@ bool is_selected(const Settings& settings, std::string_view type) {
 /// A fault that waits for a node, as a rolling restart does, would wait for ever for one that stays down.
 bool allows_permanent_crash(const scenario::Scenario& scenario) {
   const auto waits_for_nodes = [](const cluster::Fault& fault) {
-    return fault.condition || holds_alternative<cluster::RollingRestartFault>(fault.action);
+    return fault.condition || traits(fault.action).is_roll();
   };
   return scenario.liveness && scenario.liveness->core == check::CorePolicy::kRunning &&
          scenario.clusters.front().coordinators.size() >= 3 && std::ranges::none_of(scenario.faults, waits_for_nodes);

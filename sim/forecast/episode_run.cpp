@@ -169,27 +169,27 @@ class Runner {
         scenario::with_length(scenario::with_targets(model_.sources[failure.source].rate.action, unit), failure.length);
     const Duration at = kEpisodeStart + failure.at;
     last_end_ = std::max(last_end_, at + failure.length);
-    if (const auto* const roll = get_if<cluster::RollingRestartFault>(&action)) {
+    if (const auto* const roll = cluster::roll_plan(action)) {
       const Duration restart =
           roll->downtime + roll->wait + roll->initial_delay + 2min +
           cluster::recovery_allowance(spec_, roll->downtime + 1min, !roll->wipe.empty()).value_or(1h);
       rolling_ += std::min<Duration>(restart, 24h) * (std::ssize(spec_.brokers) + std::ssize(spec_.coordinators));
     }
-    if (const auto* const crash = get_if<cluster::CrashFault>(&action); crash != nullptr && crash->machine) {
-      erase_ephemeral_disks(at, *crash);
-    }
+    if (traits(action).scope == cluster::FaultScope::kMachine && !wipes_disks(action))
+      erase_ephemeral_disks(at, action);
     inject(at, action);
   }
 
   /// A pod with ephemeral storage returns from a lost machine without its data.
-  void erase_ephemeral_disks(Duration at, cluster::CrashFault crash) {
-    for (const Target& target : std::exchange(crash.node.targets, {})) {
+  void erase_ephemeral_disks(Duration at, const cluster::FaultAction& power_loss) {
+    cluster::CrashFault crash{.restart_after = span_of(power_loss), .machine = true, .wipe = true};
+    for (const Target& target : scenario::first_targets(power_loss)) {
       for (const kraft::NodeId node : fixed_nodes(target, spec_).value_or(std::vector<kraft::NodeId>())) {
         if (configuration_.ephemeral.contains(node))
           crash.node.targets.push_back(cluster::target_of(node, spec_.coordination));
       }
     }
-    if (!std::exchange(crash.wipe, true) && !crash.node.targets.empty()) inject(at, crash);
+    if (!crash.node.targets.empty()) inject(at, crash);
   }
 
   void measure_outcome(bool has_failures) {

@@ -51,8 +51,7 @@ ExposureFinder::ExposureFinder(const Model& model, const Configuration& configur
 ExposureFinder::Reach ExposureFinder::reach_of(const Source& source, const Unit& unit,
                                                const cluster::ClusterSpec& spec) const {
   const cluster::FaultAction& action = source.rate.action;
-  const auto* const crash = get_if<cluster::CrashFault>(&action);
-  const bool loses_power = crash != nullptr && crash->machine;
+  const bool loses_power = traits(action).scope == cluster::FaultScope::kMachine;
   Reach reach;
   const auto add = [&](kraft::NodeId node) {
     (cluster::is_broker(node) ? reach.brokers : reach.voters)

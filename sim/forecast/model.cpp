@@ -89,12 +89,6 @@ bool covers_site(const FailureRate& rate, const cluster::ClusterSpec& spec) {
   return racks <= rate.racks && racks == racks_of(spec, /*assumes_racks=*/true).size();
 }
 
-bool is_of_links(const cluster::FaultAction& action) {
-  using namespace cluster;
-  return holds_alternative<PartitionFault>(action) || holds_alternative<CutFault>(action) ||
-         holds_alternative<FlakyFault>(action) || holds_alternative<BadLinkFault>(action);
-}
-
 bool is_same_rate(const FailureRate& a, const FailureRate& b) {
   return a.each == b.each && a.racks == b.racks && a.per_year == b.per_year && a.action == b.action;
 }
@@ -156,7 +150,8 @@ class Reader {
     const DividedPauses pauses = divide_pauses(first.pauses, processes_);
     if (!first.pauses.empty()) {
       if (uses_defaults_)
-        std::erase_if(rates, [](const auto& rate) { return holds_alternative<cluster::PauseFault>(rate.action); });
+        std::erase_if(rates,
+                      [](const auto& rate) { return traits(rate.action).mechanism == cluster::Mechanism::kPause; });
       options.overrides.push_back({"/pauses", R"({"after": [], "for": []})"});
     }
     if (pauses.rare) rates.push_back(*pauses.rare);
@@ -241,7 +236,7 @@ class Reader {
     std::vector<std::string> doubts = assess::weaknesses_of(subject);
     const auto loses_racks = [](const FailureRate& rate) {
       return (rate.each == Each::kRacks || rate.each == Each::kSite) && rate.per_year >= kLeastPerYear &&
-             effects(rate.action).ends_processes;
+             traits(rate.action).ends_processes();
     };
     if (std::ranges::any_of(rates_, loses_racks)) std::erase(doubts, assess::rack_weakness(subject));
     return doubts;
@@ -252,7 +247,7 @@ class Reader {
     if (rate.each == Each::kCluster) return {Unit{Target{}}};
     if (rate.each == Each::kRacks) return racks_of(spec, uses_defaults_);
     if (rate.each != Each::kSite) return nodes_of(rate.each, is_of_nodes, spec);
-    const Unit site = is_of_links(rate.action)  // the links out of the site
+    const Unit site = traits(rate.action).scope == cluster::FaultScope::kLinks  // the links out of the site
                           ? Unit{{.kind = Target::Kind::kAllClients}}
                           : Unit{{.kind = Target::Kind::kAllBrokers}, {.kind = Target::Kind::kAllCoordinators}};
     if (rate.racks == 0) return {site};

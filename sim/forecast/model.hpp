@@ -24,7 +24,7 @@ struct Source {
     return rate.per_year * static_cast<double>(with_rate) / in_seconds(scenario::kYear);
   }
   [[nodiscard]] bool is_of_whole_site() const { return rate.each == FailureRate::Each::kSite && rate.racks == 0; }
-  [[nodiscard]] bool is_roll() const { return holds_alternative<cluster::RollingRestartFault>(rate.action); }
+  [[nodiscard]] bool is_roll() const { return traits(rate.action).is_roll(); }
 };
 
 /// A cluster in one metadata mode, prepared as for `assess`.

@@ -84,9 +84,8 @@ DividedPauses divide_pauses(const std::vector<cluster::PauseSpec>& recording, st
 
 std::string name_of(const FailureRate& rate) {
   if (!rate.name.empty()) return rate.name;
-  if (const auto* const crash = get_if<cluster::CrashFault>(&rate.action)) {
-    if (crash->wipe || crash->machine) return crash->wipe ? "disk loss" : "power loss";
-  }
+  if (traits(rate.action).termination == cluster::Termination::kKill && wipes_disks(rate.action)) return "disk loss";
+  if (traits(rate.action).scope == cluster::FaultScope::kMachine) return "power loss";
   std::string name(card(rate.action).name);
   std::ranges::replace(name, '_', ' ');
   return name;

@@ -32,10 +32,11 @@ struct FaultSeen {
   std::vector<NodeId> clients{};         // see cluster::Stroke
   std::vector<NodeId> reachable{};       // likewise
 
+  /// Whether it acts through this state of the world.
+  [[nodiscard]] bool sets(world::Mechanism state) const { return action && traits(*action).mechanism == state; }
+  [[nodiscard]] bool destroys(cluster::LostData loss) const { return action && traits(*action).loss == loss; }
   /// It is the restart of one process by a rolling restart, and lasts until that process is started.
-  [[nodiscard]] bool is_of_roll() const {
-    return action && holds_alternative<cluster::RollingRestartFault>(*action) && !nodes.empty();
-  }
+  [[nodiscard]] bool is_of_roll() const { return action && traits(*action).is_roll() && !nodes.empty(); }
 };
 using FaultsSeen = std::vector<FaultSeen>;  // in order of time
 

@@ -99,23 +99,22 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
                                .reachable = fault.reachable});
   causes_.fault_started(fault, at);
   if (inputs_.faults.back().is_of_roll()) inputs_.faults.back().lasts = true;
-  const cluster::FaultEffects effects = cluster::effects(fault.action);
-  if (effects.refuses_connections) {
+  const cluster::FaultTraits traits = cluster::traits(fault.action);
+  if (const auto* const added = cluster::link_damage(fault.action); added != nullptr && added->unreachable) {
     for (const auto& [link, damage] : fault.damages) {
       presence_.set_unreachable(link, true);
       inputs_.faults.back().unreachable.push_back(link);
     }
   }
-  const auto* const crash = get_if<cluster::CrashFault>(&fault.action);
   if (cluster::wipes_disks(fault.action) && !inputs_.faults.back().is_of_roll()) {
     disks_erased(fault.nodes, at);
-  } else if (crash != nullptr && crash->loses_page_cache()) {
+  } else if (traits.loss == cluster::LostData::kPageCache) {
     for (const NodeId node : fault.nodes) {
       if (cluster::is_broker(node)) availability_->power_lost(node, last_working(node, at), at);
     }
   }
-  if (inputs_.faults.back().lasts || cluster::degrades_until_healed(fault.action)) ++standing_;
-  if (effects.sets == world::Mechanism::kDiskStall) stall(fault.nodes, true, at);
+  if (inputs_.faults.back().lasts || traits.persistence == cluster::Persistence::kDegradation) ++standing_;
+  if (traits.mechanism == world::Mechanism::kDiskStall) stall(fault.nodes, true, at);
   if (delays_severely(fault.action)) {
     for (const auto& [link, damage] : fault.damages) inputs_.faults.back().slow_links.push_back(link);
     set_slow(inputs_.faults.back(), true, at);
@@ -126,7 +125,7 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
 /// The start of the stalls that the node's disk has been in without a break, or else `now`.
 Time Recorder::last_working(NodeId node, Time now) const {
   for (auto fault = inputs_.faults.rbegin(); fault != inputs_.faults.rend(); ++fault) {
-    const bool stalls = fault->action && cluster::effects(*fault->action).sets == world::Mechanism::kDiskStall;
+    const bool stalls = fault->sets(world::Mechanism::kDiskStall);
     if (stalls && fault->ended.value_or(now) >= now && std::ranges::count(fault->nodes, node) > 0) now = fault->at;
   }
   return now;
@@ -150,10 +149,9 @@ void Recorder::fault_ended(std::size_t fault, Time at) {
   ENSURE_LT(fault, inputs_.faults.size());
   causes_.fault_ended(fault, at);
   const FaultSeen& over = inputs_.faults[fault];
-  const cluster::FaultEffects effects = over.action ? cluster::effects(*over.action) : cluster::FaultEffects{};
-  if (effects.sets == world::Mechanism::kDiskStall) stall(over.nodes, false, at);
+  if (over.sets(world::Mechanism::kDiskStall)) stall(over.nodes, false, at);
   if (over.action && delays_severely(*over.action)) set_slow(over, false, at);
-  if (effects.asks_first) killed_while_stopping(over.nodes, at);
+  if (over.action && traits(*over.action).is_graceful()) killed_while_stopping(over.nodes, at);
   inputs_.faults[fault].ended = at;
   --standing_;
   if (over.unreachable.empty()) return;
@@ -180,7 +178,7 @@ void Recorder::stall(const std::vector<NodeId>& nodes, bool stalled, Time at) {
 
 void Recorder::set_slow(const FaultSeen& fault, bool slow, Time at) {
   for (const cluster::DirectedLink& link : fault.slow_links) presence_.set_slow(link, slow);
-  if (holds_alternative<cluster::SlowDiskFault>(*fault.action)) {
+  if (fault.sets(world::Mechanism::kSlowDisk)) {
     for (const NodeId node : fault.nodes) presence_.set_slow(node, slow);
   }
   command_.look(presence_, at);

@@ -17,7 +17,7 @@ constexpr Duration kHealthyRun = std::chrono::seconds(60);  // serving for this 
 bool is_killed_by_fault(const RunInputs& seen, const SupervisorEvent& exit) {
   if (exit.launched == exit.at) return false;  // an immediate restart after the fault was refused
   return std::ranges::any_of(seen.faults, [&](const FaultSeen& fault) {
-    return fault.at == exit.at && fault.action && cluster::effects(*fault.action).ends_processes &&
+    return fault.at == exit.at && fault.action && traits(*fault.action).ends_processes() &&
            share_a_node(fault.nodes, exit.nodes);
   });
 }

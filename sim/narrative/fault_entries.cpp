@@ -13,7 +13,7 @@ namespace {
 
 /// The fault is a pause whose processes all exited before it was over, so that none of them resumes.
 bool is_ended_by_exit(const Episodes& episodes, const FaultSeen& fault) {
-  if (!fault.ended || !fault.action || !holds_alternative<cluster::PauseFault>(*fault.action)) return false;
+  if (!fault.ended || !fault.sets(world::Mechanism::kPause)) return false;
   return std::ranges::none_of(fault.nodes, [&](NodeId node) {
     return episodes.between(Kind::kProcessDown, {node}, fault.at, *fault.ended - Duration(1)).empty();
   });
@@ -37,7 +37,7 @@ void add_faults(Narrative& narrative) {
                                   .planned = fault.planned},
                                  itself);
     if (fault.is_of_roll()) {
-      const auto& roll = get<cluster::RollingRestartFault>(*fault.action);
+      const auto& roll = *cluster::roll_plan(*fault.action);
       entry.count = roll.step;
       entry.total = roll.steps;
     }

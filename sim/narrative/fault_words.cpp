@@ -19,10 +19,7 @@ std::string words(const FaultSeen& fault, cluster::Naming naming, bool supervise
     if (fault.nodes.front() == holder) role = std::string(", ") + office + ",";
   }
   const cluster::Telling telling(fault.nodes, naming, role);
-  const auto* const crash = get_if<cluster::CrashFault>(&*fault.action);
-  const bool left_to_supervisor =
-      supervised && crash != nullptr && !crash->machine && crash->restart_after == cluster::Span();
-  std::string text = left_to_supervisor ? crash->told(telling) : cluster::tell(*fault.action, telling);
+  std::string text = cluster::tell(*fault.action, telling, supervised);
   // Not every fault names those whom it strikes one by one.
   for (const auto& [holder, office] : offices) {
     if (!holder || std::ranges::count(fault.nodes, *holder) == 0 || text.find(office) != std::string::npos) continue;
@@ -37,7 +34,7 @@ std::string words(const FaultSeen& fault, cluster::Naming naming, bool supervise
 
 std::string words_of_end(const FaultSeen& fault, cluster::Naming naming) {
   if (!fault.action || fault.nodes.empty()) return {};
-  if (cluster::effects(*fault.action).ends_processes) {
+  if (traits(*fault.action).ends_processes()) {
     // Whoever cannot read its disk does not start now.
     if (fault.started.empty()) return {};
     return cluster::tell_end(*fault.action, cluster::Telling(fault.started, naming));

@@ -157,11 +157,10 @@ Causes without_flag(const Narrative& narrative, NodeId node, Time at) {
   const auto is_about = [&](const auto& what) { return what.at <= at && std::ranges::count(what.nodes, node) > 0; };
   for (std::size_t i = 0; i < narrative.seen().faults.size(); ++i) {
     const FaultSeen& fault = narrative.seen().faults[i];
-    const auto* const restart = fault.action ? get_if<cluster::RestartFault>(&*fault.action) : nullptr;
-    if (restart == nullptr || !is_about(fault)) continue;
-    const auto flag = restart->change.config.find(keys::kMigrationEnable.name);
-    if (flag != restart->change.config.end())
-      found = flag->second == 0 ? Causes{narrative.causes().of_fault(i)} : Causes{};
+    const auto* const change = fault.action ? cluster::node_change(*fault.action) : nullptr;
+    if (change == nullptr || fault.is_of_roll() || !is_about(fault)) continue;
+    const auto flag = change->config.find(keys::kMigrationEnable.name);
+    if (flag != change->config.end()) found = flag->second == 0 ? Causes{narrative.causes().of_fault(i)} : Causes{};
   }
   const auto has_restarted_it = [&](const Episode& act) {
     return act.at <= at && std::ranges::count(targets_of(act), node) > 0 &&

@@ -15,7 +15,7 @@ namespace {
 
 bool slows_a_cpu(const scenario::Scenario& scenario) {
   const auto is_slow_cpu = [](const cluster::Fault& fault) {
-    return holds_alternative<cluster::SlowCpuFault>(fault.action);
+    return traits(fault.action).mechanism == cluster::Mechanism::kSlowCpu;
   };
   return std::ranges::any_of(scenario.faults, is_slow_cpu) ||
          std::ranges::any_of(scenario.clusters.front().machines,

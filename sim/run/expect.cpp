@@ -165,12 +165,6 @@ void discount_if_hidden(const Expectation& expected, const measure::Measures& me
   if (gap) leave_undecided(result, ReasonCode::kNotModelled, "not modelled: " + *gap);
 }
 
-/// Its harm grows with time, although it impairs no node, so that FinalState::lasting_faults omits it.
-bool is_latent(const cluster::FaultAction& action) {
-  const auto* const clock = get_if<cluster::ClockFault>(&action);
-  return (clock != nullptr && clock->drift_ppm != 0) || holds_alternative<cluster::LyingFsyncFault>(action);
-}
-
 /// A fault that is in effect at the end of the run, or that would be injected again in a longer one.
 std::optional<std::string> lasting_fault(const Scenario& scenario, const RunResult& run) {
   const measure::Measures& measures = run.measures;
@@ -185,7 +179,9 @@ std::optional<std::string> lasting_fault(const Scenario& scenario, const RunResu
     if (!std::ranges::all_of(fault.nodes, is_retired)) return fault.fault;
   }
   for (const cluster::Fault& fault : run.faults) {
-    if (is_latent(fault.action) && cluster::length(fault.action) == Duration{}) return line(fault.action);
+    // It impairs no node, so FinalState::lasting_faults omits it.
+    const bool is_latent = traits(fault.action).persistence == cluster::Persistence::kLatent;
+    if (is_latent && cluster::length(fault.action) == Duration{}) return line(fault.action);
   }
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const cluster::Fault& fault = scenario.faults[i];
@@ -208,7 +204,7 @@ bool ends_before_an_action(const cluster::Workload& workload, const RunResult& r
 bool has_restarted_nobody(const Scenario& scenario, const RunResult& run) {
   return std::ranges::any_of(run.measures.faults, [&](const measure::Struck& fault) {
     return fault.nodes.empty() && fault.planned.value_or(scenario.faults.size()) < scenario.faults.size() &&
-           holds_alternative<cluster::RestartFault>(scenario.faults[*fault.planned].action);
+           traits(scenario.faults[*fault.planned].action).termination == cluster::Termination::kRestart;
   });
 }
 

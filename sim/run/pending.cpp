@@ -129,11 +129,12 @@ void Run::add_final_state(measure::Measures& measures) const {
   for (const auto& [name, level] : nodes.members().features) state.features.push_back({name, level});
   state.partitions = measure::collect_partitions([&](const auto& each) { plane_->visit_partitions(each); });
   for (std::int64_t index = 0; const measure::FaultSeen& fault : recorder_.inputs().faults) {
-    const bool lasts = fault.lasts || (fault.action && (cluster::degrades_until_healed(*fault.action) ||
-                                                        holds_alternative<cluster::FailDiskFault>(*fault.action)));
-    const bool terminates = fault.action && cluster::effects(*fault.action).ends_processes;
+    using enum cluster::Persistence;
+    const cluster::Persistence persistence = fault.action ? traits(*fault.action).persistence : kNone;
+    const bool lasts = fault.lasts || persistence == kDegradation || persistence == kFailure;
+    const bool terminates = fault.action && traits(*fault.action).ends_processes();
     if (terminates) waits.terminations.insert(static_cast<std::size_t>(index));
-    if (fault.action && holds_alternative<cluster::FailLogDirFault>(*fault.action)) {
+    if (fault.destroys(cluster::LostData::kLogDirectory)) {
       waits.failed_directories.insert(fault.nodes.begin(), fault.nodes.end());
     }
 

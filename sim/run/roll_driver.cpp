@@ -9,7 +9,7 @@ using cluster::Roll;
 
 RollDriver::RollDriver(const cluster::Injected& injected, std::size_t planned, const cluster::ClusterSpec& spec,
                        const world::World& world)
-    : roll_(get<cluster::RollingRestartFault>(injected.action), injected.nodes, spec, world),
+    : roll_(*cluster::roll_plan(injected.action), injected.nodes, spec, world),
       nodes_(injected.nodes),
       planned_(planned),
       spec_(&spec),

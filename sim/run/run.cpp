@@ -371,8 +371,9 @@ void Run::due(Due what, std::size_t value) {
     case Due::kFault:
       if (const cluster::Injected* injected = strokes_.strike(value, *plane_, recorder_)) {
         note_links(*injected);
-        if (cluster::degrades_until_healed(injected->action)) plane_->probe_replication();
-        if (holds_alternative<cluster::StallDiskFault>(injected->action)) {
+        const cluster::FaultTraits traits = cluster::traits(injected->action);
+        if (traits.persistence == cluster::Persistence::kDegradation) plane_->probe_replication();
+        if (traits.mechanism == world::Mechanism::kDiskStall) {
           for (const kraft::NodeId node : injected->nodes) page_caches_.stalled(*spec_, node, stream_seed_);
         }
         supervisor_.fault_injected(*injected, plane_->world());

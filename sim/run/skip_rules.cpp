@@ -47,7 +47,7 @@ std::optional<std::string> obstacle_to_skipping(const Scenario& scenario, const 
   using skip_rules::any_node;
   const cluster::Workload& load = spec.workload;
   const auto is_of_clock = [](const cluster::Fault& fault) {
-    return holds_alternative<cluster::ClockFault>(fault.action);
+    return traits(fault.action).mechanism == world::Mechanism::kClock;
   };
   if (cluster::uses_external_engine(spec)) return "the Kafka engine";
   if (spec.coordination == Coordination::kMigration) return "a migration";

@@ -66,9 +66,8 @@ void Strokes::plan(world::World& world, std::size_t index) {
 
 bool Strokes::may_cut_power_by(Time time) const {
   return std::ranges::any_of(planned_, [&](const Planned& planned) {
-    const auto* const crash = get_if<cluster::CrashFault>(&planned.fault.action);
     const bool is_ahead = planned.struck == 0 || planned.fault.every != engine::Quantiles();
-    return crash != nullptr && crash->machine && is_ahead && planned.first <= time;
+    return is_ahead && planned.first <= time && traits(planned.fault.action).scope == cluster::FaultScope::kMachine;
   });
 }
 
@@ -93,7 +92,7 @@ const cluster::Injected* Strokes::strike(std::size_t index, cluster::ControlPlan
   const cluster::Injected& injected = stroke.injected;
   if (cluster::sets_machine(injected.action)) setting_.push_back(strokes_.size() - 1);
   if (world.trace().enabled()) world.note(cluster::NodeId(-1), injected.text);
-  if (holds_alternative<cluster::RollingRestartFault>(injected.action) && !injected.nodes.empty()) {
+  if (traits(injected.action).is_roll() && !injected.nodes.empty()) {
     ++left_;
     watchers_.begin_roll(injected, index, world);
   } else {

@@ -178,7 +178,7 @@ void Supervisor::timer_fired(std::size_t index, cluster::ControlPlane& plane, me
 }
 
 void Supervisor::fault_injected(const cluster::Injected& fault, world::World& world) {
-  if (!cluster::effects(fault.action).asks_first) return;
+  if (!traits(fault.action).is_graceful()) return;
   // A rolling restart has no absences: it applies the grace period itself.
   for (const auto& [node, boot] : fault.absences) {
     if (!world.is_supervised(node) || !world.exists(node)) continue;

@@ -14,6 +14,7 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/external/releases.hpp"
+#include "sim/scenario/failure_rate.hpp"
 
 namespace kraftsim::scenario {
 namespace engine_limits {
@@ -43,13 +44,13 @@ std::vector<const NodeSpec*> kafka_nodes_among(const cluster::Whom& whom, const 
   return nodes;
 }
 
-std::optional<std::string> refuse_damage(const cluster::DamageFault& fault, const cluster::ClusterSpec& spec) {
-  const std::vector<const NodeSpec*> nodes = kafka_nodes_among(fault.node, spec);
+std::optional<std::string> refuse_damage(const cluster::Whom& whom, const cluster::ClusterSpec& spec) {
+  const std::vector<const NodeSpec*> nodes = kafka_nodes_among(whom, spec);
   if (nodes.empty()) return std::nullopt;
   return fmt::format(
       "expected only native nodes as targets, got '{}', which can hit {} on engine \"{}\"; corrupt files would be "
       "recovered by kraftsim's log, not by Kafka's",
-      line(fault.node), cluster::name(nodes.front()->id, spec.naming()), line(nodes.front()->engine));
+      line(whom), cluster::name(nodes.front()->id, spec.naming()), line(nodes.front()->engine));
 }
 
 std::optional<std::string> refuse_change(const cluster::Whom& whom, const cluster::NodeChange& change,
@@ -126,15 +127,10 @@ std::optional<std::string> engine_refuses_quorum(const cluster::ClusterSpec& spe
 }
 
 std::optional<std::string> engine_refuses_fault(const cluster::FaultAction& action, const cluster::ClusterSpec& spec) {
-  return visit(
-      [&]<class Type>(const Type& fault) -> std::optional<std::string> {
-        if constexpr (std::derived_from<Type, cluster::DamageFault>) return engine_limits::refuse_damage(fault, spec);
-        if constexpr (std::same_as<Type, cluster::RestartFault> || std::same_as<Type, cluster::RollingRestartFault>) {
-          return engine_limits::refuse_change(fault.node, fault.change, spec);
-        }
-        return std::nullopt;
-      },
-      action);
+  if (traits(action).loss == cluster::LostData::kCorruption)
+    return engine_limits::refuse_damage(first_targets(action), spec);
+  const cluster::NodeChange* const change = cluster::node_change(action);
+  return change != nullptr ? engine_limits::refuse_change(first_targets(action), *change, spec) : std::nullopt;
 }
 
 bool engine_can_finalize(std::string_view release) {

@@ -131,12 +131,13 @@ class FaultBuilder {
     times(view, fault);
     auto action = act(view);
     if (!action) return std::nullopt;
-    if (cluster::needs_disk_contents(*action) && !surroundings_.kraft) {
+    const cluster::FaultModes modes = traits(*action).modes;
+    if (modes == cluster::FaultModes::kKraft && !surroundings_.kraft) {
       view.wrong(problems_, {},
                  "this fault requires coordination \"kraft\": disk contents are not modelled in other modes");
     }
     for (const cluster::ClusterSpec& spec : surroundings_.clusters) {
-      if (holds_alternative<cluster::ReplaceFault>(*action) && spec.coordination == cluster::Coordination::kMigration) {
+      if (modes == cluster::FaultModes::kNotMigration && spec.coordination == cluster::Coordination::kMigration) {
         view.wrong(problems_, {}, R"(expected coordination "kraft" or "zookeeper" for this fault, got "migration")");
       }
       if (auto refusal = engine_refuses_fault(*action, spec)) {
@@ -173,10 +174,10 @@ class FaultBuilder {
     Reads reads(object, surroundings_, problems_);
     cluster::go_over(rate.action, reads);
     for (const auto& mistake : cluster::mistakes(with_targets(rate.action, {Target{}}))) report(object, mistake);
-    const bool is_roll = holds_alternative<cluster::RollingRestartFault>(rate.action);
+    const bool is_roll = traits(rate.action).is_roll();
     if (!is_roll && cluster::span_of(rate.action) == cluster::Span()) {
       object.wrong(problems_, {}, fmt::format(R"(expected the time until it is repaired, as "{}", got none)",
-                               effects(rate.action).ends_processes ? "restart_after" : "for"));
+                               traits(rate.action).ends_processes() ? "restart_after" : "for"));
     }
     const bool is_for_cluster = rate.each == FailureRate::Each::kCluster;
     if (const bool has_target = !first_targets(rate.action).empty();
@@ -202,7 +203,7 @@ class FaultBuilder {
                              kraft::line(surroundings_.duration)));
     }
     if (view.has("when")) when(view.object("when"), fault);
-    const bool is_roll = view.has(cluster::RollingRestartFault::kCard.name);
+    const bool is_roll = kind_of(view) != nullptr && traits(*kind_of(view)).is_roll();
     const bool has_time = view.has("at") || view.has("between");
     if (view.has("at") && view.has("between")) {
       view.wrong(problems_, {}, "expected exactly one of at, between, got several");

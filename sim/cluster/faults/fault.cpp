@@ -86,11 +86,14 @@ std::string line(const FaultAction& action) {
   return text + " " + length.name + " " + kraft::line(shown);
 }
 
-std::string tell(const FaultAction& action, const Telling& of) {
+std::string tell(const FaultAction& action, const Telling& of, bool is_supervised) {
   const std::string text = visit([&](const auto& fault) { return fault.told(of); }, action);
   const Length length(action);
   const Duration lasts = length.value.fixed();
   if (length.name == kRestartAfter.name) {
+    const bool is_killed = traits(action).termination == Termination::kKill;
+    const bool has_power = traits(action).scope != FaultScope::kMachine;
+    if (lasts == Duration::zero() && is_supervised && is_killed && has_power) return text;
     if (lasts == Duration::zero()) return text + (of.one() ? " and is not restarted" : " and are not restarted");
     return text + (of.one() ? " and restarts after " : " and restart after ") + about(lasts);
   }
@@ -110,41 +113,51 @@ Span span_of(const FaultAction& action) { return Length(action).value; }
 
 Duration length(const FaultAction& action) { return span_of(action).fixed(); }
 
-bool degrades_until_healed(const FaultAction& action) {
-  const auto is_any = [&]<class... Faults>() { return (holds_alternative<Faults>(action) || ...); };
-  return is_any.operator()<BlockPortFault, PartitionFault, CutFault, FlakyFault, BadLinkFault, SlowCpuFault,
-                           SlowDiskFault, DnsFailureFault>();
+FaultUse use_of(const FaultAction& action) {
+  return visit([](const auto& fault) { return fault.kUse; }, action);
 }
 
-bool wipes_disks(const FaultAction& action) {
-  return breaks_durability(action) && (holds_alternative<CrashFault>(action) || !needs_disk_contents(action));
+void randomize(FaultAction& action, kraft::Rng& rng) {
+  ENSURE(use_of(action).is_generated());
+  visit(
+      [&]<class AFault>(AFault& fault) {
+        if constexpr (AFault::kUse.is_generated()) fault.randomize(rng);
+      },
+      action);
+}
+
+FaultTraits traits(const FaultAction& action) {
+  return visit([](const auto& fault) { return fault.traits(); }, action);
 }
 
 bool breaks_durability(const FaultAction& action) {
-  return visit(
-      [](const auto& fault) {
-        if constexpr (requires { fault.breaks_durability(); }) return fault.breaks_durability();
-        return false;
-      },
-      action);
+  const LostData loss = traits(action).loss;
+  return loss == LostData::kSyncedWrites || loss == LostData::kCorruption || loss == LostData::kDisk;
 }
 
-bool needs_disk_contents(const FaultAction& action) {
-  return visit(
-      [&](const auto& fault) {
-        if constexpr (requires { fault.needs_disk_contents(); }) return fault.needs_disk_contents();
-        return breaks_durability(action);
-      },
-      action);
+bool wipes_disks(const FaultAction& action) { return traits(action).loss == LostData::kDisk; }
+
+// `get` asserts that a type with one of these traits is listed here.
+
+const world::DiskProfile* disk_slowdown(const FaultAction& action) {
+  return traits(action).mechanism == Mechanism::kSlowDisk ? &get<SlowDiskFault>(action).disk : nullptr;
 }
 
-FaultEffects effects(const FaultAction& action) {
-  return visit(
-      [](const auto& fault) -> FaultEffects {
-        if constexpr (requires { fault.effects(); }) return fault.effects();
-        return {};
-      },
-      action);
+const world::LinkDamage* link_damage(const FaultAction& action) {
+  return traits(action).mechanism == Mechanism::kLinkDamage ? &get<BadLinkFault>(action).damage : nullptr;
+}
+
+const ClockFault* clock_change(const FaultAction& action) {
+  return traits(action).mechanism == Mechanism::kClock ? &get<ClockFault>(action) : nullptr;
+}
+
+const RollingRestartFault* roll_plan(const FaultAction& action) {
+  return traits(action).is_roll() ? &get<RollingRestartFault>(action) : nullptr;
+}
+
+const NodeChange* node_change(const FaultAction& action) {
+  if (const RollingRestartFault* const roll = roll_plan(action)) return &roll->change;
+  return traits(action).termination == Termination::kRestart ? &get<RestartFault>(action).change : nullptr;
 }
 
 }  // namespace kraftsim::cluster

@@ -2,29 +2,27 @@
 // settled by chance (roles, draws, lengths) is written back into the same types, so that a fault that was carried out
 // is again a fault that can be carried out, without chance. fault_plan.hpp does the carrying out.
 //
-// Each kind is one struct, in the header of its family, that has everything about it:
+// Each type is one struct, in the header of its family. Its data members are the values that a scenario can state.
+// It does not compile without these members:
 //
-//   members with defaults        what a scenario can state
-//   kCard                        its name, a sentence, an example
-//   keys(Keys&)                  its keys in a scenario, each with its member; whom it strikes and its length are among
-//                                them
-//   text()                       its name in results, as a scenario has it
-//   told(Telling)                what a story tells of it; to both the length is added
-// and one of
-//   strike(Hand&)                what it does to a process, a link, a disk
-//   static set(plane, node, to)  of what holds as long as the fault stands: sets a machine to what the fault says, or
-//                                with nullptr to what it was. Of several such on one machine, the latest counts.
-//                                With `kOfProcess` it is done once for all nodes of a process, not for each disk.
-// and, where there is something to say,
-//   over(Telling)                what a story tells of its end
-//   end(plane, stroke)           what ends it, beside healing what the stroke has cut
-//   stays(whole)                 of cuts that come and go: how long they are healed, or stand
-//   settle(Hand&)                decides what is left to chance beside roles and length
-//   mistakes()                   what is wrong between its keys
-//   sets_machine()               whether this one is for `set`, if only some are
-//   breaks_durability()          it may take back what a disk had called durable
-//   needs_disk_contents()        only disks with contents can be struck by it
-//   effects()                    what whoever measures a run must know of it (FaultEffects)
+//   kCard                        its name, its description and an example
+//   kUse                         the commands that inject it by themselves (fault_traits.hpp)
+//   traits()                     its effects, as far as other modules depend on them (fault_traits.hpp)
+//   randomize(Rng&)              if kUse generates it: chooses its keys, once its targets and its duration are set
+//   keys(Keys&)                  its keys, each with its member; they include its targets and its duration
+//   text()                       its name in results, without the duration
+//   told(Telling)                its text in the timeline, without the duration
+// and at least one of
+//   strike(Hand&)                applies it to a process, a link or a disk
+//   static set(plane, node, to)  gives a node the fault's setting, or with nullptr its own. The latest active fault of
+//                                the type counts. With FaultScope::kProcess it is called once for each process.
+// These are optional:
+//   over(Telling)                the text of its end in the timeline
+//   end(plane, stroke)           undoes `strike`; cuts and link damages are undone without it
+//   stays(whole)                 for intermittent cuts: how long the links stay healed, or cut
+//   settle(Hand&)                draws the values that the scenario leaves open, other than targets and duration
+//   mistakes()                   the errors in combinations of its keys
+//   sets_machine()               whether `set` or `strike` applies, if it has both
 //
 // Members that take a Hand or a ControlPlane are defined in the family's source file, because scenarios and results
 // include these headers.
@@ -86,23 +84,37 @@ void map_targets(FaultAction& action, const std::function<Target(const Target&)>
 
 /// "crash controller:1", "pause coordinator:leader for 8s": the name under which results report it.
 [[nodiscard]] std::string line(const FaultAction& action);
-/// "controller 2 is killed; it starts again after 30 s".
-[[nodiscard]] std::string tell(const FaultAction& action, const Telling& of);
+/// "controller 2 is killed and restarts after 30 s". `is_supervised`: a supervisor may restart a killed process.
+[[nodiscard]] std::string tell(const FaultAction& action, const Telling& of, bool is_supervised = false);
 /// "controller 2 starts again"; empty where there is nothing to say.
 [[nodiscard]] std::string tell_end(const FaultAction& action, const Telling& of);
 /// The one of its members that is its length; none if it has none.
 [[nodiscard]] Span span_of(const FaultAction& action);
 /// How long until it is over, once nothing about it is left to chance; zero if it never is.
 [[nodiscard]] Duration length(const FaultAction& action);
+
+[[nodiscard]] FaultUse use_of(const FaultAction& action);
+/// Chooses the keys of a generated type. Its targets and its duration must be set.
+void randomize(FaultAction& action, kraft::Rng& rng);
+
+[[nodiscard]] FaultTraits traits(const FaultAction& action);
 /// The fault may take back what a disk had called durable, on which all that Raft promises rests. What a run in which
 /// it did so may be judged for is said at `Run`.
 [[nodiscard]] bool breaks_durability(const FaultAction& action);
 /// Its nodes start again with empty disks.
 [[nodiscard]] bool wipes_disks(const FaultAction& action);
-/// It stays in effect if the scenario gives it no duration.
-[[nodiscard]] bool degrades_until_healed(const FaultAction& action);
-/// Only a coordination that keeps the contents of its disks can be struck by it.
-[[nodiscard]] bool needs_disk_contents(const FaultAction& action);
-[[nodiscard]] FaultEffects effects(const FaultAction& action);
+
+// ---- the parameters of some traits; each result is null without that trait, and points into the fault ----
+
+/// Mechanism::kSlowDisk.
+[[nodiscard]] const world::DiskProfile* disk_slowdown(const FaultAction& action);
+/// Mechanism::kLinkDamage.
+[[nodiscard]] const world::LinkDamage* link_damage(const FaultAction& action);
+/// Mechanism::kClock.
+[[nodiscard]] const ClockFault* clock_change(const FaultAction& action);
+/// Termination::kRollingRestart.
+[[nodiscard]] const RollingRestartFault* roll_plan(const FaultAction& action);
+/// Termination::kRestart and kRollingRestart.
+[[nodiscard]] const NodeChange* node_change(const FaultAction& action);
 
 }  // namespace kraftsim::cluster

@@ -27,6 +27,12 @@ std::string DamageFault::told(const Telling& of) const {
                                                kFiles[static_cast<std::size_t>(file)]);
 }
 
+void SlowDiskFault::randomize(kraft::Rng& rng) {
+  const Duration fsync = random_milliseconds(rng, std::chrono::milliseconds(20), std::chrono::seconds(1));
+  disk.fsync = engine::Quantiles(fsync);
+  disk.write = engine::Quantiles(fsync / 10);  // a broker's appends never wait for an fsync
+}
+
 void SlowDiskFault::set(ControlPlane& plane, NodeId node, const SlowDiskFault* to) {
   plane.world().slow_disk(node, to == nullptr ? nothing_extra() : to->disk);
 }

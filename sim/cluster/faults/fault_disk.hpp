@@ -30,6 +30,12 @@ struct SlowDiskFault {
       .name = "slow_disk",
       .what = "Slows a disk down. The values are added to the disk's normal latencies.",
       .example = R"({"node": "coordinator:leader", "fsync": {"p50": "5ms", "p99": "200ms"}, "for": "1m"})"};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/10, /*weight=*/1, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kDisk, Mechanism::kSlowDisk, Termination::kNone,
+            LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
+  }
+  void randomize(kraft::Rng& rng);
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.latency({.name = "write", .what = "Additional latency of a write to the page cache."}, disk.write);
@@ -47,7 +53,6 @@ struct SlowDiskFault {
     return of.disks("returns to normal speed", "return to normal speed");
   }
   static void set(ControlPlane& plane, NodeId node, const SlowDiskFault* to);
-  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kSlowDisk}; }
   friend bool operator==(const SlowDiskFault&, const SlowDiskFault&) = default;
 };
 
@@ -59,11 +64,16 @@ struct StallDiskFault {
                                    .what = "Stalls a disk: no write or fsync completes. A broker's appends block "
                                            "within 5 s on ext4, and on XFS once its page cache is full.",
                                    .example = R"({"node": "controller:1", "for": "10s"})"};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/9, /*weight=*/2, OnBrokers::kWithRecoveryModel};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kDisk, Mechanism::kDiskStall, Termination::kNone,
+            LostData::kNone, Persistence::kNone, FaultModes::kAll};
+  }
+  static void randomize(kraft::Rng& /*rng*/) {}
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span(kFor, length);
   }
-  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kDiskStall}; }
   [[nodiscard]] std::string text() const { return "stalled disk of " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.disks("stalls", "stall"); }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
@@ -81,6 +91,12 @@ struct FailDiskFault {
       .what = "Makes a disk return I/O errors. A process halts when a write fails, and does not start if it cannot "
               "read its disk. In both cases it is restarted when the fault ends.",
       .example = R"({"node": "active_controller", "error": "full", "for": "1m"})"};
+  static constexpr FaultUse kUse{UseLevel::kOnRequest, /*rank=*/13, /*weight=*/1, OnBrokers::kNever};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kDisk, Mechanism::kDiskError, Termination::kNone,
+            LostData::kNone, Persistence::kFailure, FaultModes::kAll};
+  }
+  void randomize(kraft::Rng& rng) { error = rng.chance(1, 2) ? world::DiskError::kFull : world::DiskError::kWrite; }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.word<world::DiskError>({.name = "error", .what = "The type of error.", .required = true},
@@ -101,7 +117,6 @@ struct FailDiskFault {
   }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
   static void set(ControlPlane& plane, NodeId node, const FailDiskFault* to);
-  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kDiskError}; }
   friend bool operator==(const FailDiskFault&, const FailDiskFault&) = default;
 };
 
@@ -115,6 +130,11 @@ struct FailLogDirFault {
               "continues with its other directories, but exits if it loses the first, which contains the metadata log "
               "(kraft only).",
       .example = R"({"node": "broker:1"})"};
+  static constexpr FaultUse kUse = kOnlyInScenarios;
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kDisk, Mechanism::kLogDirFailure, Termination::kNone,
+            LostData::kLogDirectory, Persistence::kNone, FaultModes::kKraft};
+  }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.number({.name = "directory",
@@ -123,7 +143,6 @@ struct FailLogDirFault {
                  .max = 100},
                 directory);
   }
-  [[nodiscard]] static bool needs_disk_contents() { return true; }
   [[nodiscard]] std::string text() const {
     return "fail log directory " + (directory == 0 ? "" : std::to_string(directory) + " ") + "of " + line(node);
   }
@@ -131,7 +150,6 @@ struct FailLogDirFault {
     return (of.one() ? "a log directory of " : "one log directory on each of ") + of.they("fails", "fails");
   }
   void strike(Hand& hand) const;
-  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kLogDirFailure}; }
   friend bool operator==(const FailLogDirFault&, const FailLogDirFault&) = default;
 };
 
@@ -144,11 +162,15 @@ struct LyingFsyncFault {
       .what = "Makes a disk acknowledge fsync for data that is only cached. A power failure loses everything written "
               "since the fault began (kraft only).",
       .example = R"({"node": "controller:1", "for": "1m"})"};
+  static constexpr FaultUse kUse = kOnlyInScenarios;
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kDisk, Mechanism::kNone, Termination::kNone,
+            LostData::kSyncedWrites, Persistence::kLatent, FaultModes::kKraft};
+  }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span(kForOrToTheEnd, length);
   }
-  [[nodiscard]] bool breaks_durability() const { return true; }
   [[nodiscard]] std::string text() const { return "lying fsync of " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const {
     return of.disks("reports", "report") + " successful fsyncs without persisting the data";
@@ -177,6 +199,11 @@ struct DamageFault {
   std::optional<std::int64_t> byte{};   // from the front of the batch or the file
   std::optional<std::int64_t> bit{};    // of the byte, the lowest first
 
+  static constexpr FaultUse kUse = kOnlyInScenarios;
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kDisk, Mechanism::kNone, Termination::kNone,
+            LostData::kCorruption, Persistence::kNone, FaultModes::kKraft};
+  }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.offsets(
@@ -184,7 +211,6 @@ struct DamageFault {
                                     "default."},
         offsets);
   }
-  [[nodiscard]] bool breaks_durability() const { return true; }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   void strike(Hand& hand);

@@ -20,8 +20,12 @@ struct DnsFailureFault {
           "Makes the names of nodes fail to resolve. Established connections and cached addresses keep working, "
           "and a failed lookup stays cached after the fault (`network.dns`).",
       .example = R"({"node": "coordinators", "for": "8s"})"};
-  static constexpr bool kOfProcess = true;
-
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/8, /*weight=*/1, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kDnsFailure,    Termination::kNone,
+            LostData::kNone,      Persistence::kDegradation, FaultModes::kAll};
+  }
+  static void randomize(kraft::Rng& /*rng*/) {}
   void keys(Keys& keys) {
     keys.targets({.name = kNode.name, .what = "The nodes whose names do not resolve.", .required = true}, node.targets);
     keys.span(kForOrToTheEnd, length);
@@ -30,7 +34,6 @@ struct DnsFailureFault {
   [[nodiscard]] static std::string told(const Telling& of) { return "DNS lookups of " + of.names() + " fail"; }
   [[nodiscard]] static std::string over(const Telling& of) { return "DNS resolves " + of.names() + " again"; }
   static void set(ControlPlane& plane, NodeId node, const DnsFailureFault* to);
-  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kDnsFailure}; }
   friend bool operator==(const DnsFailureFault&, const DnsFailureFault&) = default;
 };
 

@@ -14,11 +14,12 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/rng.hpp"
 #include "core/base/time.hpp"
+#include "sim/cluster/faults/fault_traits.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/cluster/target.hpp"
 #include "sim/engine/quantiles.hpp"
-#include "sim/world/obstruction.hpp"
 
 namespace kraftsim::cluster {
 
@@ -55,19 +56,16 @@ struct Span {
   friend bool operator==(const Span&, const Span&) = default;
 };
 
+/// A random duration in whole milliseconds, for a key of a generated fault.
+[[nodiscard]] inline Duration random_milliseconds(kraft::Rng& rng, Duration low, Duration high) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(rng.between(low, high));
+}
+
 /// What people read of a fault, in `kraftsim list faults`, the schema and scenarios/README.md.
 struct FaultCard {
   std::string_view name;     // in a scenario
   std::string_view what;     // what happens
   std::string_view example;  // its keys with values, as JSON
-};
-
-/// What whoever measures a run must know of a fault, whatever its kind.
-struct FaultEffects {
-  bool ends_processes = false;
-  bool asks_first = false;           // a process that is to end may finish what it is at
-  bool refuses_connections = false;  // new ones; those that stand live on
-  world::Mechanism sets{};           // the state that it gives its nodes while it lasts
 };
 
 /// A key of a fault's object in a scenario.

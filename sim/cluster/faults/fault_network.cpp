@@ -429,13 +429,35 @@ std::string BadLinkFault::told(const Telling& of) const {
   return "the network " + where + " is degraded";
 }
 
+void BadLinkFault::randomize(kraft::Rng& rng) {
+  using std::chrono::milliseconds;
+  both = true;
+  if (rng.chance(1, 2)) {
+    damage.loss_millionths = rng.chance(1, 2) ? 125'000 : 31'250;
+  } else {
+    damage.latency = engine::Quantiles(random_milliseconds(rng, milliseconds(10), milliseconds(500)));
+  }
+}
+
 void BadLinkFault::strike(Hand& hand) const {
   for (const DirectedLink& link : links_between(hand, from, to, both)) {
     hand.stroke().damages.emplace_back(link, hand.world().damage_link(link.first, link.second, damage));
   }
 }
 
+void CutFault::randomize(kraft::Rng& rng) {
+  if (rng.chance(1, 2)) std::swap(from, to);
+}
+
 void CutFault::strike(Hand& hand) const { cut_between(hand, from, to, both); }
+
+void FlakyFault::randomize(kraft::Rng& rng) {
+  constexpr Duration kShortest = std::chrono::milliseconds(100);
+  both = true;
+  for (Duration* const phase : {&down, &up}) {
+    *phase = random_milliseconds(rng, kShortest, std::max(2 * kShortest, length.fixed() / 3));
+  }
+}
 
 void FlakyFault::strike(Hand& hand) const { cut_between(hand, from, to, both); }
 

@@ -28,6 +28,12 @@ struct PartitionFault {
       .name = "partition",
       .what = "Partitions the network.",
       .example = R"({"groups": [["coordinator:leader", "broker:1"], ["*"]], "for": "30s"})"};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/4, /*weight=*/3, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kLinks, Mechanism::kCut, Termination::kNone,
+            LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
+  }
+  static void randomize(kraft::Rng& /*rng*/) {}
   void keys(Keys& keys) {
     keys.groups({.name = "groups",
                  .what = "Two or more groups that cannot reach each other. \"*\" matches every node that is in no "
@@ -95,6 +101,12 @@ struct CutFault {
                                    .what = "Drops messages from one set of nodes to another, in one or both "
                                            "directions.",
                                    .example = R"({"from": "active_controller", "to": "brokers", "for": "20s"})"};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/5, /*weight=*/1, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kLinks, Mechanism::kCut, Termination::kNone,
+            LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
+  }
+  void randomize(kraft::Rng& rng);
   void keys(Keys& keys) {
     keys_of_ends(*this, keys, kLostFrom, kLostTo);
     keys.span(kForOrToTheEnd, length);
@@ -116,6 +128,12 @@ struct BlockPortFault {
       .what = "Drops all packets to a node's listeners, as a firewall does, also on established connections. Unlike "
               "with `cut`, the connections that the node opens keep working.",
       .example = R"({"node": "broker:1", "from": "brokers", "for": "1m"})"};
+  static constexpr FaultUse kUse{UseLevel::kOnRequest, /*rank=*/12, /*weight=*/1, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kCut, Termination::kNone,
+            LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
+  }
+  static void randomize(kraft::Rng& /*rng*/) {}
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.targets({.name = "from",
@@ -148,6 +166,12 @@ struct FlakyFault {
       .name = "flaky",
       .what = "Repeatedly cuts and restores links.",
       .example = R"({"from": "controller:1", "to": "*", "both": true, "down": "2s", "up": "5s", "for": "1m"})"};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/6, /*weight=*/1, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kLinks, Mechanism::kCut, Termination::kNone,
+            LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
+  }
+  void randomize(kraft::Rng& rng);
   void keys(Keys& keys) {
     keys_of_ends(*this, keys, kLostFrom, kLostTo);
     keys.duration({.name = "down", .what = "Duration of each outage.", .required = true, .min = 1}, down);
@@ -178,6 +202,12 @@ struct BadLinkFault {
       .what = "Degrades links. The values are added to those of the links. Because of TCP, a process sees only delays, "
               "never lost, duplicated or reordered messages.",
       .example = R"({"from": "coordinators", "to": "coordinators", "loss": 0.05, "for": "1m"})"};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/7, /*weight=*/1, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kLinks, Mechanism::kLinkDamage, Termination::kNone,
+            LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
+  }
+  void randomize(kraft::Rng& rng);
   void keys(Keys& keys) {
     keys_of_ends(*this, keys, {.name = "from", .what = "The sending nodes.", .required = true},
                  {.name = "to", .what = "The receiving nodes.", .required = true});
@@ -194,7 +224,6 @@ struct BadLinkFault {
     keys.span(kForOrToTheEnd, length);
   }
   [[nodiscard]] std::vector<Mistake> mistakes() const;
-  [[nodiscard]] FaultEffects effects() const { return {.refuses_connections = damage.unreachable}; }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling&) const { return "the network link recovers"; }

@@ -106,7 +106,8 @@ const AFault* latest(std::span<const Injected* const> standing, NodeId node) {
 
 /// Why a fault has struck nobody.
 bool is_possible(const ControlPlane& plane, const FaultAction& action) {
-  return needs_disk_contents(action) ? plane.keeps_disk_contents() : !wipes_disks(action) || plane.can_wipe_disks();
+  if (traits(action).modes == FaultModes::kKraft) return plane.keeps_disk_contents();
+  return !wipes_disks(action) || plane.can_wipe_disks();
 }
 
 std::string_view why_nobody(const ControlPlane& plane, const FaultAction& action) {
@@ -130,13 +131,11 @@ Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng,
   if (is_possible(plane, injected.action)) {
     visit(
         [&]<class AFault>(AFault& fault) {
+          static_assert(requires { &AFault::set; } || requires { fault.strike(hand); }, "a fault needs an effect");
           if constexpr (requires { &AFault::set; }) {
             const auto set = [&](NodeId node) { AFault::set(plane, node, &fault); };
-            if constexpr (requires { AFault::kOfProcess; }) {
-              if (sets(fault)) return hand.each_process(fault.node, set);
-            } else {
-              if (sets(fault)) return hand.each(fault.node, set);
-            }
+            const bool is_of_process = fault.traits().scope == FaultScope::kProcess;
+            if (sets(fault)) return is_of_process ? hand.each_process(fault.node, set) : hand.each(fault.node, set);
           }
           if constexpr (requires { fault.strike(hand); }) fault.strike(hand);
         },

@@ -29,6 +29,12 @@ struct PauseFault {
   static constexpr FaultCard kCard{.name = "pause",
                                    .what = "Pauses a process, as a long GC pause does.",
                                    .example = R"({"node": "active_controller", "for": "8s"})"};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/3, /*weight=*/3, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kPause, Termination::kNone,
+            LostData::kNone, Persistence::kNone, FaultModes::kAll};
+  }
+  static void randomize(kraft::Rng& /*rng*/) {}
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span({.name = "for", .what = "Duration of the pause."}, length);
@@ -49,7 +55,6 @@ struct PauseFault {
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("pauses", "pause"); }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("resumes", "resume"); }
   void strike(Hand& hand) const;
-  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kPause}; }
   friend bool operator==(const PauseFault&, const PauseFault&) = default;
 };
 
@@ -77,6 +82,14 @@ struct CrashFault {
   static constexpr FaultCard kCard{.name = "crash",
                                    .what = "Kills a process (kill -9).",
                                    .example = R"({"node": "active_controller", "restart_after": "30s"})"};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/1, /*weight=*/5, OnBrokers::kAlways};
+  [[nodiscard]] FaultTraits traits() const {
+    const LostData loss = wipe ? LostData::kDisk : loses_page_cache() ? LostData::kPageCache : LostData::kNone;
+    const bool needs_contents = unsynced_writes() != Unsynced::kLost && unsynced_writes() != usual_outcome();
+    return {machine ? FaultScope::kMachine : FaultScope::kProcess, Mechanism::kDown, Termination::kKill,
+            loss, Persistence::kNone, needs_contents ? FaultModes::kKraft : FaultModes::kAll};
+  }
+  void randomize(kraft::Rng& rng) { machine = rng.chance(1, 2); }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span(kRestartAfter, restart_after);
@@ -121,15 +134,10 @@ struct CrashFault {
     }
     return found;
   }
-  [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true}; }
-  [[nodiscard]] bool breaks_durability() const { return wipe; }
   [[nodiscard]] Unsynced usual_outcome() const { return machine ? Unsynced::kLost : Unsynced::kKept; }
   [[nodiscard]] Unsynced unsynced_writes() const { return unsynced.value_or(usual_outcome()); }
   /// Topic logs, which are never synced, lose records only with the power.
   [[nodiscard]] bool loses_page_cache() const { return machine && unsynced != Unsynced::kKept; }
-  [[nodiscard]] bool needs_disk_contents() const {
-    return unsynced_writes() != Unsynced::kLost && unsynced_writes() != usual_outcome();
-  }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const {
     return (machine ? of.they("loses power", "lose power") : of.they("is killed", "are killed")) +
@@ -152,6 +160,12 @@ struct StopFault {
                                            "it outlasts `supervision.grace`. If the process is down, a restart that "
                                            "is planned waits for the end of this fault.",
                                    .example = R"({"node": "broker:1", "restart_after": "1m"})"};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/2, /*weight=*/2, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kDown, Termination::kStop,
+            LostData::kNone, Persistence::kNone, FaultModes::kAll};
+  }
+  static void randomize(kraft::Rng& /*rng*/) {}
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span({.name = kRestartAfter.name,
@@ -159,7 +173,6 @@ struct StopFault {
                        "it is not restarted."},
               restart_after);
   }
-  [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true, .asks_first = true}; }
   [[nodiscard]] std::string text() const { return "stop " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("receives SIGTERM", "receive SIGTERM"); }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("restarts", "restart"); }
@@ -178,6 +191,11 @@ struct RestartFault {
       .name = "restart",
       .what = "Shuts a process down cleanly and restarts it, optionally with a different configuration or release.",
       .example = R"({"node": "controller:1", "config": {"controller.quorum.fetch.timeout.ms": 4000}})"};
+  static constexpr FaultUse kUse = kOnlyWithRate;
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kDown, Termination::kRestart,
+            LostData::kNone, Persistence::kNone, FaultModes::kAll};
+  }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     change.keys(keys);
@@ -187,7 +205,6 @@ struct RestartFault {
               restart_after);
     if (restart_after == Span()) restart_after = std::chrono::seconds(10);
   }
-  [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true, .asks_first = true}; }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling& of) const;
@@ -203,6 +220,11 @@ struct StartFault {
   static constexpr FaultCard kCard{.name = "start",
                                    .what = "Starts a process that is down.",
                                    .example = R"({"node": "broker:1"})"};
+  static constexpr FaultUse kUse = kOnlyInScenarios;
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kNone, Termination::kNone,
+            LostData::kNone, Persistence::kNone, FaultModes::kAll};
+  }
   void keys(Keys& keys) { keys.targets(kNode, node.targets); }
   [[nodiscard]] std::string text() const { return "start " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("is started", "are started"); }
@@ -219,14 +241,16 @@ struct ReplaceFault {
                                    .what = "Replaces a broker, controller or ZooKeeper server, running or not, with "
                                            "one that has the same id and an empty disk (not in a migration).",
                                    .example = R"({"node": "broker:1", "restart_after": "1m"})"};
+  static constexpr FaultUse kUse = kOnlyWithRate;
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kDown, Termination::kReplacement,
+            LostData::kDisk, Persistence::kNone, FaultModes::kNotMigration};
+  }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span({.name = kRestartAfter.name, .what = "Time until the new node starts. Defaults to 30s."}, restart_after);
     if (restart_after == Span()) restart_after = std::chrono::seconds(30);
   }
-  [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true}; }
-  [[nodiscard]] static bool breaks_durability() { return true; }
-  [[nodiscard]] static bool needs_disk_contents() { return false; }
   [[nodiscard]] std::string text() const { return "replace " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const {
     return of.they("is replaced, loses its disk", "are replaced, lose their disks");
@@ -247,6 +271,12 @@ struct SlowCpuFault {
   static constexpr FaultCard kCard{.name = "slow_cpu",
                                    .what = "Slows down all processing on a node.",
                                    .example = R"({"node": "active_controller", "percent": 300, "for": "1m"})"};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/11, /*weight=*/1, OnBrokers::kAlways};
+  [[nodiscard]] static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kSlowCpu, Termination::kNone,
+            LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
+  }
+  void randomize(kraft::Rng& rng) { percent = rng.chance(1, 2) ? 300 : 1000; }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.number({.name = "percent",
@@ -266,9 +296,7 @@ struct SlowCpuFault {
   [[nodiscard]] std::string over(const Telling& of) const {
     return of.they("returns to normal speed", "return to normal speed");
   }
-  static constexpr bool kOfProcess = true;
   static void set(ControlPlane& plane, NodeId node, const SlowCpuFault* to);
-  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kSlowCpu}; }
   friend bool operator==(const SlowCpuFault&, const SlowCpuFault&) = default;
 };
 
@@ -286,6 +314,11 @@ struct ClockFault {
               "after a forward step, and wait for the clock to catch up after a backward step. Broker sessions, "
               "heartbeats and ZooKeeper use a monotonic clock, which can only drift.",
       .example = R"({"node": "coordinator:leader", "forward": "5s", "for": "1m"})"};
+  static constexpr FaultUse kUse = kOnlyInScenarios;
+  [[nodiscard]] FaultTraits traits() const {
+    return {FaultScope::kProcess, Mechanism::kClock, Termination::kNone,
+            LostData::kNone, drift_ppm != 0 ? Persistence::kLatent : Persistence::kNone, FaultModes::kAll};
+  }
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.duration({.name = "forward", .what = "Size of the forward step.", .min = 1}, forward);
@@ -308,11 +341,9 @@ struct ClockFault {
     return of.clocks("is restored", "are restored");
   }
   [[nodiscard]] bool sets_machine() const { return drift_ppm != 0; }
-  static constexpr bool kOfProcess = true;
   static void set(ControlPlane& plane, NodeId node, const ClockFault* to);
   void strike(Hand& hand) const;
   void end(ControlPlane& plane, const Stroke& stroke) const;
-  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kClock}; }
   friend bool operator==(const ClockFault&, const ClockFault&) = default;
 };
 

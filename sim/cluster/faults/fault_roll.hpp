@@ -44,10 +44,13 @@ struct RollingRestartFault {
       .name = "rolling_restart",
       .what = "Restarts nodes one at a time, and waits for the cluster to recover after each.",
       .example = R"({"node": "brokers", "grace": "30s", "timeout": "5m"})"};
+  static constexpr FaultUse kUse = kOnlyWithRate;  // `swarm FILE` gives it an episode of its own
+  [[nodiscard]] FaultTraits traits() const {
+    return {FaultScope::kProcess,         Mechanism::kDown,
+            Termination::kRollingRestart, wipe.empty() ? LostData::kNone : LostData::kDisk,
+            Persistence::kNone,           FaultModes::kAll};
+  }
   void keys(Keys& keys);
-  [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true, .asks_first = true}; }
-  [[nodiscard]] bool breaks_durability() const { return !wipe.empty(); }
-  [[nodiscard]] static bool needs_disk_contents() { return false; }
   /// The upgrade that follows the last restart. Its version is empty if there is none.
   [[nodiscard]] QuorumChange finalization() const {
     return {.kind = QuorumChange::Kind::kFinalizeMetadataVersion,

@@ -17,14 +17,6 @@ constexpr std::int32_t kSignificantDriftPpm = 100'000;
 EpisodeId oldest(const Causes& faults) { return faults.empty() ? Episodes::kBackground : faults.front(); }
 EpisodeId newest(const Causes& faults) { return faults.empty() ? Episodes::kBackground : faults.back(); }
 
-bool reconfigures(const cluster::FaultAction& action) {
-  const auto has_change = [](const auto& fault) {
-    if constexpr (requires { fault.change.empty(); }) return !fault.change.empty();
-    return false;
-  };
-  return visit(has_change, action);
-}
-
 }  // namespace
 
 CauseTracker::CauseTracker(const cluster::ClusterSpec& spec) {
@@ -45,35 +37,34 @@ EpisodeId CauseTracker::record(Kind kind, NodeId node, Time at, Causes causes, s
 // ---- faults ----
 
 void CauseTracker::fault_started(const cluster::Injected& fault, Time at) {
-  const cluster::FaultEffects effects = cluster::effects(fault.action);
+  const cluster::FaultTraits traits = cluster::traits(fault.action);
   const EpisodeId id = episodes_.add({.kind = Kind::kFault, .at = at, .index = faults_.size()});
-  faults_.push_back({.id = id, .sets = effects.sets, .nodes = fault.nodes, .cuts = fault.cuts});
+  faults_.push_back({.id = id, .sets = traits.mechanism, .nodes = fault.nodes, .cuts = fault.cuts});
   FaultState& state = faults_.back();
   state.cuts.insert(state.cuts.end(), fault.blocks.begin(), fault.blocks.end());
   const Duration length = cluster::length(fault.action);
-  state.is_brief = !effects.ends_processes && length > Duration{} && length < kNoticed;
-  if (const auto* clock = get_if<cluster::ClockFault>(&fault.action)) state.clock_step = clock->forward - clock->back;
+  state.is_brief = !traits.ends_processes() && length > Duration{} && length < kNoticed;
+  if (const auto* clock = cluster::clock_change(fault.action)) state.clock_step = clock->forward - clock->back;
   fault_toggled(faults_.size() - 1, !fault.whole);
   for (const auto& [link, damage] : fault.damages) {
     damages_[damage] = id;
     damaged_links_[link].push_back(id);
     state.damaged.push_back(link);
   }
-  const auto* const crash = get_if<cluster::CrashFault>(&fault.action);
-  const bool loses_power = crash != nullptr && crash->machine;
+  const bool loses_power = traits.scope == cluster::FaultScope::kMachine;
+  const cluster::NodeChange* const change = cluster::node_change(fault.action);
   for (const NodeId node : fault.nodes) {
     NodeState& target = nodes_[node];
     set_state(state, fault.action, node, at);
     if (loses_power) target.power_loss = id;
-    if (loses_power || cluster::needs_disk_contents(fault.action) || cluster::wipes_disks(fault.action) ||
-        effects.sets == Mechanism::kLogDirFailure) {
+    if (loses_power || traits.loss != cluster::LostData::kNone || traits.modes == cluster::FaultModes::kKraft) {
       target.lost_writes.insert(target.lost_writes.begin(), id);
     }
-    if (reconfigures(fault.action)) target.reconfigured = {id};
-    if (!effects.ends_processes) continue;
-    if (!effects.asks_first) target.ending.reset();
+    if (change != nullptr && !change->empty()) target.reconfigured = {id};
+    if (!traits.ends_processes()) continue;
+    if (!traits.is_graceful()) target.ending.reset();
     target.new_address = id;
-    signal(node, id, at, effects.asks_first);
+    signal(node, id, at, traits.is_graceful());
   }
 }
 
@@ -87,7 +78,7 @@ void CauseTracker::set_state(const FaultState& fault, const cluster::FaultAction
   };
   if (fault.sets == Mechanism::kPause) block(Blocked::kPaused);
   if (fault.sets == Mechanism::kDiskStall) block(Blocked::kDiskStalled);
-  if (const auto* clock = get_if<cluster::ClockFault>(&action)) {
+  if (const auto* clock = cluster::clock_change(action)) {
     if (std::abs(clock->drift_ppm) >= kSignificantDriftPpm)
       block(clock->drift_ppm > 0 ? Blocked::kClockAhead : Blocked::kClockBehind);
     step_clock(node, fault.id, fault.clock_step, at);

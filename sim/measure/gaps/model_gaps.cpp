@@ -16,6 +16,9 @@
 namespace kraftsim::measure {
 namespace {
 
+using cluster::LostData;
+using world::Mechanism;
+
 constexpr Duration kHiddenByPageCache = std::chrono::seconds(1);
 
 /// The brokers among the nodes, and those that share a process with one of them.
@@ -40,29 +43,23 @@ template <class Matches> std::vector<NodeId> brokers_hit(const RunInputs& seen, 
   return brokers;
 }
 
-template <class... Faults> bool is_one_of(const FaultSeen& fault) {
-  return (holds_alternative<Faults>(*fault.action) || ...);
-}
-
 /// The fault can fill the page cache.
 bool limits_disk(const FaultSeen& fault, Time end) {
-  const auto* const slow = get_if<cluster::SlowDiskFault>(&*fault.action);
-  const bool limits =
-      slow != nullptr ? slow->disk.bandwidth_bytes_per_s > 0 : is_one_of<cluster::StallDiskFault>(fault);
+  const auto* const slow = cluster::disk_slowdown(*fault.action);
+  const bool limits = slow != nullptr ? slow->bandwidth_bytes_per_s > 0 : fault.sets(Mechanism::kDiskStall);
   return limits && fault.ended.value_or(end) - fault.at > kHiddenByPageCache;
 }
 
 bool slows_appends(const FaultSeen& fault) {
-  const auto* const slow = get_if<cluster::SlowDiskFault>(&*fault.action);
-  return slow != nullptr && delays_appends(slow->disk);
+  const auto* const slow = cluster::disk_slowdown(*fault.action);
+  return slow != nullptr && delays_appends(*slow);
 }
 
 /// The brokers of combined nodes whose controller's disk a fault has slowed or stalled. Theirs is simulated separately.
 std::vector<NodeId> brokers_with_slowed_partner(const RunInputs& seen, Time end) {
   std::vector<NodeId> brokers;
   for (const FaultSeen& fault : seen.faults) {
-    if (!fault.action || !is_one_of<cluster::StallDiskFault, cluster::SlowDiskFault>(fault)) continue;
-    if (!limits_disk(fault, end) && !slows_appends(fault)) continue;
+    if (!fault.action || (!limits_disk(fault, end) && !slows_appends(fault))) continue;
     for (const NodeId broker : brokers_in(seen, fault.nodes)) {
       if (std::ranges::count(fault.nodes, broker) == 0) brokers.push_back(broker);
     }
@@ -106,8 +103,8 @@ const Episode* contending_copy(const Episodes& episodes, Time end, Period period
 const FaultSeen* stall_at_shutdown(const RunInputs& seen, const Episode& down) {
   if (!cluster::is_broker(down.node) || down.as<ExitType>() != ExitType::kClean) return nullptr;
   const auto stall = std::ranges::find_if(seen.faults, [&](const FaultSeen& fault) {
-    return fault.action && is_one_of<cluster::StallDiskFault>(fault) && fault.at <= down.at &&
-           down.at < fault.ended.value_or(kraft::kNever) && std::ranges::count(fault.nodes, down.node) > 0;
+    return fault.sets(Mechanism::kDiskStall) && fault.at <= down.at && down.at < fault.ended.value_or(kraft::kNever) &&
+           std::ranges::count(fault.nodes, down.node) > 0;
   });
   return stall != seen.faults.end() ? &*stall : nullptr;
 }
@@ -125,8 +122,8 @@ std::vector<NodeId> brokers_with_lost_backlog(const RunInputs& seen, const Episo
   std::vector<NodeId> brokers;
   const auto add_if_power_fails = [&](NodeId broker, Time from, std::optional<Time> to) {
     const auto cuts_power = [&](const FaultSeen& fault) {
-      const auto* const crash = fault.action ? get_if<cluster::CrashFault>(&*fault.action) : nullptr;
-      return crash != nullptr && crash->loses_page_cache() && from <= fault.at &&
+      const bool loses_power = fault.action && traits(*fault.action).scope == cluster::FaultScope::kMachine;
+      return loses_power && !fault.destroys(LostData::kNone) && from <= fault.at &&
              fault.at <= to.value_or(kraft::kNever) && std::ranges::count(fault.nodes, broker) > 0;
     };
     if (std::ranges::any_of(seen.faults, cuts_power)) brokers.push_back(broker);
@@ -141,18 +138,17 @@ std::vector<NodeId> brokers_with_lost_backlog(const RunInputs& seen, const Episo
   return brokers;
 }
 
-bool wipes(const FaultSeen& fault) { return cluster::wipes_disks(*fault.action); }
+bool wipes(const FaultSeen& fault) { return fault.destroys(LostData::kDisk); }
+
+bool corrupts(const FaultSeen& fault) { return fault.destroys(LostData::kCorruption); }
 
 bool changes_release(const FaultSeen& fault) {
-  const auto names_release = [](const auto& action) {
-    if constexpr (requires { action.change.kafka; }) return !action.change.kafka.empty();
-    return false;
-  };
-  return fault.action && visit(names_release, *fault.action);
+  const auto* const change = fault.action ? cluster::node_change(*fault.action) : nullptr;
+  return change != nullptr && !change->kafka.empty();
 }
 
 bool steps_clock(const FaultSeen& fault) {
-  const auto* const clock = fault.action ? get_if<cluster::ClockFault>(&*fault.action) : nullptr;
+  const auto* const clock = fault.action ? cluster::clock_change(*fault.action) : nullptr;
   return clock != nullptr && (clock->forward != Duration::zero() || clock->back != Duration::zero());
 }
 
@@ -196,7 +192,7 @@ EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episode
     const auto destroyed_them = [&](const FaultSeen& fault) {
       if (!fault.action || fault.at > change.to || std::ranges::count(brokers_in(seen, fault.nodes), change.node) == 0)
         return false;
-      if (!wipes(fault) && !is_one_of<cluster::FailLogDirFault>(fault)) return false;
+      if (!wipes(fault) && !fault.destroys(LostData::kLogDirectory)) return false;
       return episodes.between(Kind::kIsrExpanded, {change.node}, fault.at + Duration(1), change.at - Duration(1))
           .empty();
     };
@@ -206,8 +202,8 @@ EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episode
 }
 
 bool can_affect(const FaultSeen& fault, Period period) {
-  using namespace cluster;
-  const bool only_delays = fault.action && is_one_of<SlowCpuFault, SlowDiskFault, StallDiskFault, BadLinkFault>(fault);
+  const bool only_delays = fault.sets(Mechanism::kSlowCpu) || fault.sets(Mechanism::kSlowDisk) ||
+                           fault.sets(Mechanism::kDiskStall) || fault.sets(Mechanism::kLinkDamage);
   return fault.at < period.to && !(only_delays && fault.ended.value_or(kraft::kNever) < period.from);
 }
 
@@ -280,7 +276,7 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
          "Only a fault of the broker's own disk fills the page cache.");
   } else {
     for (const FaultSeen& fault : seen.faults) {
-      if (!fault.action || !is_one_of<cluster::SlowDiskFault>(fault) || !limits_disk(fault, end)) continue;
+      if (!fault.sets(Mechanism::kSlowDisk) || !limits_disk(fault, end)) continue;
       std::ranges::copy_if(fault.nodes, std::back_inserter(limited), cluster::is_broker);
     }
     note(
@@ -298,14 +294,13 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
     const auto exited = [&](const Episode& exit) {
       return exit.payload.has_value() && exit.at >= fault.at && std::ranges::count(fault.nodes, exit.node) > 0;
     };
-    return is_one_of<cluster::FailDiskFault>(fault) &&
+    return fault.sets(Mechanism::kDiskError) &&
            std::ranges::count_if(episodes.of(Kind::kProcessEnded), exited) < std::ssize(fault.nodes);
   };
   note(GapId::kDataDiskErrors, brokers_hit(seen, fails_unnoticed), "I/O errors of topic logs on ",
        "A real broker takes the log directory offline, and exits if it has no other.");
-  note(GapId::kDataCorruption,
-       brokers_hit(seen, is_one_of<cluster::BitRotFault, cluster::LostWriteFault, cluster::MisdirectedWriteFault>),
-       "corruption of topic logs on ", "Only the metadata log is corrupted.");
+  note(GapId::kDataCorruption, brokers_hit(seen, corrupts), "corruption of topic logs on ",
+       "Only the metadata log is corrupted.");
   std::vector<NodeId> erased;
   if (std::ranges::all_of(seen.clients, &cluster::DataClients::reads)) erased = brokers_hit(seen, wipes);
   for (const Episode& change : last_copies_destroyed(seen, episodes)) erased.push_back(change.node);

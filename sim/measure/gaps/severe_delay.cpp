@@ -34,13 +34,14 @@ bool delays_severely(const world::DiskProfile& disk) {
          limits_severely(disk.bandwidth_bytes_per_s);
 }
 
+bool delays_severely(const world::LinkDamage& damage) {
+  return delays_severely(world::LinkProfile{damage.latency, damage.bandwidth_bytes_per_s, damage.loss_millionths});
+}
+
 bool delays_severely(const cluster::FaultAction& action) {
-  if (const auto* const link = get_if<cluster::BadLinkFault>(&action)) {
-    const world::LinkDamage& damage = link->damage;
-    return delays_severely(world::LinkProfile{damage.latency, damage.bandwidth_bytes_per_s, damage.loss_millionths});
-  }
-  const auto* const slow = get_if<cluster::SlowDiskFault>(&action);
-  return slow != nullptr && delays_severely(slow->disk);
+  if (const world::LinkDamage* const damage = cluster::link_damage(action)) return delays_severely(*damage);
+  const world::DiskProfile* const slowdown = cluster::disk_slowdown(action);
+  return slowdown != nullptr && delays_severely(*slowdown);
 }
 
 }  // namespace kraftsim::measure

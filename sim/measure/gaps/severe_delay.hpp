@@ -8,7 +8,8 @@ namespace kraftsim::measure {
 
 /// Whether the fault delays at least 1 % of the messages on its links, or of the writes to its disks, by over a second.
 [[nodiscard]] bool delays_severely(const cluster::FaultAction& action);
-/// The same for a link or a disk that is configured to be slow.
+/// The same for the properties of one link or disk.
+[[nodiscard]] bool delays_severely(const world::LinkDamage& damage);
 [[nodiscard]] bool delays_severely(const world::LinkProfile& link);
 [[nodiscard]] bool delays_severely(const world::DiskProfile& disk);
 [[nodiscard]] bool limits_severely(std::int64_t bytes_per_second);
