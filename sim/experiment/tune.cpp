@@ -483,11 +483,7 @@ std::string why_not_tunable(const Scenario& scenario) {
     return "a migrating cluster uses both ZooKeeper and KRaft timeouts; tune the new quorum with --coordination kraft";
   }
   for (const cluster::Fault& fault : scenario.faults) {
-    const bool kills = holds_alternative<cluster::CrashFault>(fault.action) ||
-                       holds_alternative<cluster::StopFault>(fault.action) ||
-                       holds_alternative<cluster::RestartFault>(fault.action) ||
-                       holds_alternative<cluster::RollingRestartFault>(fault.action);
-    if (kills) {
+    if (traits(fault.action).ends_processes()) {
       return fmt::format("'{}' terminates a process, so a failover after it is not a false failover; remove this fault",
                          line(fault.action));
     }
