@@ -1145,17 +1145,12 @@ class FailureRate(SpecObject):
     - stop: Shuts a process down cleanly (SIGTERM). A supervised process is killed if it outlasts
       `supervision.grace`. If the process is down, a restart that is planned waits for the end of this fault.
     - restart: Shuts a process down cleanly and restarts it, optionally with a different configuration or release.
-    - replace: Replaces a broker, controller or ZooKeeper server, running or not, with one that has the same id and
-      an empty disk (not in a migration).
-    - rolling_restart: Restarts nodes one at a time, and waits for the cluster to recover after each.
+    - slow_cpu: Slows down all processing on a node.
     - partition: Partitions the network.
     - cut: Drops messages from one set of nodes to another, in one or both directions.
-    - block_port: Drops all packets to a node's listeners, as a firewall does, also on established connections.
-      Unlike with `cut`, the connections that the node opens keep working.
     - flaky: Repeatedly cuts and restores links.
     - bad_link: Degrades links. The values are added to those of the links. Because of TCP, a process sees only
       delays, never lost, duplicated or reordered messages.
-    - slow_cpu: Slows down all processing on a node.
     - slow_disk: Slows a disk down. The values are added to the disk's normal latencies.
     - stall_disk: Stalls a disk: no write or fsync completes. A broker's appends block within 5 s on ext4, and on
       XFS once its page cache is full.
@@ -1163,6 +1158,11 @@ class FailureRate(SpecObject):
       read its disk. In both cases it is restarted when the fault ends.
     - dns_failure: Makes the names of nodes fail to resolve. Established connections and cached addresses keep
       working, and a failed lookup stays cached after the fault (`network.dns`).
+    - rolling_restart: Restarts nodes one at a time, and waits for the cluster to recover after each.
+    - replace: Replaces a broker, controller or ZooKeeper server, running or not, with one that has the same id and
+      an empty disk (not in a migration).
+    - block_port: Drops all packets to a node's listeners, as a firewall does, also on established connections.
+      Unlike with `cut`, the connections that the node opens keep working.
     """
 
     name: str | None = None
@@ -1174,19 +1174,19 @@ class FailureRate(SpecObject):
     crash: RatedCrash | None = None
     stop: RatedStop | None = None
     restart: RatedRestart | None = None
-    replace: RatedReplace | None = None
-    rolling_restart: RatedRollingRestart | None = None
+    slow_cpu: RatedSlowCpu | None = None
     partition: RatedPartition | None = None
     cut: RatedCut | None = None
-    block_port: RatedBlockPort | None = None
     flaky: RatedFlaky | None = None
     bad_link: RatedBadLink | None = None
-    slow_cpu: RatedSlowCpu | None = None
     slow_disk: RatedSlowDisk | None = None
     stall_disk: RatedStallDisk | None = None
     fail_disk: RatedFailDisk | None = None
     dns_failure: RatedDnsFailure | None = None
-    _classes = {"pause": "RatedPause", "crash": "RatedCrash", "stop": "RatedStop", "restart": "RatedRestart", "replace": "RatedReplace", "rolling_restart": "RatedRollingRestart", "partition": "RatedPartition", "cut": "RatedCut", "block_port": "RatedBlockPort", "flaky": "RatedFlaky", "bad_link": "RatedBadLink", "slow_cpu": "RatedSlowCpu", "slow_disk": "RatedSlowDisk", "stall_disk": "RatedStallDisk", "fail_disk": "RatedFailDisk", "dns_failure": "RatedDnsFailure"}
+    rolling_restart: RatedRollingRestart | None = None
+    replace: RatedReplace | None = None
+    block_port: RatedBlockPort | None = None
+    _classes = {"pause": "RatedPause", "crash": "RatedCrash", "stop": "RatedStop", "restart": "RatedRestart", "slow_cpu": "RatedSlowCpu", "partition": "RatedPartition", "cut": "RatedCut", "flaky": "RatedFlaky", "bad_link": "RatedBadLink", "slow_disk": "RatedSlowDisk", "stall_disk": "RatedStallDisk", "fail_disk": "RatedFailDisk", "dns_failure": "RatedDnsFailure", "rolling_restart": "RatedRollingRestart", "replace": "RatedReplace", "block_port": "RatedBlockPort"}
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
@@ -1272,75 +1272,18 @@ class RatedRestart(SpecObject):
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
-class RatedReplace(SpecObject):
-    """Replaces a broker, controller or ZooKeeper server, running or not, with one that has the same id and an empty
-    disk (not in a migration).
+class RatedSlowCpu(SpecObject):
+    """Slows down all processing on a node.
 
     - node: The target nodes.
-    - restart_after: Time until the new node starts. Defaults to 30s.
+    - percent: Processing time as a percentage of normal: 200 is half the speed.
+    - for_: Duration of the fault.
     """
 
     node: str | Sequence[str] | None = None
-    restart_after: Latency | None = None
-
-
-@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
-class RatedRollingRestart(SpecObject):
-    """Restarts nodes one at a time, and waits for the cluster to recover after each.
-
-    - node: The target nodes.
-    - order: The order of the restarts. `active_controller_last`: by id, but the current ZooKeeper leader after the
-      other servers and the current active controller last. `rack`: the same within each rack, one rack after
-      another. `controllers_first`: all controllers, the active one last, before the brokers, as Strimzi does.
-      Default: "active_controller_last".
-    - gate: The check before and after each restart. `in_sync`: no partition is under-replicated, or all voters have
-      caught up. `min_isr`: the restart leaves min.insync.replicas, or a majority of voters, as Strimzi checks.
-      `port`: the nodes accept connections, as a readiness probe checks. `controller_port`: the same, but a combined
-      node is checked only at its controller listener. Default: "in_sync".
-    - initial_delay: Time from the start of a process to the first check of the gate, as a readiness probe's
-      initialDelaySeconds.
-    - wait: An additional pause after each node but the last has passed the gate.
-    - grace: Time from SIGTERM to SIGKILL. Defaults to the grace period of the node's supervision. A node without
-      supervision is not killed by default.
-    - downtime: Time from the exit of a process to its start. Defaults to 0s.
-    - timeout: The longest wait for a node's shutdown or for a gate, after which the rolling restart gives up. By
-      default it waits until the end of the run.
-    - down_nodes: The treatment of target nodes that are down or cannot finish starting. `wait` for them, or
-      `restart` them first, without the gate. `ignore`: restart them in their turn, and let a port gate check only
-      the nodes that have been restarted, as a StatefulSet with `podManagementPolicy: Parallel` does. Default:
-      "wait".
-    - blocked_nodes: The treatment of a node that the gate does not allow to stop. `wait` for it. `retry`: go on to
-      other nodes of the same rank in the order, and check it again after 250 ms, doubling up to 64 s, as Strimzi
-      does. Default: "wait".
-    - wipe: The nodes that return with an empty disk, as pods with ephemeral storage do (not in a migration).
-    - config: Configuration keys to change. Other keys keep their values.
-    - kafka: The Kafka release that the node runs from this start on, with that release's behaviour and defaults.
-      Explicit settings take precedence.
-    - voters: The node's new controller.quorum.voters, such as "1@a:9093,2@b:9093,3@c:9093" (kraft with a static
-      quorum only).
-    - delete_quorum_state: Deletes the node's quorum-state file before it starts, so that it forgets its epoch, its
-      vote and the previous voter set (kraft only). Default: false.
-    - metadata_version: The metadata.version to finalize after the last restart, such as "3.9".
-    - release_version: The release whose features to finalize after the last restart, as `finalize` does.
-    """
-
-    node: str | Sequence[str] | None = None
-    order: Literal["active_controller_last", "id", "reverse", "rack", "controllers_first"] | None = None
-    gate: Literal["in_sync", "min_isr", "port", "none", "controller_port"] | None = None
-    initial_delay: Duration | None = None
-    wait: Duration | None = None
-    grace: Duration | None = None
-    downtime: Duration | None = None
-    timeout: Duration | None = None
-    down_nodes: Literal["wait", "restart", "ignore"] | None = None
-    blocked_nodes: Literal["wait", "retry"] | None = None
-    wipe: str | Sequence[str] | None = None
-    config: AnyConfig | None = None
-    kafka: Literal["1.0", "1.1", "2.0", "2.1", "2.2", "2.3", "2.4", "2.5", "2.6", "2.7", "2.8", "3.0", "3.1", "3.2", "3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"] | str | None = None
-    voters: str | None = None
-    delete_quorum_state: bool | None = None
-    metadata_version: Literal["3.0", "3.1", "3.2", "3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4", "3.0-IV1", "3.1-IV0", "3.2-IV0", "3.3-IV0", "3.3-IV1", "3.3-IV2", "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2"] | None = None
-    release_version: Literal["3.0", "3.1", "3.2", "3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4", "3.0-IV1", "3.1-IV0", "3.2-IV0", "3.3-IV0", "3.3-IV1", "3.3-IV2", "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2"] | None = None
+    percent: int
+    for_: Latency
+    _keys = {"for_": "for"}
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
@@ -1381,23 +1324,6 @@ class RatedCut(SpecObject):
     from_: str | Sequence[str] | None = None
     to: str | Sequence[str] | None = None
     both: bool | None = None
-    for_: Latency | None = None
-    _keys = {"from_": "from", "for_": "for"}
-
-
-@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
-class RatedBlockPort(SpecObject):
-    """Drops all packets to a node's listeners, as a firewall does, also on established connections. Unlike with `cut`,
-    the connections that the node opens keep working.
-
-    - node: The target nodes.
-    - from_: The blocked hosts: `clients` for the client listener, or `brokers` for the inter-broker listener.
-      Defaults to all.
-    - for_: Duration of the fault. By default it lasts until the end of the run.
-    """
-
-    node: str | Sequence[str] | None = None
-    from_: str | Sequence[str] | None = None
     for_: Latency | None = None
     _keys = {"from_": "from", "for_": "for"}
 
@@ -1453,21 +1379,6 @@ class RatedBadLink(SpecObject):
     unreachable: bool | None = None
     for_: Latency | None = None
     _keys = {"from_": "from", "for_": "for"}
-
-
-@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
-class RatedSlowCpu(SpecObject):
-    """Slows down all processing on a node.
-
-    - node: The target nodes.
-    - percent: Processing time as a percentage of normal: 200 is half the speed.
-    - for_: Duration of the fault.
-    """
-
-    node: str | Sequence[str] | None = None
-    percent: int
-    for_: Latency
-    _keys = {"for_": "for"}
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
@@ -1531,6 +1442,95 @@ class RatedDnsFailure(SpecObject):
     node: str | Sequence[str] | None = None
     for_: Latency | None = None
     _keys = {"for_": "for"}
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class RatedRollingRestart(SpecObject):
+    """Restarts nodes one at a time, and waits for the cluster to recover after each.
+
+    - node: The target nodes.
+    - order: The order of the restarts. `active_controller_last`: by id, but the current ZooKeeper leader after the
+      other servers and the current active controller last. `rack`: the same within each rack, one rack after
+      another. `controllers_first`: all controllers, the active one last, before the brokers, as Strimzi does.
+      Default: "active_controller_last".
+    - gate: The check before and after each restart. `in_sync`: no partition is under-replicated, or all voters have
+      caught up. `min_isr`: the restart leaves min.insync.replicas, or a majority of voters, as Strimzi checks.
+      `port`: the nodes accept connections, as a readiness probe checks. `controller_port`: the same, but a combined
+      node is checked only at its controller listener. Default: "in_sync".
+    - initial_delay: Time from the start of a process to the first check of the gate, as a readiness probe's
+      initialDelaySeconds.
+    - wait: An additional pause after each node but the last has passed the gate.
+    - grace: Time from SIGTERM to SIGKILL. Defaults to the grace period of the node's supervision. A node without
+      supervision is not killed by default.
+    - downtime: Time from the exit of a process to its start. Defaults to 0s.
+    - timeout: The longest wait for a node's shutdown or for a gate, after which the rolling restart gives up. By
+      default it waits until the end of the run.
+    - down_nodes: The treatment of target nodes that are down or cannot finish starting. `wait` for them, or
+      `restart` them first, without the gate. `ignore`: restart them in their turn, and let a port gate check only
+      the nodes that have been restarted, as a StatefulSet with `podManagementPolicy: Parallel` does. Default:
+      "wait".
+    - blocked_nodes: The treatment of a node that the gate does not allow to stop. `wait` for it. `retry`: go on to
+      other nodes of the same rank in the order, and check it again after 250 ms, doubling up to 64 s, as Strimzi
+      does. Default: "wait".
+    - wipe: The nodes that return with an empty disk, as pods with ephemeral storage do (not in a migration).
+    - config: Configuration keys to change. Other keys keep their values.
+    - kafka: The Kafka release that the node runs from this start on, with that release's behaviour and defaults.
+      Explicit settings take precedence.
+    - voters: The node's new controller.quorum.voters, such as "1@a:9093,2@b:9093,3@c:9093" (kraft with a static
+      quorum only).
+    - delete_quorum_state: Deletes the node's quorum-state file before it starts, so that it forgets its epoch, its
+      vote and the previous voter set (kraft only). Default: false.
+    - metadata_version: The metadata.version to finalize after the last restart, such as "3.9".
+    - release_version: The release whose features to finalize after the last restart, as `finalize` does.
+    """
+
+    node: str | Sequence[str] | None = None
+    order: Literal["active_controller_last", "id", "reverse", "rack", "controllers_first"] | None = None
+    gate: Literal["in_sync", "min_isr", "port", "none", "controller_port"] | None = None
+    initial_delay: Duration | None = None
+    wait: Duration | None = None
+    grace: Duration | None = None
+    downtime: Duration | None = None
+    timeout: Duration | None = None
+    down_nodes: Literal["wait", "restart", "ignore"] | None = None
+    blocked_nodes: Literal["wait", "retry"] | None = None
+    wipe: str | Sequence[str] | None = None
+    config: AnyConfig | None = None
+    kafka: Literal["1.0", "1.1", "2.0", "2.1", "2.2", "2.3", "2.4", "2.5", "2.6", "2.7", "2.8", "3.0", "3.1", "3.2", "3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"] | str | None = None
+    voters: str | None = None
+    delete_quorum_state: bool | None = None
+    metadata_version: Literal["3.0", "3.1", "3.2", "3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4", "3.0-IV1", "3.1-IV0", "3.2-IV0", "3.3-IV0", "3.3-IV1", "3.3-IV2", "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2"] | None = None
+    release_version: Literal["3.0", "3.1", "3.2", "3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4", "3.0-IV1", "3.1-IV0", "3.2-IV0", "3.3-IV0", "3.3-IV1", "3.3-IV2", "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2"] | None = None
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class RatedReplace(SpecObject):
+    """Replaces a broker, controller or ZooKeeper server, running or not, with one that has the same id and an empty
+    disk (not in a migration).
+
+    - node: The target nodes.
+    - restart_after: Time until the new node starts. Defaults to 30s.
+    """
+
+    node: str | Sequence[str] | None = None
+    restart_after: Latency | None = None
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class RatedBlockPort(SpecObject):
+    """Drops all packets to a node's listeners, as a firewall does, also on established connections. Unlike with `cut`,
+    the connections that the node opens keep working.
+
+    - node: The target nodes.
+    - from_: The blocked hosts: `clients` for the client listener, or `brokers` for the inter-broker listener.
+      Defaults to all.
+    - for_: Duration of the fault. By default it lasts until the end of the run.
+    """
+
+    node: str | Sequence[str] | None = None
+    from_: str | Sequence[str] | None = None
+    for_: Latency | None = None
+    _keys = {"from_": "from", "for_": "for"}
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)

@@ -12,6 +12,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/run/reaction_time.hpp"
+#include "sim/scenario/failure_rate.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/swarm/domain_faults.hpp"
 
@@ -23,11 +24,10 @@ using scenario::duration_value;
 using Need = Candidate::Need;
 using Trigger = Candidate::Trigger;
 
-constexpr std::string_view kCrash = "crash";
-constexpr std::string_view kCut = "cut";
+constexpr std::string_view kCrash = cluster::CrashFault::kCard.name;
+constexpr std::string_view kCut = cluster::CutFault::kCard.name;
 constexpr std::string_view kLostMessage = "lost_message";
 constexpr std::string_view kLateMessage = "late_message";
-constexpr std::array<std::string_view, 2> kDiskTypes{"stall_disk", "slow_disk"};
 constexpr Duration kQuickRestart = std::chrono::milliseconds(500);
 constexpr Duration kOneInstant{1};
 
@@ -60,18 +60,12 @@ std::vector<NodeId> nodes_of(const scenario::FailureDomain& domain, const cluste
   return found;
 }
 
-/// Replaces the length of a fault.
-struct NewLength final : cluster::Keys {
-  explicit NewLength(Duration length) : value(length) {}
-  void span(const cluster::Key& /*key*/, cluster::Span& length) override { length = value; }
-
-  Duration value;
-};
-
-void set_length(cluster::FaultAction& action, Duration length) {
-  NewLength keys(length);
-  go_over(action, keys);
+/// The value of a fault's `node`.
+Document targets_of(const scenario::FailureDomain& domain) {
+  return domain.targets.size() == 1 ? Document(domain.targets.front()) : Document(domain.targets);
 }
+
+void set_length(cluster::FaultAction& action, Duration length) { action = scenario::with_length(action, length); }
 
 cluster::BadLinkFault delay_by(Duration length) {
   return {.damage = {.latency = engine::Quantiles(length)}, .length = kOneInstant};
@@ -164,9 +158,10 @@ class NodeFaults {
       if (!is_selected(settings_, type.name) || type.name == kCrash || type.name == kCut) continue;
       if (type.suitable({domain}, spec_).empty()) continue;
       scenario::Dice dice(0, "explore");
-      const Trigger trigger = std::ranges::count(kDiskTypes, type.name) > 0 ? Trigger::kDisk : Trigger::kProcess;
+      const Trigger trigger =
+          traits(type.blank).scope == cluster::FaultScope::kDisk ? Trigger::kDisk : Trigger::kProcess;
       add({.type = type.name, .trigger = trigger, .nodes = nodes},
-          type.generate(dice, targets_of(domain), scenario::detection_time(spec_)));
+          scenario::keys_of(type.generate(dice, domain, scenario::detection_time(spec_))));
     }
   }
 
@@ -204,7 +199,12 @@ std::vector<std::string_view> fault_types() {
 }
 
 std::vector<std::string_view> default_fault_types() {
-  return {kCrash, "pause", "partition", kCut, "stall_disk", kLostMessage, kLateMessage};
+  std::vector<std::string_view> names;
+  for (const scenario::DomainFaultType& type : scenario::domain_fault_types()) {
+    if (type.use.level == cluster::UseLevel::kExploreDefault) names.push_back(type.name);
+  }
+  names.insert(names.end(), {kLostMessage, kLateMessage});
+  return names;
 }
 
 std::string fault_types_help() {
@@ -258,13 +258,11 @@ cluster::Fault Catalog::fault(const Placement& placement) const {
     set_length(fault.action, *placement.length);
   }
   if (!of(placement).nodes.empty()) return fault;
-  const auto set_ends = [&](auto& action) {
-    if constexpr (requires { action.both; }) {
-      action.from = {end_of_link(placement.from)};
-      action.to = {end_of_link(placement.to)};
-    }
-  };
-  visit(set_ends, fault.action);
+  // The fault of a link has two targets, in the order "from", "to".
+  fault.action = scenario::with_targets(fault.action, {cluster::Target{}});
+  cluster::map_targets(fault.action, [&, end = placement.from](const cluster::Target&) mutable {
+    return end_of_link(std::exchange(end, placement.to));
+  });
   return fault;
 }
 

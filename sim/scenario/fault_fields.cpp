@@ -1,6 +1,9 @@
 // From the keys that faults declare to the field table.
 #include "sim/scenario/fault_fields.hpp"
 
+#include <map>
+#include <string>
+
 #include "sim/cluster/faults/fault.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/scenario/failure_rate.hpp"
@@ -56,6 +59,16 @@ class Describes final : public cluster::Keys {
   ObjectType& type_;
 };
 
+/// For each fault type that can have a failure rate, the name of its object type in "failure_rates".
+std::map<std::string_view, std::string> rated_names() {
+  std::map<std::string_view, std::string> names;
+  for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
+    if (use_of(kind).level < cluster::UseLevel::kForecast) continue;
+    names.emplace(card(kind).name, std::string(kRatedPrefix).append(card(kind).name));
+  }
+  return names;
+}
+
 }  // namespace
 
 std::vector<ObjectType> fault_objects() {
@@ -101,12 +114,11 @@ std::vector<ObjectType> failure_rate_objects() {
        .what = "The mean number of occurrences per year, month, week, day or hour, such as `4/year`."},
       {.name = "source", .kind = Kind::kText, .what = "Where the rate comes from, for the report."},
   }, .one_of = {{}}}};
-  const std::vector<ObjectType> faults = fault_objects();
-  for (const std::string_view name : {"rated_pause", "rated_crash", "rated_stop", "rated_restart", "rated_replace",
-                                      "rated_rolling_restart", "rated_partition", "rated_cut", "rated_block_port",
-                                      "rated_flaky", "rated_bad_link", "rated_slow_cpu", "rated_slow_disk",
-                                      "rated_stall_disk", "rated_fail_disk", "rated_dns_failure"}) {
-    ObjectType type = *std::ranges::find(faults, name.substr(kRatedPrefix.size()), &ObjectType::name);
+  // tidy: allow(static) because it is a constant table, which owns the names that the object types refer to.
+  static const std::map<std::string_view, std::string> kNames = rated_names();
+  for (ObjectType type : fault_objects()) {
+    if (!kNames.contains(type.name)) continue;
+    const std::string_view name = kNames.at(type.name);
     types.front().fields.push_back({.name = type.name, .kind = Kind::kObject, .of = name, .what = type.what});
     types.front().one_of.front().push_back(type.name);
     type.name = name;

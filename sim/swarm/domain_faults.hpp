@@ -1,11 +1,11 @@
-// The faults that `swarm FILE` injects into one failure domain. Each ends by itself, and none destroys a disk.
-// This file decides what a fault does; fault_episodes.hpp decides when.
+// The faults that `swarm FILE` and `explore` inject into one failure domain. Each ends by itself, and none destroys a
+// disk. This file decides what a fault does; fault_episodes.hpp decides when.
 #pragma once
 
-#include <span>
 #include <string_view>
 #include <vector>
 
+#include "sim/cluster/faults/fault.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/dice.hpp"
@@ -13,24 +13,22 @@
 
 namespace kraftsim::scenario {
 
+/// A fault type that is declared as generated.
 struct DomainFaultType {
-  /// When the fault is placed on brokers. No setting makes a cluster survive a stalled data disk, so that one is only
-  /// for scenarios that describe their brokers' storage.
-  enum class OnBrokers : std::uint8_t { kAlways, kWithRecoveryModel };
-
   std::string_view name;  // in a scenario
-  std::uint64_t weight = 1;
-  OnBrokers on_brokers = OnBrokers::kAlways;
-  /// The fault's keys, for these targets and this duration.
-  Document (*generate)(Dice& dice, const Document& targets, kraft::Duration length) = nullptr;
+  cluster::FaultUse use;
+  cluster::FaultAction blank;  // with no key stated
 
+  /// A fault of this type, with random values for its other keys.
+  [[nodiscard]] cluster::FaultAction generate(Dice& dice, const FailureDomain& domain, kraft::Duration length) const;
   /// The domains in which the effect of this fault is modelled.
   [[nodiscard]] std::vector<const FailureDomain*> suitable(const std::vector<FailureDomain>& domains,
                                                            const cluster::ClusterSpec& spec) const;
 };
 
-/// The value of a fault's `node`.
-[[nodiscard]] Document targets_of(const FailureDomain& domain);
-[[nodiscard]] std::span<const DomainFaultType> domain_fault_types();
+/// The object that a scenario has under the fault's name.
+[[nodiscard]] Document keys_of(const cluster::FaultAction& action);
+/// In the order of their ranks.
+[[nodiscard]] std::vector<DomainFaultType> domain_fault_types();
 
 }  // namespace kraftsim::scenario

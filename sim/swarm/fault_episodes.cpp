@@ -8,6 +8,7 @@
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/data/config.hpp"
+#include "sim/scenario/failure_rate.hpp"
 
 namespace kraftsim::scenario {
 namespace fault_episodes {
@@ -41,13 +42,13 @@ Duration fault_length(Dice& dice, const cluster::ClusterSpec& spec) {
   return dice.in_ms(most / 4, most);
 }
 
-const DomainFaultType& choose_type(Dice& dice, const std::vector<const DomainFaultType*>& types) {
+const DomainFaultType& choose_type(Dice& dice, const std::vector<DomainFaultType>& types) {
   std::uint64_t total = 0;
-  for (const DomainFaultType* type : types) total += type->weight;
+  for (const DomainFaultType& type : types) total += type.use.weight;
   std::uint64_t left = dice.rng().below(total);
   std::size_t index = 0;
-  while (left >= types[index]->weight) left -= types[index++]->weight;
-  return *types[index];
+  while (left >= types[index].use.weight) left -= types[index++].use.weight;
+  return types[index];
 }
 
 /// The kinds of domain are equally likely, so that many brokers do not crowd out the quorum.
@@ -103,10 +104,8 @@ class EpisodeWriter {
       offset += dice_.in_ms(Duration{}, within);
       within = fault_length(dice_, spec_);
       // The other fields stay as they are without an extension, such as the phases of a flaky link.
-      Document fields = type.generate(dice_, targets_of(domain), within);
-      if (extension_ > Duration{})
-        fields.at(fields.contains("for") ? "for" : "restart_after") = duration_value(within + extension_);
-      add(offset, type.name, std::move(fields), within + extension_);
+      const cluster::FaultAction action = with_length(type.generate(dice_, domain, within), within + extension_);
+      add(offset, type.name, keys_of(action), within + extension_);
       end = std::max(end, offset + within);
     }
     return end;

@@ -19,14 +19,14 @@ inline constexpr std::string_view kRollingRestartType = "rolling_restart";
 struct FaultSearchSettings {
   std::int64_t overlap = 1;
   kraft::Duration settle = std::chrono::seconds(60);
-  std::vector<std::string> types{};  // empty: all that apply to the cluster
+  std::vector<std::string> types{};  // empty: the default ones that apply to the cluster
   bool keep_faults = false;          // the scenario's own faults are injected too, and do not count towards `overlap`
 };
 
 /// Each type has a suitable domain, and there is a type unless `rolls` is set.
 struct FaultChoices {
   std::vector<FailureDomain> domains{};
-  std::vector<const DomainFaultType*> types{};
+  std::vector<DomainFaultType> types{};
   bool rolls = false;
 };
 

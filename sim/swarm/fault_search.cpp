@@ -79,19 +79,19 @@ FaultSearch::Mode FaultSearch::prepare(const Document& document, Coordination co
   Mode mode{.coordination = coordination, .base = document, .choices = {.domains = failure_domains(spec)}};
   if (!settings_.keep_faults || !mode.base.contains("faults")) mode.base["faults"] = Document::array();
   static_cast<void>(read_text(text_of(mode.base), path_));  // so that no seed fails to be read
-  const auto is_wanted = [&](std::string_view type) {
-    return settings_.types.empty() || std::ranges::count(settings_.types, type) > 0;
+  const auto is_wanted = [&](std::string_view type, bool by_default) {
+    return settings_.types.empty() ? by_default : std::ranges::count(settings_.types, type) > 0;
   };
   Dice dice(0, "swarm file probe");
   for (const DomainFaultType& type : domain_fault_types()) {
     const auto domains = type.suitable(mode.choices.domains, spec);
-    if (!is_wanted(type.name) || domains.empty()) continue;
-    const Document fields = type.generate(dice, targets_of(*domains.back()), std::chrono::seconds(1));
-    if (accepts(mode, type.name, fields)) mode.choices.types.push_back(&type);
+    if (!is_wanted(type.name, type.use.level >= cluster::UseLevel::kSwarmDefault) || domains.empty()) continue;
+    const Document fields = keys_of(type.generate(dice, *domains.back(), std::chrono::seconds(1)));
+    if (accepts(mode, type.name, fields)) mode.choices.types.push_back(type);
   }
   // A migration has rolling restarts of its own.
-  mode.choices.rolls = is_wanted(kRollingRestartType) && coordination != Coordination::kMigration &&
-                       accepts(mode, kRollingRestartType, {{"node", "*"}});
+  mode.choices.rolls = is_wanted(kRollingRestartType, /*by_default=*/true) &&
+                       coordination != Coordination::kMigration && accepts(mode, kRollingRestartType, {{"node", "*"}});
   return mode;
 }
 
@@ -124,9 +124,14 @@ ScenarioWithFaults FaultSearch::generate(std::uint64_t seed, std::optional<Exten
 }
 
 OptionTable options_of(FaultSearchSettings& settings) {
+  std::vector<std::string_view> on_request;
+  for (const DomainFaultType& type : domain_fault_types()) {
+    if (type.use.level == cluster::UseLevel::kOnRequest) on_request.push_back(type.name);
+  }
   return {{"overlap", &settings.overlap, "N", "with FILE: how many nodes, machines or racks may fail at the same time"},
           {"faults", &settings.types, "TYPE,...",
-           fmt::format("with FILE: generate only these of {}", fmt::join(searched_fault_types(), ", "))},
+           fmt::format("with FILE: generate only these of {} (default: all but {})",
+                       fmt::join(searched_fault_types(), ", "), fmt::join(on_request, ", "))},
           {"settle", &settings.settle, "DURATION", "with FILE: simulated time to recover after each episode of faults"},
           {"keep-faults", &settings.keep_faults, "", "with FILE: inject its own faults as well"}};
 }
@@ -166,10 +171,10 @@ std::vector<std::string> FaultSearch::untested_limits() const {
   for (const Mode& mode : modes_) {
     Reach reach;
     for (const bool is_broker : {false, true}) reach.add(kRollingRestartType, is_broker);
-    for (const DomainFaultType* type : mode.choices.types) {
-      for (const FailureDomain* domain : type->suitable(mode.choices.domains, scenario_.spec(mode.coordination))) {
-        if (domain->has_brokers) reach.add(type->name, /*is_broker=*/true);
-        if (domain->kind != FailureDomain::Kind::kBroker) reach.add(type->name, /*is_broker=*/false);
+    for (const DomainFaultType& type : mode.choices.types) {
+      for (const FailureDomain* domain : type.suitable(mode.choices.domains, scenario_.spec(mode.coordination))) {
+        if (domain->has_brokers) reach.add(type.name, /*is_broker=*/true);
+        if (domain->kind != FailureDomain::Kind::kBroker) reach.add(type.name, /*is_broker=*/false);
       }
     }
     std::ranges::move(reach.untested(settings_.types, scenario_, mode.coordination), std::back_inserter(untested));
