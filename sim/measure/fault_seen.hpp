@@ -25,8 +25,6 @@ struct FaultSeen {
   std::optional<NodeId> controller;      // the active controller at that moment
   std::optional<NodeId> ensemble_leader;
   bool struck_leader = false;            // it hit who led, or took away the majority
-  std::vector<cluster::DirectedLink> unreachable{};  // links that take no new connections as long as it lasts
-  std::vector<cluster::DirectedLink> slow_links{};   // links that it delays severely
   std::vector<NodeId> started{};         // who was down and started as it ended
   std::optional<std::size_t> planned{};  // index into Scenario::faults
   std::vector<NodeId> clients{};         // see cluster::Stroke

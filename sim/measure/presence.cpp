@@ -4,11 +4,11 @@
 namespace kraftsim::measure {
 namespace {
 
-template <class Part> void add_or_remove(std::multiset<Part>& parts, Part part, bool add) {
+template <class Part> void add_or_remove(std::set<Part>& parts, Part part, bool add) {
   if (add) {
     parts.insert(part);
-  } else if (const auto found = parts.find(part); found != parts.end()) {
-    parts.erase(found);
+  } else {
+    parts.erase(part);
   }
 }
 
@@ -17,37 +17,25 @@ template <class Part> void add_or_remove(std::multiset<Part>& parts, Part part, 
 void Presence::set(NodeId node, ProcessState state) {
   states_[node] = state;
   if (state != ProcessState::kDown) return;
-  for (const auto& [link, faults] : unreachable_) {
+  for (const Link& link : unreachable_) {
     if (link.first == node || link.second == node) lost_.insert(link);
   }
 }
 
-void Presence::set_stalled(NodeId node, bool stalled) { add_or_remove(stalled_, node, stalled); }
+bool Presence::set_stalled(NodeId node, std::optional<kraft::Time> since) {
+  return since ? stalled_.insert_or_assign(node, *since).second : stalled_.erase(node) > 0;
+}
 
 void Presence::set_cut(Link link, bool cut) {
-  if (!cut) {
-    cut_.erase(link);
-    return;
-  }
-  cut_.insert(link);
-  if (unreachable_.contains(link)) lost_.insert(link);
+  add_or_remove(cut_, link, cut);
+  if (cut && unreachable_.contains(link)) lost_.insert(link);
 }
 
-void Presence::set_blocked(Link link, bool blocked) {
-  if (blocked) {
-    blocked_.insert(link);
-  } else {
-    blocked_.erase(link);
-  }
-}
+void Presence::set_blocked(Link link, bool blocked) { add_or_remove(blocked_, link, blocked); }
 
-void Presence::set_unreachable(Link link, bool unreachable) {
-  if (unreachable) {
-    ++unreachable_[link];
-  } else if (--unreachable_[link] == 0) {
-    unreachable_.erase(link);
-    lost_.erase(link);
-  }
+bool Presence::set_unreachable(Link link, bool unreachable) {
+  add_or_remove(unreachable_, link, unreachable);
+  return !unreachable && lost_.erase(link) > 0;
 }
 
 void Presence::set_slow(Link link, bool slow) { add_or_remove(slow_links_, link, slow); }
@@ -57,7 +45,7 @@ void Presence::set_slow(NodeId node, bool slow) { add_or_remove(slow_disks_, nod
 Presence Presence::without_slow_parts() const {
   Presence reduced = *this;
   reduced.cut_.insert(slow_links_.begin(), slow_links_.end());
-  reduced.stalled_.insert(slow_disks_.begin(), slow_disks_.end());
+  for (const NodeId node : slow_disks_) reduced.stalled_.try_emplace(node);
   return reduced;
 }
 

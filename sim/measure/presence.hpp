@@ -1,8 +1,10 @@
 // Presence: which processes run at this moment, and which of them can reach each other; as whoever stands outside knows
-// it, and no node does. It must not know what the nodes are for.
+// it, and no node does. It holds what the world has last reported, and counts no faults.
+// It must not know what the nodes are for.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <utility>
@@ -20,16 +22,16 @@ class Presence {
   using Link = std::pair<NodeId, NodeId>;  // one direction
 
   void set(NodeId node, ProcessState state);
-  /// One fault begins or ends to stall its disk.
-  void set_stalled(NodeId node, bool stalled);
+  /// Since when its disk has been stalled; none if it works. Returns whether it has stalled or recovered.
+  bool set_stalled(NodeId node, std::optional<kraft::Time> since);
   /// Nothing gets through, or again.
   void set_cut(Link link, bool cut);
   /// The first node cannot reach the port of the second.
   void set_blocked(Link link, bool blocked);
-  /// Attempts to connect get no answer, or again, as far as one fault is concerned; a connection that stands lives on
-  /// until one of its ends does not.
-  void set_unreachable(Link link, bool unreachable);
-  /// One fault begins or ends to delay the link's messages, or the node's disk, as long as an outage would.
+  /// Attempts to connect get no answer, or again. An established connection works until one of its ends exits.
+  /// Returns whether this restores a connection that was lost.
+  bool set_unreachable(Link link, bool unreachable);
+  /// Whether the link's messages, or the node's writes, are delayed as long as an outage would.
   void set_slow(Link link, bool slow);
   void set_slow(NodeId node, bool slow);
 
@@ -42,6 +44,10 @@ class Presence {
   [[nodiscard]] bool runs(NodeId node) const { return state(node) == ProcessState::kUp; }
   /// Its disk completes what it writes.
   [[nodiscard]] bool writes(NodeId node) const { return !stalled_.contains(node); }
+  /// The start of its disk's present stall, or else `now`.
+  [[nodiscard]] kraft::Time last_working(NodeId node, kraft::Time now) const {
+    return writes(node) ? now : stalled_.at(node);
+  }
   /// The network would carry a question from one to the other, and its answer.
   [[nodiscard]] bool linked(NodeId client, NodeId server) const {
     return client == server ||
@@ -57,13 +63,13 @@ class Presence {
   [[nodiscard]] bool carries(Link link) const { return !cut_.contains(link) && !lost_.contains(link); }
 
   std::map<NodeId, ProcessState> states_;  // that are or were other than up
-  std::multiset<NodeId> stalled_;  // once for each fault
+  std::map<NodeId, kraft::Time> stalled_;  // since when
   std::set<Link> cut_;
   std::set<Link> blocked_;
-  std::map<Link, int> unreachable_;  // by how many faults
+  std::set<Link> unreachable_;
   std::set<Link> lost_;  // unreachable, and the connection is gone
-  std::multiset<Link> slow_links_;    // once for each fault
-  std::multiset<NodeId> slow_disks_;  // likewise
+  std::set<Link> slow_links_;
+  std::set<NodeId> slow_disks_;
 };
 
 }  // namespace kraftsim::measure

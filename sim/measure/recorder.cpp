@@ -100,35 +100,15 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   causes_.fault_started(fault, at);
   if (inputs_.faults.back().is_of_roll()) inputs_.faults.back().lasts = true;
   const cluster::FaultTraits traits = cluster::traits(fault.action);
-  if (const auto* const added = cluster::link_damage(fault.action); added != nullptr && added->unreachable) {
-    for (const auto& [link, damage] : fault.damages) {
-      presence_.set_unreachable(link, true);
-      inputs_.faults.back().unreachable.push_back(link);
-    }
-  }
   if (cluster::wipes_disks(fault.action) && !inputs_.faults.back().is_of_roll()) {
     disks_erased(fault.nodes, at);
   } else if (traits.loss == cluster::LostData::kPageCache) {
     for (const NodeId node : fault.nodes) {
-      if (cluster::is_broker(node)) availability_->power_lost(node, last_working(node, at), at);
+      if (cluster::is_broker(node)) availability_->power_lost(node, presence_.last_working(node, at), at);
     }
   }
   if (inputs_.faults.back().lasts || traits.persistence == cluster::Persistence::kDegradation) ++standing_;
-  if (traits.mechanism == world::Mechanism::kDiskStall) stall(fault.nodes, true, at);
-  if (delays_severely(fault.action)) {
-    for (const auto& [link, damage] : fault.damages) inputs_.faults.back().slow_links.push_back(link);
-    set_slow(inputs_.faults.back(), true, at);
-  }
   return inputs_.faults.size() - 1;
-}
-
-/// The start of the stalls that the node's disk has been in without a break, or else `now`.
-Time Recorder::last_working(NodeId node, Time now) const {
-  for (auto fault = inputs_.faults.rbegin(); fault != inputs_.faults.rend(); ++fault) {
-    const bool stalls = fault->sets(world::Mechanism::kDiskStall);
-    if (stalls && fault->ended.value_or(now) >= now && std::ranges::count(fault->nodes, node) > 0) now = fault->at;
-  }
-  return now;
 }
 
 void Recorder::disks_erased(const std::vector<NodeId>& nodes, Time at) {
@@ -149,14 +129,9 @@ void Recorder::fault_ended(std::size_t fault, Time at) {
   ENSURE_LT(fault, inputs_.faults.size());
   causes_.fault_ended(fault, at);
   const FaultSeen& over = inputs_.faults[fault];
-  if (over.sets(world::Mechanism::kDiskStall)) stall(over.nodes, false, at);
-  if (over.action && delays_severely(*over.action)) set_slow(over, false, at);
   if (over.action && traits(*over.action).is_graceful()) killed_while_stopping(over.nodes, at);
   inputs_.faults[fault].ended = at;
   --standing_;
-  if (over.unreachable.empty()) return;
-  for (const cluster::DirectedLink& link : over.unreachable) presence_.set_unreachable(link, false);
-  look_at_everybody(at);
 }
 
 void Recorder::killed_while_stopping(const std::vector<NodeId>& nodes, Time at) {
@@ -169,19 +144,6 @@ void Recorder::planned(const std::vector<cluster::Fault>& faults) {
     inputs_.waiting.push_back(
         {.fault = cluster::line(fault.action), .state = fault.when, .after = fault.at.time_since_epoch()});
   }
-}
-
-void Recorder::stall(const std::vector<NodeId>& nodes, bool stalled, Time at) {
-  for (const NodeId node : nodes) presence_.set_stalled(node, stalled);
-  look_at_command(at);
-}
-
-void Recorder::set_slow(const FaultSeen& fault, bool slow, Time at) {
-  for (const cluster::DirectedLink& link : fault.slow_links) presence_.set_slow(link, slow);
-  if (fault.sets(world::Mechanism::kSlowDisk)) {
-    for (const NodeId node : fault.nodes) presence_.set_slow(node, slow);
-  }
-  command_.look(presence_, at);
 }
 
 void Recorder::process(NodeId node, ProcessState state, Time at) {
@@ -222,17 +184,25 @@ void Recorder::note_restart(NodeId node, Time at) {
   }
 }
 
-void Recorder::links(const std::vector<cluster::DirectedLink>& links,
-                     const LinkTest& is_cut, Time at, const LinkTest& is_blocked) {
-  if (links.empty()) return;
-  for (const auto& [from, to] : links) {
-    const bool cut = is_cut(from, to);
-    presence_.set_cut({from, to}, cut);
-    const bool blocked = is_blocked && is_blocked(from, to);
-    presence_.set_blocked({from, to}, blocked);
-    causes_.link_changed({from, to}, cut || blocked, at);
+void Recorder::impairments_changed(const world::Impairments& changes, Time at) {
+  bool affects_availability = !changes.reachability.empty();  // a delay alone does not
+  for (const auto& [from, to, is_cut, is_blocked] : changes.reachability) {
+    presence_.set_cut({from, to}, is_cut);
+    presence_.set_blocked({from, to}, is_blocked);
+    causes_.link_changed({from, to}, is_cut || is_blocked, at);
   }
-  look_at_everybody(at);
+  for (const auto& [from, to, own, damages] : changes.quality) {
+    const auto is_severe = [](const world::LinkDamage& damage) { return delays_severely(damage); };
+    presence_.set_slow({from, to}, delays_severely(own) || std::ranges::any_of(damages, is_severe));
+    affects_availability |=
+        presence_.set_unreachable({from, to}, std::ranges::any_of(damages, &world::LinkDamage::unreachable));
+  }
+  for (const auto& [node, own, slowdown, stalled_since] : changes.disks) {
+    presence_.set_slow(node, delays_severely(own) || delays_severely(slowdown));
+    affects_availability |= presence_.set_stalled(node, stalled_since);
+  }
+  if (affects_availability) return look_at_everybody(at);
+  if (presence_.has_slow_parts()) command_.look(presence_, at);
 }
 
 void Recorder::look_at_everybody(Time at) {

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -33,6 +32,7 @@
 #include "sim/measure/recording.hpp"
 #include "sim/measure/run_inputs.hpp"
 #include "sim/measure/watched_faults.hpp"
+#include "sim/world/impairments.hpp"
 
 namespace kraftsim::measure {
 
@@ -69,10 +69,8 @@ class Recorder {
   void launched(NodeId node, Duration start_delay, Time at);
   /// To be called before the event takes effect on the process.
   void supervised(const SupervisorEvent& event) { causes_.supervised(event); }
-  /// Links that may have been cut, blocked or restored.
-  using LinkTest = std::function<bool(NodeId, NodeId)>;
-  void links(const std::vector<cluster::DirectedLink>& links, const LinkTest& is_cut, Time at,
-             const LinkTest& is_blocked = {});
+  /// The world's report of links and disks. Call it after telling of the fault that has changed them.
+  void impairments_changed(const world::Impairments& changes, Time at);
   /// DNS keeps a node from connecting to another.
   void name_failure(const world::NameFailure& failure);
   /// A client asks for a change of the metadata.
@@ -122,7 +120,6 @@ class Recorder {
 
   [[nodiscard]] When when() const;
   [[nodiscard]] Unfinished unfinished(const Measures& measures, Time end) const;
-  [[nodiscard]] Time last_working(NodeId node, Time now) const;
   [[nodiscard]] bool has_blocked_appends(NodeId broker) const {
     return episodes().is_open(Kind::kAppendsBlocked, broker);
   }
@@ -130,9 +127,7 @@ class Recorder {
   [[nodiscard]] Duration floor_of(const Operations& operations) const;
   /// A fault that takes away who commands, or the majority, strikes the leader, whomever it hits.
   void look_at_command(Time at);
-  void stall(const std::vector<NodeId>& nodes, bool stalled, Time at);
   void note_slow_configuration(const cluster::ClusterSpec& spec);
-  void set_slow(const FaultSeen& fault, bool slow, Time at);
   /// Attributes a start to the faults that end at this moment.
   void note_restart(NodeId node, Time at);
   void look_at_everybody(Time at);

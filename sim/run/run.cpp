@@ -322,21 +322,7 @@ void Run::finish_safety() {
     recorder_.healed(healing_.result()->core, plane_->world().now());
   }
   note_processes();
-  std::vector<cluster::NodeId> nodes;
-  for (const auto* among : {&spec_->coordinators, &spec_->brokers}) {
-    for (const cluster::NodeSpec& node : *among) nodes.push_back(node.id);
-  }
-  std::vector<cluster::DirectedLink> links;
-  for (const cluster::NodeId from : nodes) {
-    for (const cluster::NodeId to : nodes) {
-      if (from != to) links.emplace_back(from, to);
-    }
-    if (!cluster::is_broker(from)) continue;
-    for (const cluster::NodeId client : client_hosts({cluster::Target::Kind::kAllClients}, plane_->data_clients())) {
-      links.insert(links.end(), {{from, client}, {client, from}});
-    }
-  }
-  note_links(links);
+  note_impairments();
 }
 
 void Run::due(Due what, std::size_t value) {
@@ -370,7 +356,7 @@ void Run::due(Due what, std::size_t value) {
   switch (what) {
     case Due::kFault:
       if (const cluster::Injected* injected = strokes_.strike(value, *plane_, recorder_)) {
-        note_links(*injected);
+        note_impairments();
         const cluster::FaultTraits traits = cluster::traits(injected->action);
         if (traits.persistence == cluster::Persistence::kDegradation) plane_->probe_replication();
         if (traits.mechanism == world::Mechanism::kDiskStall) {
@@ -383,9 +369,13 @@ void Run::due(Due what, std::size_t value) {
       if (strokes_.over()) return watch();  // only an operator's request waits
       watch();
       break;
-    case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_)); break;
+    case Due::kFaultEnd:
+      strokes_.end(value, *plane_, recorder_);
+      note_impairments();
+      break;
     case Due::kFaultToggle:
-      note_links(strokes_.toggle(value, *plane_, recorder_));
+      strokes_.toggle(value, *plane_, recorder_);
+      note_impairments();
       return plane_->probe_replication();
     case Due::kSupervisor: supervisor_.timer_fired(value, *plane_, recorder_); return;
     case Due::kPageCache: return;  // page caches are updated after every Due
@@ -451,15 +441,8 @@ void Run::note_processes() {
   }
 }
 
-void Run::note_links(const std::vector<cluster::DirectedLink>& links) {
-  const world::World& world = plane_->world();
-  recorder_.links(links, [&](cluster::NodeId a, cluster::NodeId b) { return world.is_cut(a, b); }, world.now(),
-                  [&](cluster::NodeId a, cluster::NodeId b) { return world.is_blocked(a, b); });
-}
-
-void Run::note_links(const cluster::Stroke& stroke) {
-  note_links(stroke.cuts);
-  note_links(stroke.blocks);
+void Run::note_impairments() {
+  recorder_.impairments_changed(plane_->world().take_impairments(), plane_->world().now());
 }
 
 void Run::observe() {

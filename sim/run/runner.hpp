@@ -157,8 +157,7 @@ class Run {
   void finish_safety();
   [[gnu::noinline]] void observe();
   void note_processes();
-  void note_links(const std::vector<cluster::DirectedLink>& links);
-  void note_links(const cluster::Stroke& stroke);
+  void note_impairments();
   [[nodiscard]] bool starts_cold() const { return scenario_->cold_start || spec_->raft_paper; }
   /// Only KRaft has a liveness phase.
   [[nodiscard]] bool demands_liveness() const {

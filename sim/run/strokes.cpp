@@ -148,7 +148,7 @@ void Strokes::watch(cluster::ControlPlane& plane, measure::Recorder& recorder, c
   for (std::size_t i = 0; i < progress.rolls_ended; ++i) one_less(world.now());
 }
 
-const cluster::Injected& Strokes::end(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
+void Strokes::end(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
   Stroke& stroke = strokes_[index];
   stroke.over = true;
   std::erase(setting_, index);
@@ -157,16 +157,14 @@ const cluster::Injected& Strokes::end(std::size_t index, cluster::ControlPlane& 
   cluster::revert(plane, stroke.injected, standing);
   recorder.fault_ended(stroke.fault, plane.world().now());
   one_less(plane.world().now());
-  return stroke.injected;
 }
 
-const cluster::Injected& Strokes::toggle(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
+void Strokes::toggle(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
   Stroke& stroke = strokes_[index];
-  if (stroke.over) return stroke.injected;
+  if (stroke.over) return;
   cluster::toggle(plane, stroke.injected);
   recorder.fault_toggled(stroke.fault, !stroke.injected.whole);
   schedule_toggle(plane.world(), index);
-  return stroke.injected;
 }
 
 void Strokes::schedule_toggle(world::World& world, std::size_t index) {

@@ -40,8 +40,8 @@ class Strokes {
   [[nodiscard]] FaultWatchers& watchers() { return watchers_; }
   [[nodiscard]] const FaultWatchers& watchers() const { return watchers_; }
   /// A stroke's time is over; its cuts come or go. By the number that was scheduled with them.
-  const cluster::Injected& end(std::size_t stroke, cluster::ControlPlane& plane, measure::Recorder& recorder);
-  const cluster::Injected& toggle(std::size_t stroke, cluster::ControlPlane& plane, measure::Recorder& recorder);
+  void end(std::size_t stroke, cluster::ControlPlane& plane, measure::Recorder& recorder);
+  void toggle(std::size_t stroke, cluster::ControlPlane& plane, measure::Recorder& recorder);
 
   /// Nothing will strike any more, and nothing that has an end lasts. Not before time 0.
   [[nodiscard]] bool over() const { return last_end_ && left_ == 0; }

@@ -29,6 +29,8 @@ class Disk {
   /// From now on everything takes this much longer.
   void slow_by(const DiskProfile& extra) { extra_.profile = extra; }
 
+  [[nodiscard]] const DiskProfile& profile() const { return own_.profile; }
+  [[nodiscard]] const DiskProfile& slowdown() const { return extra_.profile; }
   [[nodiscard]] bool is_slowed() const { return extra_.profile != none(); }
   /// The throughput limit that a fault has added, in bytes per second; 0: none.
   [[nodiscard]] std::int64_t slowed_bandwidth() const { return extra_.profile.bandwidth_bytes_per_s; }

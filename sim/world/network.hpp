@@ -23,6 +23,7 @@
 #include "sim/world/event.hpp"
 #include "sim/world/flow.hpp"
 #include "sim/world/happening.hpp"
+#include "sim/world/impairments.hpp"
 #include "sim/world/pair_table.hpp"
 #include "sim/world/pipe.hpp"
 #include "sim/world/profile.hpp"
@@ -126,6 +127,7 @@ class Network {
   [[nodiscard]] bool is_cut(NodeId from, NodeId to) const;
   [[nodiscard]] bool is_whole(NodeId from, NodeId to) const;
   [[nodiscard]] LinkCondition condition(NodeId from, NodeId to) const;
+  [[nodiscard]] LinkQuality quality(NodeId from, NodeId to) const;
   DamageId damage(NodeId from, NodeId to, const LinkDamage& damage);
   void mend(NodeId from, NodeId to, DamageId damage);
   /// For each link, the time that its traffic so far needs at its bandwidth. A link keeps its position.

@@ -365,8 +365,15 @@ void World::slow_cpu(NodeId node, std::int32_t percent) {
   for (const NodeId each : sharing(node)) at(each).cpu_percent = percent;
 }
 
-void World::slow_disk(NodeId node, const DiskProfile& extra) { at(node).disk.slow_by(extra); }
-void World::stall_disk(NodeId node, Duration length) { at(node).disk.stall(now_, now_ + length); }
+void World::slow_disk(NodeId node, const DiskProfile& extra) {
+  at(node).disk.slow_by(extra);
+  report_disk(node);
+}
+
+void World::stall_disk(NodeId node, Duration length) {
+  at(node).disk.stall(now_, now_ + length);
+  report_disk(node);
+}
 
 void World::block_appends(ThreadOf who) {
   Process& process = at(who.node);
@@ -551,16 +558,35 @@ void World::disturb_clock(NodeId node, std::optional<std::int32_t> ppm) {
 
 // ---- the network's faults -------------------------------------------------------------------------------------------
 
-void World::cut(NodeId from, NodeId to) { network_.cut(from, to); }
-void World::heal(NodeId from, NodeId to) { network_.heal(from, to); }
+void World::cut(NodeId from, NodeId to) {
+  network_.cut(from, to);
+  report_reachability(from, to);
+}
+void World::heal(NodeId from, NodeId to) {
+  network_.heal(from, to);
+  report_reachability(from, to);
+}
+void World::block(NodeId client, NodeId server) {
+  network_.block(client, server);
+  report_reachability(client, server);
+}
+void World::unblock(NodeId client, NodeId server) {
+  network_.unblock(client, server);
+  report_reachability(client, server);
+}
 bool World::is_cut(NodeId from, NodeId to) const { return network_.is_cut(from, to); }
 bool World::is_whole(NodeId from, NodeId to) const {
   return network_.is_whole(from, to) && names_.is_current(resolver(from), to, now_);
 }
 DamageId World::damage_link(NodeId from, NodeId to, const LinkDamage& damage) {
-  return network_.damage(from, to, damage);
+  const DamageId id = network_.damage(from, to, damage);
+  impairments_.quality.push_back(network_.quality(from, to));
+  return id;
 }
-void World::mend_link(NodeId from, NodeId to, DamageId damage) { network_.mend(from, to, damage); }
+void World::mend_link(NodeId from, NodeId to, DamageId damage) {
+  network_.mend(from, to, damage);
+  impairments_.quality.push_back(network_.quality(from, to));
+}
 
 // ---- the end of faults ----------------------------------------------------------------------------------------------
 
@@ -582,9 +608,14 @@ void World::mend(NodeId node) {
     push(now_, PauseEnd{each});
     resume_negotiations(each);
   }
+  for (const NodeId each : sharing(node)) report_disk(each);
 }
 
-void World::mend(NodeId from, NodeId to) { network_.mend(from, to); }
+void World::mend(NodeId from, NodeId to) {
+  network_.mend(from, to);
+  report_reachability(from, to);
+  impairments_.quality.push_back(network_.quality(from, to));
+}
 
 // ---- what the run was -----------------------------------------------------------------------------------------------
 

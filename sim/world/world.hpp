@@ -36,6 +36,7 @@
 #include "sim/engine/trace.hpp"
 #include "sim/world/event.hpp"
 #include "sim/world/happening.hpp"
+#include "sim/world/impairments.hpp"
 #include "sim/world/inspection.hpp"
 #include "sim/world/network.hpp"
 #include "sim/world/obstruction.hpp"
@@ -208,8 +209,8 @@ class World {
   void heal(NodeId from, NodeId to);
   [[nodiscard]] bool is_cut(NodeId from, NodeId to) const;
   /// Drops the client's packets on its connections to the server. Blocks count, as cuts do.
-  void block(NodeId client, NodeId server) { network_.block(client, server); }
-  void unblock(NodeId client, NodeId server) { network_.unblock(client, server); }
+  void block(NodeId client, NodeId server);
+  void unblock(NodeId client, NodeId server);
   [[nodiscard]] bool is_blocked(NodeId client, NodeId server) const { return network_.is_blocked(client, server); }
   /// Neither a cut nor a blocked port stops the client's requests to the server, or their responses.
   [[nodiscard]] bool reaches(NodeId client, NodeId server) const {
@@ -270,6 +271,8 @@ class World {
   /// What has become of processes since the last call, in order.
   [[nodiscard]] std::vector<ProcessChange> take_process_changes() { return std::exchange(changes_, {}); }
   [[nodiscard]] bool has_process_changes() const { return !changes_.empty(); }
+  /// The links and disks that have changed since the last call. A stall ends without an event, so call it then too.
+  [[nodiscard]] Impairments take_impairments();
   /// Which of the node's processes it is that runs, or will run next, by number.
   [[nodiscard]] std::size_t boot(NodeId node) const { return at(node).ends.size(); }
   /// Something makes the node slower than it is by itself.
@@ -474,6 +477,10 @@ class World {
   [[gnu::noinline]] void note_paused(const Process& receiver, NodeId sender, Channel channel);
   [[gnu::noinline]] void note_slowed(const Process& process, Thread& thread, Time begins);
 
+  // ---- impairments (link_condition.cpp) ----
+  void report_reachability(NodeId from, NodeId to);
+  void report_disk(NodeId node);
+
   // ---- what happened (describe.cpp) ----
   [[nodiscard]] engine::TraceEntry describe(const Event& event) const;
   /// What became of the present event, if not the usual.
@@ -509,6 +516,8 @@ class World {
   const char* remark_ = nullptr;
   std::optional<ThreadOf> told_;  // who may have more waiting, once the host has dealt with the happening
   Happening happening_;
+  Impairments impairments_;      // not taken yet
+  std::vector<NodeId> stalled_;  // the disks whose latest report has a stall
 };
 
 }  // namespace kraftsim::world

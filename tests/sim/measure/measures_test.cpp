@@ -143,7 +143,7 @@ TEST_CASE("ZooKeeper: the controller needs an ensemble that has a leader") {
 TEST_CASE("who waits for its disk does not lead a quorum, but an ensemble whose others acknowledge") {
   const auto lost = [](cluster::Coordination coordination, std::vector<int> stalled) {
     Commanded story(coordination);
-    for (const int node : stalled) story.presence.set_stalled(NodeId(node), true);
+    for (const int node : stalled) story.presence.set_stalled(NodeId(node), Time(10s));
     story.command.look(story.presence, Time(10s));
     return story.command.lost_since().has_value();
   };

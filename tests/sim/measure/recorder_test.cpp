@@ -61,7 +61,9 @@ struct Story {
     injected.action = cluster::CutFault{};
     injected.cuts = {{NodeId(node), NodeId(node % 3 + 1)}, {NodeId(node), NodeId((node + 1) % 3 + 1)}};
     const std::size_t number = recorder.fault_started(injected, now);
-    recorder.links(injected.cuts, [](NodeId, NodeId) { return true; }, now);
+    world::Impairments cuts;
+    for (const auto& [from, to] : injected.cuts) cuts.reachability.push_back({.from = from, .to = to, .is_cut = true});
+    recorder.impairments_changed(cuts, now);
     return number;
   }
   /// A ZooKeeper ensemble is there, and broker 1 is the controller.

@@ -232,7 +232,11 @@ TEST_CASE("commits are told apart by the faults: before, during, after") {
 TEST_CASE("a controller whose disk completes nothing is no controller; a broker does not wait for its disk") {
   Telling run(cluster::Coordination::kKraft);
   const std::size_t stall = run.at(20s).strike(cluster::StallDiskFault{.length = 5s}, {NodeId(1), NodeId(101)});
+  run.recorder.impairments_changed(
+      {.disks = {{.node = NodeId(1), .stalled_since = run.now}, {.node = NodeId(101), .stalled_since = run.now}}},
+      run.now);
   run.at(25s).recorder.fault_ended(stall, run.now);
+  run.recorder.impairments_changed({.disks = {{.node = NodeId(1)}, {.node = NodeId(101)}}}, run.now);
   const Measures measures = run.finish(Time(70s));
   CHECK(measures.unavailable.controller == 5s);
   CHECK(measures.unavailable.partitions_most == 0);
@@ -276,19 +280,21 @@ TEST_CASE("a reason that held for a part of an outage is told of that part") {
 
 TEST_CASE("links that took no new connections do again when the last such fault is over") {
   Telling run(cluster::Coordination::kKraft);
-  cluster::Injected fault;
-  fault.action = cluster::BadLinkFault{.damage = {.unreachable = true}, .length = 5s};
-  fault.nodes = {NodeId(1)};
-  for (const auto& [a, b] : {std::pair(1, 2), {2, 1}, {1, 3}, {3, 1}}) {
-    fault.damages.push_back({{NodeId(a), NodeId(b)}, {}});
-  }
-  const std::size_t first = run.recorder.fault_started(fault, Time(20s));
-  const std::size_t second = run.recorder.fault_started(fault, Time(22s));
+  const auto report = [&](std::size_t faults, Duration at) {
+    world::Impairments changes;
+    for (const auto& [a, b] : {std::pair(1, 2), {2, 1}, {1, 3}, {3, 1}}) {
+      changes.quality.push_back(
+          {.from = NodeId(a), .to = NodeId(b), .damages = std::vector(faults, world::LinkDamage{.unreachable = true})});
+    }
+    run.recorder.impairments_changed(changes, Time(at));
+  };
+  report(1, 20s);
+  report(2, 22s);
   run.recorder.process(NodeId(1), ProcessState::kDown, Time(23s));
   run.recorder.process(NodeId(1), ProcessState::kUp, Time(24s));
   run.at(24s).tell(1, cluster::ActiveControllerChanged{NodeId(1)});
-  run.recorder.fault_ended(first, Time(25s));
-  run.recorder.fault_ended(second, Time(27s));
+  report(1, 25s);
+  report(0, 27s);
   CHECK(run.finish(Time(70s)).unavailable.controller == 4s);
 }
 
