@@ -37,6 +37,11 @@ CORE = tuple(room for room in _ALL if room.startswith("core/"))
 DECIDES_TIMES = CORE + ("sim/engine", "sim/world", "sim/cluster", "sim/data", "sim/kraft", "sim/zookeeper",
                         "sim/migration")
 
+# ---- The fault types, and their base classes -------------------------------------------------------------------------
+FAULT_FOLDER = "sim/cluster/faults/"
+FAULT_TYPES = sorted(name for path in (Path(__file__).resolve().parent.parent / FAULT_FOLDER).glob("*.hpp")
+                     for name in re.findall(r"^struct (\w+Fault)\b", path.read_text(encoding="utf-8"), re.M))
+
 
 @dataclass(frozen=True)
 class Ban:
@@ -45,10 +50,10 @@ class Ban:
     reason: str
     instead: str
     rooms: tuple[str, ...] = _ALL
-    exceptions: dict[str, str] = field(default_factory=dict)  # file -> why it may
+    exceptions: dict[str, str] = field(default_factory=dict)  # file or folder -> why it may
 
     def applies_to(self, file: str) -> bool:
-        return room_of(file) in self.rooms and file not in self.exceptions
+        return room_of(file) in self.rooms and not file.startswith(tuple(self.exceptions))
 
 
 def _ban(rule: str, pattern: str, reason: str, instead: str, rooms: tuple[str, ...] = _ALL,
@@ -111,6 +116,10 @@ BANS: tuple[Ban, ...] = (
          "integers: nanoseconds, counts, ratios of two integers", rooms=DECIDES_TIMES),
     _ban("switch-default", r"\bdefault\s*:", "it silences -Wswitch when an enumerator is added",
          "one case per enumerator", rooms=CORE),
+    # Every test for a type names it as a template argument. Constructing a fault, or passing or storing one, does not.
+    _ban("fault-type", rf"(?:(?<!optional)(?<!vector)<|,)\s*(?:\w+::)*(?:{'|'.join(FAULT_TYPES)})\s*[,>]",
+         "a test for a fault type overlooks the types that are added later", "cluster::traits(action)",
+         exceptions={FAULT_FOLDER: "declares the types"}),
 )
 
 # ---- File access -----------------------------------------------------------------------------------------------------

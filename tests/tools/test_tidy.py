@@ -71,6 +71,10 @@ FIRES: dict[str, list[tuple[str, str]]] = {
                     ("sim/cluster", "boost::container::flat_map<std::shared_ptr<Node>, int> f();")],
     "floating-point": [("core/raft", "bool f(double x);"), ("sim/world", "float f();"),
                        ("sim/zookeeper", "std::chrono::duration<double> f();")],
+    "fault-type": [("sim/run", "bool f() { return holds_alternative<cluster::CrashFault>(a); }"),
+                   ("sim/measure", "auto f() { return get_if<BlockPortFault>(&a); }"),
+                   ("sim/scenario", "bool f() { return std::derived_from<T, cluster::DamageFault>; }"),
+                   ("sim/cluster", "bool f() { return is_one_of<CutFault, FlakyFault>(a); }")],
     "switch-default": [("core/raft", "int f(R r) { switch (r) { default: return 1; } }")],
     "static": [
         ("core/raft", "int f() { static int calls = 0; return ++calls; }"),
@@ -149,6 +153,10 @@ SILENT: dict[str, list[tuple[str, str]]] = {
     "pointer-key": [("sim/cluster", "std::map<int, Node*> f();"),
                     ("sim/cluster", "std::set<std::pair<int, int>> f(N* n);")],
     "floating-point": [("sim/measure", "double f();"), ("sim/report", "float f();"), ("core/raft", "int doubled();")],
+    "fault-type": [("sim/cluster/faults", "bool f() { return holds_alternative<CrashFault>(a); }"),
+                   ("sim/run", "void f() { inject(plane, cluster::StopFault{.node = target}, rng); }"),
+                   ("sim/data", "void f(const cluster::CrashFault& how, std::optional<cluster::CrashFault> next);"),
+                   ("sim/swarm", "std::span<GeneratedFault> f(std::span<cluster::Fault> faults);")],
     "switch-default": [("core/raft", "struct S { S() = default; };"),
                        ("sim/cli", "int f(int x) { switch (x) { default: return 1; } }")],
     "static": [
