@@ -25,17 +25,16 @@ struct FaultSeen {
   std::optional<NodeId> controller;      // the active controller at that moment
   std::optional<NodeId> ensemble_leader;
   bool struck_leader = false;            // it hit who led, or took away the majority
-  std::vector<cluster::DirectedLink> unreachable{};  // links that take no new connections as long as it lasts
-  std::vector<cluster::DirectedLink> slow_links{};   // links that it delays severely
   std::vector<NodeId> started{};         // who was down and started as it ended
   std::optional<std::size_t> planned{};  // index into Scenario::faults
   std::vector<NodeId> clients{};         // see cluster::Stroke
   std::vector<NodeId> reachable{};       // likewise
 
+  /// Whether it acts through this state of the world.
+  [[nodiscard]] bool sets(world::Mechanism state) const { return action && traits(*action).mechanism == state; }
+  [[nodiscard]] bool destroys(cluster::LostData loss) const { return action && traits(*action).loss == loss; }
   /// It is the restart of one process by a rolling restart, and lasts until that process is started.
-  [[nodiscard]] bool is_of_roll() const {
-    return action && holds_alternative<cluster::RollingRestartFault>(*action) && !nodes.empty();
-  }
+  [[nodiscard]] bool is_of_roll() const { return action && traits(*action).is_roll() && !nodes.empty(); }
 };
 using FaultsSeen = std::vector<FaultSeen>;  // in order of time
 

@@ -317,22 +317,7 @@ void Run::finish_safety() {
     recorder_.healed(healing_.result()->core, cluster_.world().now());
   }
   note_processes();
-  std::vector<cluster::NodeId> nodes;
-  for (const auto* among : {&spec_->coordinators, &spec_->brokers}) {
-    for (const cluster::NodeSpec& node : *among) nodes.push_back(node.id);
-  }
-  std::vector<cluster::DirectedLink> links;
-  for (const cluster::NodeId from : nodes) {
-    for (const cluster::NodeId to : nodes) {
-      if (from != to) links.emplace_back(from, to);
-    }
-    if (!cluster::is_broker(from)) continue;
-    for (const cluster::NodeId client :
-         client_hosts({cluster::Target::Kind::kAllClients}, cluster_.control().data_clients())) {
-      links.insert(links.end(), {{from, client}, {client, from}});
-    }
-  }
-  note_links(links);
+  note_impairments();
 }
 
 void Run::due(Due what, std::size_t value) {
@@ -366,9 +351,11 @@ void Run::due(Due what, std::size_t value) {
   switch (what) {
     case Due::kFault:
       if (const cluster::Injected* injected = strokes_.strike(value, cluster_.control(), recorder_)) {
-        note_links(*injected);
-        if (cluster::degrades_until_healed(injected->action)) cluster_.data().probe_replication(cluster_.world());
-        if (holds_alternative<cluster::StallDiskFault>(injected->action)) {
+        note_impairments();
+        const cluster::FaultTraits traits = cluster::traits(injected->action);
+        if (traits.persistence == cluster::Persistence::kDegradation)
+          cluster_.data().probe_replication(cluster_.world());
+        if (traits.mechanism == world::Mechanism::kDiskStall) {
           for (const kraft::NodeId node : injected->nodes) page_caches_.stalled(*spec_, node, stream_seed_);
         }
         supervisor_.fault_injected(*injected, cluster_.world());
@@ -378,9 +365,13 @@ void Run::due(Due what, std::size_t value) {
       if (strokes_.over()) return watch();  // only an operator's request waits
       watch();
       break;
-    case Due::kFaultEnd: note_links(strokes_.end(value, cluster_.control(), recorder_)); break;
+    case Due::kFaultEnd:
+      strokes_.end(value, cluster_.control(), recorder_);
+      note_impairments();
+      break;
     case Due::kFaultToggle:
-      note_links(strokes_.toggle(value, cluster_.control(), recorder_));
+      strokes_.toggle(value, cluster_.control(), recorder_);
+      note_impairments();
       return cluster_.data().probe_replication(cluster_.world());
     case Due::kSupervisor: supervisor_.timer_fired(value, cluster_.control(), recorder_); return;
     case Due::kPageCache: return;  // page caches are updated after every Due
@@ -448,15 +439,8 @@ void Run::note_processes() {
   }
 }
 
-void Run::note_links(const std::vector<cluster::DirectedLink>& links) {
-  const world::World& world = cluster_.world();
-  recorder_.links(links, [&](cluster::NodeId a, cluster::NodeId b) { return world.is_cut(a, b); }, world.now(),
-                  [&](cluster::NodeId a, cluster::NodeId b) { return world.is_blocked(a, b); });
-}
-
-void Run::note_links(const cluster::Stroke& stroke) {
-  note_links(stroke.cuts);
-  note_links(stroke.blocks);
+void Run::note_impairments() {
+  recorder_.impairments_changed(cluster_.world().take_impairments(), cluster_.world().now());
 }
 
 void Run::observe() {

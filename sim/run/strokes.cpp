@@ -66,9 +66,8 @@ void Strokes::plan(world::World& world, std::size_t index) {
 
 bool Strokes::may_cut_power_by(Time time) const {
   return std::ranges::any_of(planned_, [&](const Planned& planned) {
-    const auto* const crash = get_if<cluster::CrashFault>(&planned.fault.action);
     const bool is_ahead = planned.struck == 0 || planned.fault.every != engine::Quantiles();
-    return crash != nullptr && crash->machine && is_ahead && planned.first <= time;
+    return is_ahead && planned.first <= time && traits(planned.fault.action).scope == cluster::FaultScope::kMachine;
   });
 }
 
@@ -93,7 +92,7 @@ const cluster::Injected* Strokes::strike(std::size_t index, cluster::ControlPlan
   const cluster::Injected& injected = stroke.injected;
   if (cluster::sets_machine(injected.action)) setting_.push_back(strokes_.size() - 1);
   if (world.trace().enabled()) world.note(cluster::NodeId(-1), injected.text);
-  if (holds_alternative<cluster::RollingRestartFault>(injected.action) && !injected.nodes.empty()) {
+  if (traits(injected.action).is_roll() && !injected.nodes.empty()) {
     ++left_;
     watchers_.begin_roll(injected, index, world);
   } else {
@@ -149,7 +148,7 @@ void Strokes::watch(cluster::ControlPlane& plane, measure::Recorder& recorder, c
   for (std::size_t i = 0; i < progress.rolls_ended; ++i) one_less(world.now());
 }
 
-const cluster::Injected& Strokes::end(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
+void Strokes::end(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
   Stroke& stroke = strokes_[index];
   stroke.over = true;
   std::erase(setting_, index);
@@ -158,16 +157,14 @@ const cluster::Injected& Strokes::end(std::size_t index, cluster::ControlPlane& 
   cluster::revert(plane, stroke.injected, standing);
   recorder.fault_ended(stroke.fault, plane.world().now());
   one_less(plane.world().now());
-  return stroke.injected;
 }
 
-const cluster::Injected& Strokes::toggle(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
+void Strokes::toggle(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
   Stroke& stroke = strokes_[index];
-  if (stroke.over) return stroke.injected;
+  if (stroke.over) return;
   cluster::toggle(plane, stroke.injected);
   recorder.fault_toggled(stroke.fault, !stroke.injected.whole);
   schedule_toggle(plane.world(), index);
-  return stroke.injected;
 }
 
 void Strokes::schedule_toggle(world::World& world, std::size_t index) {
