@@ -14,13 +14,13 @@
 
 namespace kraftsim::check {
 
-Violation violation_of(const Card& card, std::string detail) {
-  return {.invariant = card.name, .detail = std::move(detail), .kind = card.kind, .assumptions = card.assumptions};
+Violation violation_of(const InvariantInfo& info, std::string detail) {
+  return {.invariant = info.name, .detail = std::move(detail), .kind = info.kind, .assumptions = info.assumptions};
 }
 
-std::vector<Card> promises() {
-  std::vector<Card> cards{kAssertion};
-  const auto add = [&cards](const auto& more) { cards.insert(cards.end(), more.begin(), more.end()); };
+std::vector<InvariantInfo> all_invariants() {
+  std::vector<InvariantInfo> infos{kAssertion};
+  const auto add = [&infos](const auto& more) { infos.insert(infos.end(), more.begin(), more.end()); };
   add(invariants());
   add(ensemble_invariants());
   add(migration_invariants());
@@ -29,7 +29,7 @@ std::vector<Card> promises() {
   add(engine_invariants());
   add(replication_invariants());
   add(liveness_demands());
-  return cards;
+  return infos;
 }
 
 }  // namespace kraftsim::check

@@ -23,9 +23,9 @@ enum class PromiseKind : std::uint8_t {
 };
 
 /// An invariant's card, for `list invariants`, reports and docs.
-struct Card {
+struct InvariantInfo {
   const char* name;
-  const char* promise;  // one sentence
+  const char* statement;  // one sentence
   const char* source;
   PromiseKind kind;
   Assumptions assumptions;  // a violation is exempt only if one of these is broken
@@ -33,8 +33,9 @@ struct Card {
 inline constexpr PromiseKind kBasic = PromiseKind::kBasic;
 inline constexpr PromiseKind kDelta = PromiseKind::kDelta;
 
-inline constexpr Card kAssertion{"Assertion", "No assertion (ENSURE) in the code fails.", "core/base/check.hpp", kDelta,
-                                 assumes::kIntactControllers.with({Assumption::kCurrentLeaderEpochs})};
+inline constexpr InvariantInfo kAssertion{"Assertion", "No assertion (ENSURE) in the code fails.",
+                                          "core/base/check.hpp", kDelta,
+                                          assumes::kIntactControllers.with({Assumption::kCurrentLeaderEpochs})};
 
 struct Violation {
   std::string invariant;  // its name
@@ -45,9 +46,9 @@ struct Violation {
   std::vector<BrokenAssumption> broken_locally{};
 };
 
-[[nodiscard]] Violation violation_of(const Card& card, std::string detail);
+[[nodiscard]] Violation violation_of(const InvariantInfo& info, std::string detail);
 
 /// The descriptors of all invariants, in the order in which `list invariants` has them.
-[[nodiscard]] std::vector<Card> promises();
+[[nodiscard]] std::vector<InvariantInfo> all_invariants();
 
 }  // namespace kraftsim::check

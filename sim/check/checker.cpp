@@ -58,10 +58,10 @@ template <class Invariant>
 }
 
 /// Changes the place of some invariants in a listing.
-template <class... Moved> void list_before(std::vector<Card>& all, const Card& successor) {
-  for (const Card& moved : {Moved::kCard...}) {
-    std::erase_if(all, [&](const Card& info) { return std::string_view(info.name) == moved.name; });
-    const auto place = std::ranges::find(all, std::string_view(successor.name), &Card::name);
+template <class... Moved> void list_before(std::vector<InvariantInfo>& all, const InvariantInfo& successor) {
+  for (const InvariantInfo& moved : {Moved::kInfo...}) {
+    std::erase_if(all, [&](const InvariantInfo& info) { return std::string_view(info.name) == moved.name; });
+    const auto place = std::ranges::find(all, std::string_view(successor.name), &InvariantInfo::name);
     ENSURE(place != all.end());
     all.insert(place, moved);
   }
@@ -69,16 +69,16 @@ template <class... Moved> void list_before(std::vector<Card>& all, const Card& s
 
 }  // namespace
 
-std::vector<Card> invariants() {
-  std::vector<Card> all = KraftInvariants::descriptors();
+std::vector<InvariantInfo> invariants() {
+  std::vector<InvariantInfo> all = KraftInvariants::descriptors();
   // The listing has the order of checking, except that it keeps the invariants of voter sets and snapshots together,
   // and those of the disk.
   list_before<VotersMatchLog, SnapshotAtLogStart, SnapshotOfCommitted, VotersChangeOneByOne, OneVoterChangeInFlight,
               NoVoterChangeBeforeOwnCommit, RemovedLeaderResigns, SnapshotInLog, SnapshotHasVoterSet,
-              JoinsWithoutWaiting>(all, NoFatalFault::kCard);
-  list_before<CorruptionDetected>(all, QuorumStateMatchesDisk::kCard);
-  for (const Card& info : metadata_invariants()) all.push_back(info);
-  for (const Card& info : controller_invariants()) all.push_back(info);
+              JoinsWithoutWaiting>(all, NoFatalFault::kInfo);
+  list_before<CorruptionDetected>(all, QuorumStateMatchesDisk::kInfo);
+  for (const InvariantInfo& info : metadata_invariants()) all.push_back(info);
+  for (const InvariantInfo& info : controller_invariants()) all.push_back(info);
   return all;
 }
 
@@ -134,7 +134,7 @@ class Checker::Impl {
   template <class... Members>
   [[nodiscard]] bool violates_applied(const Step& step, Offset first, Batches fresh, InvariantList<Members...>& list);
   /// False if a known bug caused the violation and the run continues.
-  [[nodiscard]] bool is_violation(const Card& card, const std::string& detail, const Step& step);
+  [[nodiscard]] bool is_violation(const InvariantInfo& info, const std::string& detail, const Step& step);
   [[nodiscard]] bool is_violation(const Finding& finding, const Step& step);
 
   [[nodiscard]] const CommittedHistory& committed() const { return invariants_.StateMachineSafety::history(); }
@@ -232,7 +232,7 @@ std::optional<Violation> Checker::Impl::after_step(const kraft_host::KraftCluste
   if (step.is_about(about::kSnapshots) && check_kafka_snapshot(host, step)) return true;
   if (host.process.stopping) return false;  // Kafka ignores its timers during a shutdown
   const Broken broken = state_of<SettingsTakeEffect>().check(step);
-  return broken && is_violation(SettingsTakeEffect::kCard, *broken, step);
+  return broken && is_violation(SettingsTakeEffect::kInfo, *broken, step);
 }
 
 bool Checker::Impl::check_kafka_snapshot(const kraft_host::Host& host, const Step& step) {
@@ -285,14 +285,14 @@ void Checker::Impl::Held::update(const NodeState& node) {
   hold(snapshot, node.snapshot);
 }
 
-[[gnu::cold, gnu::noinline]] bool Checker::Impl::is_violation(const Card& card, const std::string& detail,
+[[gnu::cold, gnu::noinline]] bool Checker::Impl::is_violation(const InvariantInfo& info, const std::string& detail,
                                                               const Step& step) {
-  violation_ = violation_of(card, detail);
+  violation_ = violation_of(info, detail);
   return !known_bugs_.tolerates(violation_, step, committed());
 }
 
 [[gnu::cold, gnu::noinline]] bool Checker::Impl::is_violation(const Finding& finding, const Step& step) {
-  violation_ = violation_of(*finding.card, finding.detail);
+  violation_ = violation_of(*finding.info, finding.detail);
   const bool is_kafka = step.after->engine == cluster::Engine::kKafka;
   return !(is_kafka && finding.signature && known_bugs_.applies(*finding.signature, step.index) &&
            known_bugs_.tolerates(*finding.signature, violation_, step.now));
@@ -302,7 +302,7 @@ template <class Invariant>
 [[gnu::always_inline]] inline bool Checker::Impl::violates(const Step& step, Invariant& invariant) {
   if (!step.is_about(Invariant::kLooksAt)) return false;
   const Broken broken = evaluate_invariant(invariant, step, committed(), invariants_);
-  return broken && is_violation(Invariant::kCard, *broken, step);
+  return broken && is_violation(Invariant::kInfo, *broken, step);
 }
 
 template <class... Members>
@@ -338,7 +338,7 @@ bool Checker::Impl::violates_applied(const Step& step, Offset /*first*/, Batches
   } else {
     broken = invariant.check(step, fresh);
   }
-  return broken && is_violation(Invariant::kCard, *broken, step);
+  return broken && is_violation(Invariant::kInfo, *broken, step);
 }
 
 bool Checker::Impl::violates_applied(const Step& step, Offset first, Batches fresh,
@@ -351,9 +351,9 @@ bool Checker::Impl::violates_applied(const Step& step, Offset first, Batches fre
     return !entry.value.fenced || image.leaders_on(entry.key) == 0 || entry.value.epoch.value() >= first.value();
   });
   if (!were_replaced || !known_bugs_.is_written_with(KnownBugId::kDeadBrokerNotFenced, step)) {
-    return is_violation(FencedBrokerLeadsNothing::kCard, *broken, step);
+    return is_violation(FencedBrokerLeadsNothing::kInfo, *broken, step);
   }
-  violation_ = violation_of(FencedBrokerLeadsNothing::kCard, *broken);
+  violation_ = violation_of(FencedBrokerLeadsNothing::kInfo, *broken);
   known_bugs_.attribute(KnownBugId::kDeadBrokerNotFenced, violation_, step.now);
   return true;
 }

@@ -17,7 +17,7 @@
 namespace kraftsim::check {
 
 /// The descriptors of the invariants that Checker evaluates.
-[[nodiscard]] std::vector<Card> invariants();
+[[nodiscard]] std::vector<InvariantInfo> invariants();
 
 class Checker {
  public:

@@ -12,7 +12,7 @@
 
 namespace kraftsim::check {
 
-[[nodiscard]] std::vector<Card> engine_invariants();
+[[nodiscard]] std::vector<InvariantInfo> engine_invariants();
 
 /// The first finding of the last event after which the run cannot continue.
 [[nodiscard]] std::optional<Violation> check_engine_findings(const kraft_host::KraftCluster& cluster,

@@ -11,7 +11,7 @@
 namespace kraftsim::check {
 
 struct Finding {
-  const Card* card = nullptr;
+  const InvariantInfo* info = nullptr;
   std::string detail{};
   std::optional<KnownBugId> signature{};  // of a known bug whose cause is present; the release may not have it
 };

@@ -15,18 +15,18 @@ namespace kraftsim::check {
 /// is how a `check` receives another invariant as an argument. The conversion does not compile for one listed twice.
 template <class... Members> struct InvariantList : Members... {
   /// The descriptors of all invariants, in order.
-  [[nodiscard]] static std::vector<Card> descriptors() {
-    std::vector<Card> all;
+  [[nodiscard]] static std::vector<InvariantInfo> descriptors() {
+    std::vector<InvariantInfo> all;
     (append<Members>(all), ...);
     return all;
   }
 
  private:
-  template <class Member> static void append(std::vector<Card>& all) {
+  template <class Member> static void append(std::vector<InvariantInfo>& all) {
     if constexpr (requires { Member::descriptors(); }) {
-      for (const Card& info : Member::descriptors()) all.push_back(info);
+      for (const InvariantInfo& info : Member::descriptors()) all.push_back(info);
     } else {
-      all.push_back(Member::kCard);
+      all.push_back(Member::kInfo);
     }
   }
 };

@@ -83,7 +83,7 @@ std::optional<Finding> NoOpSchedule::check(const kraft_host::ControllerStep& ste
     ++written_;
   }
   const auto finding = [&](const Broken& what) {
-    return Finding{.card = &SettingsTakeEffect::kCard,
+    return Finding{.info = &SettingsTakeEffect::kInfo,
                    .detail = *failure("n", step.node, " ignores ", keys::kMetadataMaxIdleInterval.name, ": ", *what)};
   };
   const bool is_enabled = interval_ > kraft::Duration::zero();

@@ -17,9 +17,9 @@ namespace kraftsim::check {
 /// The settings of the Raft client. It must see every step of an external node.
 class SettingsTakeEffect {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       .name = "SettingsTakeEffect",
-      .promise =
+      .statement =
           "A node on the Kafka engine obeys its election timeout, linger time, fetch sizes, auto-join setting, "
           "snapshot thresholds, no-op interval, heartbeat interval and rack.",
       .source = "docs/kafka_engine.md",

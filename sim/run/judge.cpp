@@ -72,7 +72,7 @@ void Judge::after_event(const model::Cluster& cluster, const world::Happening& h
 }
 
 [[gnu::cold]] void Judge::violated(const check::Finding& finding, const model::Cluster& cluster) {
-  check::Violation violation = check::violation_of(*finding.card, finding.detail);
+  check::Violation violation = check::violation_of(*finding.info, finding.detail);
   if (finding.signature) known_bugs().attribute(*finding.signature, violation, cluster.world().now());
   violated(violation, cluster);
 }

@@ -101,7 +101,7 @@ def test_the_pages_build_without_a_warning(tmp_path):
 
 def test_every_invariant_is_in_the_manual():
     cards = {name for path in (ROOT / "sim/check").rglob("*.hpp")
-             for name in re.findall(r'kCard\{\s*"(\w+)"', path.read_text())}
+             for name in re.findall(r'kInfo\{\s*"(\w+)"', path.read_text())}
     assert cards and all(card in (ROOT / "docs/invariants.md").read_text() for card in cards)
 
 

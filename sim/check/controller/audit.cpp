@@ -21,21 +21,21 @@ using kraft::node::Body;
 using kraft::node::Rpc;
 using kraft_host::ControllerStep;
 
-constexpr Card kResponsesFollowCommits{
+constexpr InvariantInfo kResponsesFollowCommits{
     .name = "ResponsesFollowCommits",
-    .promise = "The controller sends a successful response only after all records that it had written are committed.",
+    .statement = "The controller sends a successful response only after all records that it had written are committed.",
     .source = "KIP-631; Raft §8",
     .kind = kDelta,
     .assumptions = assumes::kConsensus};
-constexpr Card kClusterIsBootstrapped{
+constexpr InvariantInfo kClusterIsBootstrapped{
     .name = "ClusterIsBootstrapped",
-    .promise = "When Kafka's controller becomes active, the log has a metadata.version or the controller writes one.",
+    .statement = "When Kafka's controller becomes active, the log has a metadata.version or the controller writes one.",
     .source = "KIP-778",
     .kind = kDelta,
     .assumptions = assumes::kIntactFiles};
-constexpr Card kDecisionsMatchModel{
+constexpr InvariantInfo kDecisionsMatchModel{
     .name = "DecisionsMatchModel",
-    .promise =
+    .statement =
         "Kafka's controller writes the same records and responses as kraftsim's, apart from their known "
         "differences. Applies from Kafka 4.1 and metadata.version 3.7-IV2 on, if every controller is Kafka's and no "
         "request is generated from Kafka's schemas.",
@@ -99,14 +99,14 @@ void add(std::optional<Finding> finding, std::vector<Finding>& findings) {
 }  // namespace
 }  // namespace controller_audit
 
-std::vector<Card> controller_invariants() {
+std::vector<InvariantInfo> controller_invariants() {
   return {controller_audit::kClusterIsBootstrapped,
           controller_audit::kResponsesFollowCommits,
           kResponsesMatchLog,
           kStaleRequestsRejected,
           BrokerSessions::kExpire,
           BrokerSessions::kHonoured,
-          PeriodicElections::kCard,
+          PeriodicElections::kInfo,
           kNoControllerFault,
           controller_audit::kDecisionsMatchModel};
 }
@@ -186,7 +186,7 @@ std::optional<Finding> ControllerAudit::check_bootstrap(const kraft_host::Contro
     return std::nullopt;
   }
   if (!step.is_active) return std::nullopt;
-  Finding finding{.card = &kClusterIsBootstrapped,
+  Finding finding{.info = &kClusterIsBootstrapped,
                   .detail = *failure("n", step.node, " is the active controller, but the log has no metadata.version")};
   // Before Kafka 4.1, a process that has replayed its own bootstrap records never writes them again.
   if (process.has_bootstrapped) finding.signature = KnownBugId::kLostBootstrapRecords;
@@ -238,7 +238,7 @@ void ControllerAudit::predict(const kraft_host::ControllerStep& step, const kraf
     if (step.writes.size() != 1) return;
     if (const auto difference = model.task_difference(*step.before, stale_, step.writes.front())) {
       findings.push_back(
-          {.card = &kDecisionsMatchModel, .detail = *failure("a periodic task of n", step.node, "\n", *difference)});
+          {.info = &kDecisionsMatchModel, .detail = *failure("a periodic task of n", step.node, "\n", *difference)});
     }
     return;
   }
@@ -264,8 +264,8 @@ std::optional<Finding> ControllerAudit::check_response(const kraft_host::Control
                                                        const CommittedHistory& committed) const {
   using namespace controller_audit;
   const Body& request = rpc_in(open.request).body;
-  const auto finding = [&](const Card& card, const std::string& reason) {
-    return Finding{.card = &card,
+  const auto finding = [&](const InvariantInfo& info, const std::string& reason) {
+    return Finding{.info = &info,
                    .detail = *failure("n", step.node, " responded to ", fields_of(request), " with ",
                                       fields_of(response), ", but ", reason)};
   };
@@ -285,7 +285,7 @@ std::optional<Finding> ControllerAudit::check_response(const kraft_host::Control
   const auto difference = process.term->model->difference(request, *open.before, stale_, *open.predicted,
                                                           {.response = response, .records = open.records});
   if (!difference) return std::nullopt;
-  return Finding{.card = &kDecisionsMatchModel,
+  return Finding{.info = &kDecisionsMatchModel,
                  .detail = *failure("n", step.node, " handled ", fields_of(request), "\n", *difference)};
 }
 

@@ -17,7 +17,7 @@
 
 namespace kraftsim::check {
 
-[[nodiscard]] std::vector<Card> controller_invariants();
+[[nodiscard]] std::vector<InvariantInfo> controller_invariants();
 
 class ControllerAudit {
  public:

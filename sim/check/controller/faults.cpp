@@ -67,7 +67,7 @@ std::optional<Finding> check_controller_fault(kraft::NodeId node, const std::str
     return std::nullopt;
   }
   return Finding{
-      .card = &kNoControllerFault,
+      .info = &kNoControllerFault,
       .detail = *failure("the controller of n", node, " threw ", fault),
       .signature = before == nullptr ? std::nullopt : controller_faults::signature(fault, *before, request, stale)};
 }

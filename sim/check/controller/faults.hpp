@@ -11,9 +11,9 @@
 
 namespace kraftsim::check {
 
-inline constexpr Card kNoControllerFault{
+inline constexpr InvariantInfo kNoControllerFault{
     .name = "NoControllerFault",
-    .promise =
+    .statement =
         "Kafka's controller throws no unexpected exception, even if it survives by resigning. A batch that "
         "exceeds the size limit is expected.",
     .source = "QuorumController.handleEventException",

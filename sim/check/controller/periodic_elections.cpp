@@ -18,7 +18,7 @@ std::optional<Finding> PeriodicElections::check(const kraft_host::ControllerStep
     if (task.interval == kraft::Duration::zero() || !is_overdue(task, step)) continue;
     task.overdue.reset();
     return Finding{
-        .card = &kCard,
+        .info = &kInfo,
         .detail = *failure("n", step.node, " has not elected ", task.is_unclean ? "an unclean" : "the preferred",
                            " leader for ", *task.pending, ": ", *step.after->partition(*task.pending))};
   }

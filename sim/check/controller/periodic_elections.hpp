@@ -14,9 +14,9 @@ namespace kraftsim::check {
 
 class PeriodicElections {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       .name = "PeriodicElectionsRun",
-      .promise =
+      .statement =
           "Within one check interval, the active controller elects an available preferred leader, or an "
           "unclean leader where that is enabled.",
       .source = "KIP-631; KAFKA-12670",

@@ -8,18 +8,18 @@
 
 namespace kraftsim::check {
 
-inline constexpr Card kStaleRequestsRejected{
+inline constexpr InvariantInfo kStaleRequestsRejected{
     .name = "StaleRequestsRejected",
-    .promise =
+    .statement =
         "The controller rejects a stale broker, leader or partition epoch, an ineligible ISR member, a broker "
         "that lacks the finalized metadata.version, and a metadata.version that a broker lacks. It does not unfence a "
         "broker that has not caught up.",
     .source = "KIP-631; KIP-497; KIP-778; KIP-841; KIP-903",
     .kind = kDelta,
     .assumptions = assumes::kIntactFiles};
-inline constexpr Card kResponsesMatchLog{
+inline constexpr InvariantInfo kResponsesMatchLog{
     .name = "ResponsesMatchLog",
-    .promise = "A successful response of the controller agrees with the records that it wrote for the request.",
+    .statement = "A successful response of the controller agrees with the records that it wrote for the request.",
     .source = "KIP-631",
     .kind = kDelta,
     .assumptions = assumes::kIntactFiles};

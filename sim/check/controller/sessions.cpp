@@ -60,7 +60,7 @@ std::optional<Finding> BrokerSessions::check_fenced(const kraft_host::Controller
     const kraft::Time contact = contacts_[id].earliest;
     if (std::ranges::count(leaving_, id) > 0 || contact <= step.now - timeout_) continue;
     return Finding{
-        .card = &kHonoured,
+        .info = &kHonoured,
         .detail = *failure("n", step.node, after->epoch == before.epoch ? " fenced" : " replaced", " broker ", id,
                            " only ", kraft::line(step.now - contact), " after its last contact")};
   }
@@ -69,7 +69,7 @@ std::optional<Finding> BrokerSessions::check_fenced(const kraft_host::Controller
 
 std::optional<Finding> BrokerSessions::check_duplicate(const kraft_host::ControllerStep& step, kraft::NodeId broker) {
   if (contacts_[broker].latest >= *step.arrival - timeout_) return std::nullopt;
-  return Finding{.card = &kExpire,
+  return Finding{.info = &kExpire,
                  .detail = *failure("n", step.node, " rejected a registration of broker ", broker,
                                     " as a duplicate, although the previous session has expired")};
 }
@@ -86,7 +86,7 @@ std::optional<Finding> BrokerSessions::check_silent(const kraft_host::Controller
     if (!fencing_.observe(step.now, period, step.wake_at)) return std::nullopt;
     fencing_.reset();
     // Kafka 3.9 schedules its fencing task only when it handles a heartbeat.
-    return Finding{.card = &kExpire,
+    return Finding{.info = &kExpire,
                    .detail = *failure("n", step.node, " has not fenced broker ", id, " after ",
                                       kraft::line(step.now - contact), " without a heartbeat"),
                    .signature = has_had_contact_ ? std::nullopt : std::optional(KnownBugId::kDeadBrokerNotFenced)};

@@ -17,17 +17,17 @@ namespace kraftsim::check {
 
 class BrokerSessions {
  public:
-  static constexpr Card kExpire{
+  static constexpr InvariantInfo kExpire{
       .name = "SessionsExpire",
-      .promise =
+      .statement =
           "After broker.session.timeout.ms without a heartbeat, the active controller fences the broker at "
           "its next check and accepts a new incarnation.",
       .source = "KIP-631; KAFKA-18106",
       .kind = kDelta,
       .assumptions = assumes::kIntactFiles};
-  static constexpr Card kHonoured{
+  static constexpr InvariantInfo kHonoured{
       .name = "SessionsHonoured",
-      .promise =
+      .statement =
           "During a broker's session, the controller neither fences it unasked nor registers another incarnation.",
       .source = "KIP-631; KAFKA-17793",
       .kind = kDelta,

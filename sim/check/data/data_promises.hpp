@@ -20,15 +20,16 @@ namespace kraftsim::check {
 
 class DataPromises {
  public:
-  static constexpr Card kAcknowledged{
+  static constexpr InvariantInfo kAcknowledged{
       "AcknowledgedRecordsDurable",
       "A record acknowledged with acks=all is in the log of every later partition leader.",
       "Apache Kafka documentation, Replication; KIP-497", PromiseKind::kHistory, assumes::kCompleteLeaders};
-  static constexpr Card kRead{
+  static constexpr InvariantInfo kRead{
       "ConsumedRecordsDurable", "A record that a consumer has read is in the log of every later partition leader.",
       "Apache Kafka documentation, Replication", PromiseKind::kHistory, assumes::kCompleteLeaders};
-  static constexpr Card kOneLeader{"OneLeaderPerEpoch", "A partition has at most one leader in each leader epoch.",
-                                   "KIP-101", PromiseKind::kHistory, assumes::kContinuousMetadata};
+  static constexpr InvariantInfo kOneLeader{"OneLeaderPerEpoch",
+                                            "A partition has at most one leader in each leader epoch.", "KIP-101",
+                                            PromiseKind::kHistory, assumes::kContinuousMetadata};
   static constexpr std::array kInvariants{kOneLeader, kAcknowledged, kRead};
 
   [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact, const model::Cluster& cluster,

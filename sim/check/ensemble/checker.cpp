@@ -26,7 +26,7 @@ template <class Invariant>
       return invariant.check(step);
     }
   }();
-  if (broken) found = violation_of(Invariant::kCard, std::move(*broken));
+  if (broken) found = violation_of(Invariant::kInfo, std::move(*broken));
   return broken.has_value();
 }
 
@@ -44,7 +44,7 @@ template <class... Members>
 
 }  // namespace
 
-std::vector<Card> ensemble_invariants() { return EnsembleInvariants::descriptors(); }
+std::vector<InvariantInfo> ensemble_invariants() { return EnsembleInvariants::descriptors(); }
 
 struct EnsembleChecker::Invariants {
   EnsembleInvariants all;

@@ -13,7 +13,7 @@
 namespace kraftsim::check {
 
 /// The descriptors of all of them, in the order in which they are asked.
-[[nodiscard]] std::vector<Card> ensemble_invariants();
+[[nodiscard]] std::vector<InvariantInfo> ensemble_invariants();
 
 class EnsembleChecker {
  public:

@@ -15,8 +15,9 @@ namespace kraftsim::check::ensemble {
 
 class OneEnsembleLeader {
  public:
-  static constexpr Card kCard{"OneEnsembleLeader", "A ZooKeeper ensemble has at most one leader in each epoch.",
-                              "Zab (Junqueira, Reed, Serafini 2011), primary order", kDelta, assumes::kDurableEnsemble};
+  static constexpr InvariantInfo kInfo{
+      "OneEnsembleLeader", "A ZooKeeper ensemble has at most one leader in each epoch.",
+      "Zab (Junqueira, Reed, Serafini 2011), primary order", kDelta, assumes::kDurableEnsemble};
 
   [[nodiscard]] static bool applies(const Step& step) { return step.is_at_leader(); }
   [[nodiscard]] Broken check(const Step& step) {
@@ -33,9 +34,9 @@ class OneEnsembleLeader {
 /// Keeps what was committed, for itself and for the next one.
 class SameTransactions {
  public:
-  static constexpr Card kCard{"SameTransactions",
-                              "Every ZooKeeper server applies all committed transactions, in order.",
-                              "Zab (Junqueira, Reed, Serafini 2011), total order", kDelta, assumes::kDurableEnsemble};
+  static constexpr InvariantInfo kInfo{
+      "SameTransactions", "Every ZooKeeper server applies all committed transactions, in order.",
+      "Zab (Junqueira, Reed, Serafini 2011), total order", kDelta, assumes::kDurableEnsemble};
 
   [[nodiscard]] bool applies(const Step& step) const { return step.has_commits() || seen_.is_outdated(step); }
   [[nodiscard]] Broken check(const Step& step) {
@@ -58,9 +59,9 @@ class SameTransactions {
 
 class LeaderHasCommitted {
  public:
-  static constexpr Card kCard{"LeaderHasCommitted",
-                              "A new leader of a ZooKeeper ensemble has every committed transaction.",
-                              "Zab (Junqueira, Reed, Serafini 2011), Lemma 6", kDelta, assumes::kDurableEnsemble};
+  static constexpr InvariantInfo kInfo{
+      "LeaderHasCommitted", "A new leader of a ZooKeeper ensemble has every committed transaction.",
+      "Zab (Junqueira, Reed, Serafini 2011), Lemma 6", kDelta, assumes::kDurableEnsemble};
 
   [[nodiscard]] bool applies(const Step& step) const { return step.is_at_leader() && step.server->epoch() > epoch_; }
   [[nodiscard]] Broken check(const Step& step, const SameTransactions& committed) {
@@ -77,7 +78,7 @@ class LeaderHasCommitted {
 
 class MajorityHasCommitted {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "MajorityHasCommitted",
       "Every transaction that a ZooKeeper leader commits is on the disks of a majority of servers.",
       "Zab (Junqueira, Reed, Serafini 2011)", kDelta, assumes::kDurableEnsemble};

@@ -27,9 +27,9 @@ namespace kraftsim::check::ensemble {
 
 class OneControllerPerEpoch {
  public:
-  static constexpr Card kCard{"OneControllerPerEpoch", "At most one broker is the controller in each controller epoch.",
-                              "KAFKA-6082; KafkaZkClient.registerControllerAndIncrementControllerEpoch", kDelta,
-                              assumes::kContinuousMetadata};
+  static constexpr InvariantInfo kInfo{
+      "OneControllerPerEpoch", "At most one broker is the controller in each controller epoch.",
+      "KAFKA-6082; KafkaZkClient.registerControllerAndIncrementControllerEpoch", kDelta, assumes::kContinuousMetadata};
 
   [[nodiscard]] static bool applies(const Step& step) {
     return cluster::is_broker(step.node) && step.cluster.broker(step.node).controller().is_active();
@@ -48,7 +48,7 @@ class OneControllerPerEpoch {
 
 class OldControllersWriteNothing {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "OldControllersWriteNothing",
       "Once a controller has been elected, earlier controllers cannot change any partition's state.", "KAFKA-6082",
       kDelta, assumes::kContinuousMetadata};
@@ -82,7 +82,7 @@ class OldControllersWriteNothing {
 
 class PartitionStatesSound {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "PartitionStatesSound",
       "In the state stored in ZooKeeper, a partition's leader is in its ISR and its leader epoch never decreases.",
       "PartitionStateMachine; ReplicaStateMachine", kDelta, assumes::kContinuousMetadata};

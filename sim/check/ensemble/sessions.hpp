@@ -17,9 +17,9 @@ namespace kraftsim::check::ensemble {
 
 class EphemeralsMatchSessions {
  public:
-  static constexpr Card kCard{"EphemeralsMatchSessions",
-                              "An ephemeral znode exists for exactly as long as the session that created it.",
-                              "ZooKeeper Programmer's Guide, Ephemeral Nodes", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"EphemeralsMatchSessions",
+                                       "An ephemeral znode exists for exactly as long as the session that created it.",
+                                       "ZooKeeper Programmer's Guide, Ephemeral Nodes", kDelta, assumes::kNothing};
 
   [[nodiscard]] static bool applies(const Step& step) { return step.has_commits(); }
   [[nodiscard]] Broken check(const Step& step) {
@@ -71,7 +71,7 @@ class EphemeralsMatchSessions {
 
 class NoEarlySessionExpiry {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "NoEarlySessionExpiry",
       "A session expires only after the ensemble leader has seen no activity from it for the full session timeout.",
       "ZooKeeper Programmer's Guide, ZooKeeper Sessions", kDelta, assumes::kNothing};
@@ -139,9 +139,8 @@ class NoEarlySessionExpiry {
 
 class MonotonicReads {
  public:
-  static constexpr Card kCard{
-      "MonotonicReads",
-      "A ZooKeeper client never receives a response from a state older than one it has already seen.",
+  static constexpr InvariantInfo kInfo{
+      "MonotonicReads", "A ZooKeeper client never receives a response from a state older than one it has already seen.",
       "ZooKeeper Programmer's Guide, Consistency Guarantees", kDelta, assumes::kNothing};
 
   [[nodiscard]] static bool applies(const Step& step) {

@@ -17,8 +17,8 @@ namespace kraftsim::check::ensemble {
 /// Follows every watch from the answer that sets it to its event, for itself and for the next one.
 class WatchesFireOnce {
  public:
-  static constexpr Card kCard{"WatchesFireOnce", "A watch fires once each time it is set.",
-                              "ZooKeeper Programmer's Guide, ZooKeeper Watches", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"WatchesFireOnce", "A watch fires once each time it is set.",
+                                       "ZooKeeper Programmer's Guide, ZooKeeper Watches", kDelta, assumes::kNothing};
   using Set = std::map<ConnectionKey, std::uint64_t>;  // who watches, and since which step
   using Watches = zookeeper::WatchMap<Set>;
 
@@ -73,9 +73,9 @@ class WatchesFireOnce {
 
 class WatchesMissNothing {
  public:
-  static constexpr Card kCard{"WatchesMissNothing",
-                              "A client that watches a znode receives the watch event before it can read the change.",
-                              "ZooKeeper Programmer's Guide, ZooKeeper Watches", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{
+      "WatchesMissNothing", "A client that watches a znode receives the watch event before it can read the change.",
+      "ZooKeeper Programmer's Guide, ZooKeeper Watches", kDelta, assumes::kNothing};
 
   [[nodiscard]] bool applies(const Step& step) const { return step.has_commits() || seen_.is_outdated(step); }
   [[nodiscard]] Broken check(const Step& step, WatchesFireOnce& watches) {

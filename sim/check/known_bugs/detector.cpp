@@ -105,30 +105,30 @@ bool KnownBugDetector::tolerates(KnownBugId bug, Violation& violation, Time now)
 
 std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& violation, const Step& step,
                                                                const CommittedHistory& committed) const {
-  if (violation.invariant == CommittedIsDurable::kCard.name) return match_unsynced_commit(step, committed);
-  if (violation.invariant == FencedBrokerLeadsNothing::kCard.name && matches_fenced_leader(step)) {
+  if (violation.invariant == CommittedIsDurable::kInfo.name) return match_unsynced_commit(step, committed);
+  if (violation.invariant == FencedBrokerLeadsNothing::kInfo.name && matches_fenced_leader(step)) {
     return Match{.bug = KnownBugId::kFencedLeaderElected, .violates_safety = true};
   }
   const Process* own = process(step.index);
   if (own == nullptr || !step.after->up) return std::nullopt;
   std::optional<KnownBugId> bug;
-  if (violation.invariant == VotersMatchLog::kCard.name) {
+  if (violation.invariant == VotersMatchLog::kInfo.name) {
     bug = own->scan.explain_voters(*step.after);
-  } else if (violation.invariant == SnapshotHasVoterSet::kCard.name) {
+  } else if (violation.invariant == SnapshotHasVoterSet::kInfo.name) {
     bug = own->scan.explain_snapshot(*step.after);
-  } else if (violation.invariant == NoBusyLoop::kCard.name && step.busy_loop != nullptr) {
+  } else if (violation.invariant == NoBusyLoop::kInfo.name && step.busy_loop != nullptr) {
     bug = match_busy_loop(step, *own);
-  } else if (violation.invariant == OneFetchInFlight::kCard.name && own->is_voter && own->role == Role::kFollower &&
+  } else if (violation.invariant == OneFetchInFlight::kInfo.name && own->is_voter && own->role == Role::kFollower &&
              own->search.fetched_on_update_timer()) {
     // When the update timer expires, pollFollowerAsVoter fetches from the leader whatever else is in flight.
     bug = KnownBugId::kSecondFetchInFlight;
-  } else if (violation.invariant == NoFatalFault::kCard.name) {
+  } else if (violation.invariant == NoFatalFault::kInfo.name) {
     bug = match_fatal_fault(step, own->history);
     // Kafka 3.9 halts on a voter set that follows one that it has skipped.
     if (!bug && step.fatal_fault->find("(at VoterSetHistory.addAt,") != std::string::npos) {
       bug = own->scan.explain_skipping(*step.after);
     }
-  } else if (violation.invariant == RemovedLeaderResigns::kCard.name &&
+  } else if (violation.invariant == RemovedLeaderResigns::kInfo.name &&
              own->history.own_removal_timed_out(step.after->epoch)) {
     // RemoveVoterHandler.highWatermarkUpdated resigns only on behalf of a request that is still pending.
     bug = KnownBugId::kRemovedLeaderKeepsLeading;

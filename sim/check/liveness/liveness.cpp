@@ -20,24 +20,24 @@ using kraft::Duration;
 using kraft_host::Host;
 using kraft_host::KraftCluster;
 
-constexpr Card kLeaderElected{"LeaderElected",
-                              "After faults are healed, a connected majority elects a leader in bounded time.",
-                              "Raft §5.2; KIP-595; KIP-996", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
-constexpr Card kCommitsResume{"CommitsResume",
-                              "After faults are healed, the leader of a connected majority commits in bounded time.",
-                              "Raft §5.3; KIP-595", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
-constexpr Card kConverges{
+constexpr InvariantInfo kLeaderElected{
+    "LeaderElected", "After faults are healed, a connected majority elects a leader in bounded time.",
+    "Raft §5.2; KIP-595; KIP-996", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
+constexpr InvariantInfo kCommitsResume{
+    "CommitsResume", "After faults are healed, the leader of a connected majority commits in bounded time.",
+    "Raft §5.3; KIP-595", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
+constexpr InvariantInfo kConverges{
     "Converges",
     "Every node in the healed part of the cluster follows that leader and reaches its high watermark. Does not apply "
     "to a controller whose release lacks the finalized metadata.version.",
     "KIP-595; KAFKA-10706; KAFKA-17030", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
-constexpr Card kBrokersServed{
+constexpr InvariantInfo kBrokersServed{
     "BrokersServed",
     "Every broker in the healed part of the cluster is running and unfenced under that leader. Does not apply to a "
     "process whose registration an administrator has removed, because Kafka registers only at start-up.",
     "KIP-631", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
 
-constexpr Card kControllersRegister{
+constexpr InvariantInfo kControllersRegister{
     "ControllersRegister",
     "Every controller on the Kafka engine in the healed part of the cluster is registered with its running "
     "incarnation. Applies in upgrades and at a given metadata.version, from 3.7-IV0 on.",
@@ -173,11 +173,11 @@ bool is_kept_from_starting(const KraftCluster& cluster, NodeId node, const Known
 
 }  // namespace
 
-const std::vector<Card>& liveness_demands() {
+const std::vector<InvariantInfo>& liveness_demands() {
   // tidy: allow(static) because it is a constant table.
-  static const std::vector<Card> kCards = {kLeaderElected, kCommitsResume, kConverges, kBrokersServed,
-                                           kControllersRegister};
-  return kCards;
+  static const std::vector<InvariantInfo> kInfos = {kLeaderElected, kCommitsResume, kConverges, kBrokersServed,
+                                                    kControllersRegister};
+  return kInfos;
 }
 
 Duration liveness_bound(const cluster::ClusterSpec& spec) {
@@ -227,8 +227,8 @@ std::vector<Candidate> candidates(const KraftCluster& cluster, const CommittedHi
   return all;
 }
 
-bool Liveness::lacks(const Card& card, std::string detail) {
-  missing_ = violation_of(card, std::move(detail));
+bool Liveness::lacks(const InvariantInfo& info, std::string detail) {
+  missing_ = violation_of(info, std::move(detail));
   return false;
 }
 

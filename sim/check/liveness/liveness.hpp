@@ -33,7 +33,7 @@
 namespace kraftsim::check {
 
 /// What is demanded, in the order in which it is reported missing.
-[[nodiscard]] const std::vector<Card>& liveness_demands();
+[[nodiscard]] const std::vector<InvariantInfo>& liveness_demands();
 
 [[nodiscard]] kraft::Duration liveness_bound(const cluster::ClusterSpec& spec);
 /// The coordinators as the oracle sees them at this moment.
@@ -63,7 +63,7 @@ class Liveness {
                                                     const KnownBugDetector& known_bugs) const;
 
  private:
-  [[nodiscard]] bool lacks(const Card& card, std::string detail);
+  [[nodiscard]] bool lacks(const InvariantInfo& info, std::string detail);
   /// How the replica falls short of following `leader` up to the target.
   [[nodiscard]] Broken lag_of(const kraft_host::HostedReplica& replica, NodeId leader) const;
 

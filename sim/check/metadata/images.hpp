@@ -27,7 +27,7 @@ namespace kraftsim::check {
 // replayed one of the same offset, as soon as one is at hand, and goes on step by step from there.
 class ImagesAgree {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "ImagesAgree",
       "Metadata images at the same offset are identical on all nodes and contain only committed records.",
       "Raft §5.4.3; KAFKA-14618", kBasic, assumes::kConsensus};
@@ -108,10 +108,11 @@ class ImagesAgree {
 // QuorumController).
 class ActiveControllerLeads {
  public:
-  static constexpr Card kCard{"ActiveControllerLeads",
-                              "The active controller is the Raft leader, has applied the first record of its epoch, "
-                              "and bases its decisions on every record that it has written.",
-                              "KIP-631; KAFKA-15345; KAFKA-13100", kBasic, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{
+      "ActiveControllerLeads",
+      "The active controller is the Raft leader, has applied the first record of its epoch, "
+      "and bases its decisions on every record that it has written.",
+      "KIP-631; KAFKA-15345; KAFKA-13100", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt =
       about::kProcess | about::kStanding | about::kImage | about::kActive | about::kWriting;
 
@@ -156,8 +157,9 @@ class ActiveControllerLeads {
 // unfenced yet (see FencedBrokerJoinsNoIsr): so a migrating broker is looked at only when it is fenced.
 class FencedBrokerLeadsNothing {
  public:
-  static constexpr Card kCard{"FencedBrokerLeadsNothing", "A fenced broker leads no partition.",
-                              "KIP-631; ReplicationControlManager.handleBrokerFenced", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"FencedBrokerLeadsNothing", "A fenced broker leads no partition.",
+                                       "KIP-631; ReplicationControlManager.handleBrokerFenced", kBasic,
+                                       assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kImage;
 
   [[nodiscard]] Broken check(const Step& step, std::span<const kraft::records::BatchRef> fresh) const {
@@ -202,10 +204,11 @@ class FencedBrokerLeadsNothing {
 // request could pass for the new one's (KIP-380, KIP-631).
 class BrokerEpochsRise {
  public:
-  static constexpr Card kCard{"BrokerEpochsRise",
-                              "Every new incarnation of a broker has a higher broker epoch than the previous one, "
-                              "and a repeated registration of one incarnation keeps its epoch.",
-                              "KIP-631; KIP-380", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{
+      "BrokerEpochsRise",
+      "Every new incarnation of a broker has a higher broker epoch than the previous one, "
+      "and a repeated registration of one incarnation keeps its epoch.",
+      "KIP-631; KIP-380", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kImage;
 
   [[nodiscard]] Broken check(std::span<const kraft::records::BatchRef> fresh) {

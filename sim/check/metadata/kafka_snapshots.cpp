@@ -156,7 +156,7 @@ std::optional<Finding> KafkaSnapshots::check(NodeId node, const kraft::records::
 
   const kraft::Ref<kraft::metadata::Image> found = kraft::metadata::load(snapshot);
   if (*found == *expected) return std::nullopt;
-  return Finding{.card = &ImagesAgree::kCard,
+  return Finding{.info = &ImagesAgree::kInfo,
                  .detail = *failure("n", node, "'s snapshot at ", end,
                                     " differs from the committed log: ", image_difference(*found, *expected)),
                  .signature = kafka_snapshots::DeltaBugs(*found, *expected).explain(delta_starts, committed)};

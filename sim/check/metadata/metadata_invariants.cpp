@@ -267,7 +267,7 @@ bool unfences_leader_in_shutdown(const Changed& p) {
   return leader != nullptr && leader->in_controlled_shutdown && std::ranges::any_of(p.commit.written, has_unfencing);
 }
 
-std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
+std::optional<KnownBugId> signature(const InvariantInfo& violated, const Changed& p) {
   // handleAssignReplicasToDirs accepts a leader by the directory that the replica had before the request.
   if (violated.name == kLeaderHasItsLog && elects_and_assigns_directory(p)) return KnownBugId::kFailedDirectoryLeads;
   // ReplicationControlManager.processBrokerHeartbeat derives the records for both from the state before the heartbeat.
@@ -293,7 +293,7 @@ std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
 }
 
 struct PartitionInvariant {
-  Card card;
+  InvariantInfo info;
   bool (*holds)(const Changed& partition);
 };
 constexpr PartitionInvariant kOfPartitions[] = {
@@ -475,7 +475,7 @@ bool leads_nothing(const BrokerRegistrationChangeRecord& record, const Image& be
 }
 
 struct RecordInvariant {
-  Card card;
+  InvariantInfo info;
   bool (*holds)(const MetadataRecord& record, const Image& before, const Written& written, const Image& after);
 };
 constexpr RecordInvariant kOfRecords[] = {
@@ -511,10 +511,10 @@ constexpr RecordInvariant kOfRecords[] = {
 };
 
 /// The first invariant of the table that does not hold, or nullptr. Unrolled, so that the checks can be inlined.
-template <const auto& kTable, class... Facts> const Card* first_violated(const Facts&... facts) {
+template <const auto& kTable, class... Facts> const InvariantInfo* first_violated(const Facts&... facts) {
   return [&]<std::size_t... kRow>(std::index_sequence<kRow...>) {
-    const Card* violated = nullptr;
-    static_cast<void>(((kTable[kRow].holds(facts...) || (violated = &kTable[kRow].card, false)) && ...));
+    const InvariantInfo* violated = nullptr;
+    static_cast<void>(((kTable[kRow].holds(facts...) || (violated = &kTable[kRow].info, false)) && ...));
     return violated;
   }(std::make_index_sequence<std::size(kTable)>());
 }
@@ -545,11 +545,11 @@ bool is_only_change(const MetadataRecord& record, const Partition* then, const P
 
 }  // namespace
 
-std::vector<Card> metadata_invariants() {
-  std::vector<Card> cards;
-  for (const PartitionInvariant& invariant : kOfPartitions) cards.push_back(invariant.card);
-  for (const RecordInvariant& invariant : kOfRecords) cards.push_back(invariant.card);
-  return cards;
+std::vector<InvariantInfo> metadata_invariants() {
+  std::vector<InvariantInfo> infos;
+  for (const PartitionInvariant& invariant : kOfPartitions) infos.push_back(invariant.info);
+  for (const RecordInvariant& invariant : kOfRecords) infos.push_back(invariant.info);
+  return infos;
 }
 
 std::optional<Violation> judge_metadata(const Image& before, const Written& written, const Image& after,
@@ -566,7 +566,7 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
       ++count;
       const auto id = partition_of(record);
       if (!id) {
-        const Card* const violated = first_violated<kOfRecords>(record, before, written, after);
+        const InvariantInfo* const violated = first_violated<kOfRecords>(record, before, written, after);
         if (violated == nullptr) continue;
         const auto* const setting = get_if<ConfigRecord>(&record);
         if (!knows_configs && setting != nullptr && !can_be_read(*setting, before, after)) continue;
@@ -586,7 +586,7 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
       }
       const Changed changed{
           *id, then == nullptr ? none : *then, *now, in_after.topic(), commit, count, is_replayed, is_superseded};
-      if (const Card* const violated = first_violated<kOfPartitions>(changed)) {
+      if (const InvariantInfo* const violated = first_violated<kOfPartitions>(changed)) {
         Violation violation =
             violation_of(*violated, line(*id) + " changed from " + line(changed.before) + " to " + line(*now));
         const std::optional<KnownBugId> bug = signature(*violated, changed);

@@ -20,7 +20,7 @@
 namespace kraftsim::check {
 
 /// The cards of all of them.
-[[nodiscard]] std::vector<Card> metadata_invariants();
+[[nodiscard]] std::vector<InvariantInfo> metadata_invariants();
 
 /// Records that were written one after the other, as they lie in batches.
 using Written = boost::container::small_vector<std::span<const kraft::records::MetadataRecord>, 4>;

@@ -21,29 +21,32 @@ using PathKind = zookeeper::Path::Kind;
 
 namespace {
 
-constexpr Card kEquals{
+constexpr InvariantInfo kEquals{
     "ZookeeperEqualsImage",
     "Whenever the offset in /migration advances, ZooKeeper has the metadata as of that offset. Does not apply to "
     "topics that a broker was creating for clients when KRaft took over, or to writes that the controller skipped "
     "because ZooKeeper lacks part of such a topic or the session expired.",
     "KIP-866; KRaftMigrationDriver.MetadataChangeEvent", kDelta, assumes::kContinuousMetadata};
-constexpr Card kArrives{"MigrationCopiesAllMetadata",
-                        "Once the KRaft controller serves clients, it has exactly one copy of every topic, partition, "
-                        "configuration, quota, ACL, credential, delegation token and producer ID that ZooKeeper had.",
-                        "KIP-866; ZkMigrationClient.readAllMetadata", kDelta, assumes::kContinuousMetadata};
-constexpr Card kOutlive{"MigrationKeepsTopics", "A topic disappears from ZooKeeper only if it was deleted.",
-                        "KIP-866; KRaftMigrationZkWriter.handleTopicsSnapshot", kDelta, assumes::kContinuousMetadata};
-constexpr Card kCatchesUp{
+constexpr InvariantInfo kArrives{
+    "MigrationCopiesAllMetadata",
+    "Once the KRaft controller serves clients, it has exactly one copy of every topic, partition, "
+    "configuration, quota, ACL, credential, delegation token and producer ID that ZooKeeper had.",
+    "KIP-866; ZkMigrationClient.readAllMetadata", kDelta, assumes::kContinuousMetadata};
+constexpr InvariantInfo kOutlive{"MigrationKeepsTopics", "A topic disappears from ZooKeeper only if it was deleted.",
+                                 "KIP-866; KRaftMigrationZkWriter.handleTopicsSnapshot", kDelta,
+                                 assumes::kContinuousMetadata};
+constexpr InvariantInfo kCatchesUp{
     "ZookeeperCatchesUp",
     "While the KRaft controller can reach ZooKeeper and has all metadata, the offset in /migration advances at least "
     "once a minute, plus two seconds per 1,000 partitions. Does not apply to a controller that has lost a ZooKeeper "
     "response, or that finds a topic in ZooKeeper whose creation or new partitions a controller change interrupted.",
     "KAFKA-16171, KAFKA-16667", PromiseKind::kLiveness, assumes::kContinuousMetadata};
-constexpr Card kEpochs{"ControllerEpochsRise",
-                       "A broker that has accepted a controller's request accepts none with a lower controller epoch.",
-                       "KIP-866; KAFKA-6082", kDelta, assumes::kContinuousMetadata};
+constexpr InvariantInfo kEpochs{
+    "ControllerEpochsRise",
+    "A broker that has accepted a controller's request accepts none with a lower controller epoch.",
+    "KIP-866; KAFKA-6082", kDelta, assumes::kContinuousMetadata};
 
-constexpr Card kReplicas{
+constexpr InvariantInfo kReplicas{
     "BrokersNotifiedOfReplicas",
     "In dual-write mode, a ZooKeeper-mode broker is notified of every replica that it gains or loses. A broker that "
     "has no replica when a controller takes over may keep stray replicas, because Kafka sends it no full LeaderAndIsr "
@@ -225,8 +228,8 @@ class MigrationChecker::Impl {
   [[nodiscard]] Broken catches_up(const migration::MigrationCluster& cluster);
 
   /// Pairs a descriptor with the member function that checks it.
-  template <const Card& kDescriptor, Broken (Impl::*kFunction)(const MigrationCluster&)> struct Invariant {
-    static constexpr const Card& kCard = kDescriptor;
+  template <const InvariantInfo& kDescriptor, Broken (Impl::*kFunction)(const MigrationCluster&)> struct Invariant {
+    static constexpr const InvariantInfo& kInfo = kDescriptor;
     static constexpr auto kCheck = kFunction;
   };
   /// All but MigrationKeepsTopics, which is checked first and explains their violations.
@@ -234,16 +237,16 @@ class MigrationChecker::Impl {
       InvariantList<Invariant<kEquals, &Impl::zookeeper_equals_image>, Invariant<kArrives, &Impl::everything_arrives>,
                     Invariant<kEpochs, &Impl::epochs_rise>, Invariant<kReplicas, &Impl::replicas_known>,
                     Invariant<kCatchesUp, &Impl::catches_up>>;
-  friend std::vector<Card> migration_invariants();
+  friend std::vector<InvariantInfo> migration_invariants();
 
   template <class... Members>
   [[nodiscard]] std::optional<Violation> first_violation(const MigrationCluster& cluster, InvariantList<Members...>) {
     std::optional<Violation> found;
-    const auto is_violated = [&](const Card& info, Broken broken) {
+    const auto is_violated = [&](const InvariantInfo& info, Broken broken) {
       if (broken) found = violation_of(info, *std::move(broken));
       return broken.has_value();
     };
-    static_cast<void>((is_violated(Members::kCard, (this->*Members::kCheck)(cluster)) || ...));
+    static_cast<void>((is_violated(Members::kInfo, (this->*Members::kCheck)(cluster)) || ...));
     return found;
   }
 
@@ -524,8 +527,8 @@ Broken MigrationChecker::Impl::epochs_rise(const MigrationCluster& cluster) {
   return {};
 }
 
-std::vector<Card> migration_invariants() {
-  std::vector<Card> all = MigrationChecker::Impl::Invariants::descriptors();
+std::vector<InvariantInfo> migration_invariants() {
+  std::vector<InvariantInfo> all = MigrationChecker::Impl::Invariants::descriptors();
   all.insert(all.begin() + 2, kOutlive);  // listed after the comparisons of all metadata
   return all;
 }

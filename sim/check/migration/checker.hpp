@@ -12,7 +12,7 @@
 
 namespace kraftsim::check {
 
-[[nodiscard]] std::vector<Card> migration_invariants();
+[[nodiscard]] std::vector<InvariantInfo> migration_invariants();
 
 class MigrationChecker {
  public:
@@ -27,7 +27,7 @@ class MigrationChecker {
 
  private:
   class Impl;
-  friend std::vector<Card> migration_invariants();
+  friend std::vector<InvariantInfo> migration_invariants();
 
   kraft::Boxed<Impl> impl_;
 };

@@ -19,8 +19,9 @@ namespace kraftsim::check {
 // every other must agree. Agreement on each predecessor gives agreement on the whole prefix, by induction.
 class LogMatching {
  public:
-  static constexpr Card kCard{"LogMatching", "Logs that share an (offset, epoch) are identical up to that record.",
-                              "Raft §5.3; KIP-595", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"LogMatching",
+                                       "Logs that share an (offset, epoch) are identical up to that record.",
+                                       "Raft §5.3; KIP-595", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kLog | about::kDisk;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
@@ -86,8 +87,9 @@ class LogMatching {
 // high watermark and its own log's end (KIP-595).
 class HighWatermarkWithinLog {
  public:
-  static constexpr Card kCard{"HighWatermarkWithinLog", "A node's high watermark does not exceed its log end offset.",
-                              "KIP-595; Raft §5.3", kBasic, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"HighWatermarkWithinLog",
+                                       "A node's high watermark does not exceed its log end offset.",
+                                       "KIP-595; Raft §5.3", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
@@ -102,9 +104,9 @@ class HighWatermarkWithinLog {
 // commits in its own epoch (KIP-595), but what it then knows is no less.
 class HighWatermarkMonotonic {
  public:
-  static constexpr Card kCard{"HighWatermarkMonotonic",
-                              "The high watermark never decreases during the lifetime of a process.",
-                              "KIP-595; Kafka's MonotonicHighWatermark", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"HighWatermarkMonotonic",
+                                       "The high watermark never decreases during the lifetime of a process.",
+                                       "KIP-595; Kafka's MonotonicHighWatermark", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
@@ -131,9 +133,9 @@ class HighWatermarkMonotonic {
 // counting replicas (Raft §5.4.2, Figure 8). So the last record below a leader's high watermark is of its epoch.
 class HighWatermarkNeedsOwnEpoch {
  public:
-  static constexpr Card kCard{"HighWatermarkNeedsOwnEpoch",
-                              "The last record that a leader has committed belongs to its own epoch.",
-                              "Raft §5.4.2; KAFKA-12619", kDelta, assumes::kIntactFiles};
+  static constexpr InvariantInfo kInfo{"HighWatermarkNeedsOwnEpoch",
+                                       "The last record that a leader has committed belongs to its own epoch.",
+                                       "Raft §5.4.2; KAFKA-12619", kDelta, assumes::kIntactFiles};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
@@ -156,8 +158,8 @@ class HighWatermarkNeedsOwnEpoch {
 // kept beside, since after the event the log no longer tells what it lost.
 class CommittedNeverTruncated {
  public:
-  static constexpr Card kCard{"CommittedNeverTruncated", "No node truncates committed records from its log.",
-                              "KIP-595; Raft §5.4.3", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"CommittedNeverTruncated", "No node truncates committed records from its log.",
+                                       "KIP-595; Raft §5.4.3", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step, const CommittedHistory& committed) {
@@ -208,9 +210,9 @@ class CommittedNeverTruncated {
 // leader has had (KIP-595: it is learnt from Fetch responses).
 class CommitsComeFromLeaders {
  public:
-  static constexpr Card kCard{"CommitsComeFromLeaders",
-                              "No node's high watermark exceeds the highest offset that a leader has committed.",
-                              "KIP-595", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{
+      "CommitsComeFromLeaders", "No node's high watermark exceeds the highest offset that a leader has committed.",
+      "KIP-595", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
@@ -237,8 +239,9 @@ class CommitsComeFromLeaders {
 // what lies below its high watermark, so that is what is compared.
 class StateMachineSafety {
  public:
-  static constexpr Card kCard{"StateMachineSafety", "No two nodes commit different records at the same offset.",
-                              "Raft §5.4.3; Kafka's ConsistentCommittedData", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"StateMachineSafety",
+                                       "No two nodes commit different records at the same offset.",
+                                       "Raft §5.4.3; Kafka's ConsistentCommittedData", kBasic, assumes::kConsensus};
   /// Includes the facets of every invariant that reads `grew` or `fresh` of the history, which `check` resets.
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kLog | about::kDisk;
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) { return history_.extend(step); }

@@ -38,9 +38,9 @@ namespace kraftsim::check {
 // and majorities of the results need not meet (Raft thesis §4.1; Ongaro, raft-dev, 2015).
 class OneVoterChangeInFlight {
  public:
-  static constexpr Card kCard{"OneVoterChangeInFlight",
-                              "A leader changes the voter set only after the previous change is committed.",
-                              "KIP-853; Raft thesis §4.1", kDelta, assumes::kIntactFiles};
+  static constexpr InvariantInfo kInfo{"OneVoterChangeInFlight",
+                                       "A leader changes the voter set only after the previous change is committed.",
+                                       "KIP-853; Raft thesis §4.1", kDelta, assumes::kIntactFiles};
   static constexpr Facets kLooksAt = about::kTruncation | about::kControlBatch;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -56,9 +56,9 @@ class OneVoterChangeInFlight {
 
 class NoVoterChangeBeforeOwnCommit {
  public:
-  static constexpr Card kCard{"NoVoterChangeBeforeOwnCommit",
-                              "A leader changes the voter set only after committing a record in its own epoch.",
-                              "KIP-853; Ongaro, raft-dev, 2015", kDelta, assumes::kIntactFiles};
+  static constexpr InvariantInfo kInfo{
+      "NoVoterChangeBeforeOwnCommit", "A leader changes the voter set only after committing a record in its own epoch.",
+      "KIP-853; Ongaro, raft-dev, 2015", kDelta, assumes::kIntactFiles};
   static constexpr Facets kLooksAt = about::kTruncation | about::kControlBatch;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -75,9 +75,9 @@ class NoVoterChangeBeforeOwnCommit {
 // (KIP-853; Raft thesis §4.2.2).
 class RemovedLeaderResigns {
  public:
-  static constexpr Card kCard{"RemovedLeaderResigns",
-                              "A leader resigns once its removal from the voter set is committed.",
-                              "KIP-853; Raft thesis §4.2.2", kBasic, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"RemovedLeaderResigns",
+                                       "A leader resigns once its removal from the voter set is committed.",
+                                       "KIP-853; Raft thesis §4.2.2", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kCommits | about::kWriting;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
@@ -97,9 +97,9 @@ class RemovedLeaderResigns {
 // (KIP-630; KafkaRaftLog.truncateToLatestSnapshot), or it would vote and fetch by a log that misses what it has.
 class SnapshotInLog {
  public:
-  static constexpr Card kCard{"SnapshotInLog",
-                              "A node's log extends at least to its latest snapshot and is consistent with it.",
-                              "KIP-630; KAFKA-14619", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{
+      "SnapshotInLog", "A node's log extends at least to its latest snapshot and is consistent with it.",
+      "KIP-630; KAFKA-14619", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kLogStructure;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -115,8 +115,8 @@ class SnapshotInLog {
 // that batch's epoch (KIP-630; KAFKA-14618, KAFKA-14619).
 class SnapshotOfCommitted {
  public:
-  static constexpr Card kCard{"SnapshotOfCommitted", "A snapshot ends at the end of a committed batch.",
-                              "KIP-630; KAFKA-14618; KAFKA-14619", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"SnapshotOfCommitted", "A snapshot ends at the end of a committed batch.",
+                                       "KIP-630; KAFKA-14618; KAFKA-14619", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step, const CommittedHistory& committed) const {
@@ -134,8 +134,8 @@ class SnapshotOfCommitted {
 // kraft.version 1 changes none.
 class VotersChangeOneByOne {
  public:
-  static constexpr Card kCard{"VotersChangeOneByOne", "Successive voter sets differ by at most one voter.",
-                              "Raft thesis §4.1; KIP-853", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"VotersChangeOneByOne", "Successive voter sets differ by at most one voter.",
+                                       "Raft thesis §4.1; KIP-853", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step, std::span<const kraft::records::BatchRef> fresh) {
@@ -183,8 +183,9 @@ class VotersChangeOneByOne {
 // enough that the leader's log holds the last of them.
 class LeaderCompleteness {
  public:
-  static constexpr Card kCard{"LeaderCompleteness", "A new leader's log contains every previously committed record.",
-                              "Raft §5.4", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"LeaderCompleteness",
+                                       "A new leader's log contains every previously committed record.", "Raft §5.4",
+                                       kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
   /// Looked at once per leadership, when it begins. A leader of an epoch older than a committed one is not judged: it
   /// may not know yet, and can commit nothing.
@@ -208,8 +209,9 @@ class LeaderCompleteness {
 // (KIP-853), or whoever judges the run knows of its disk.
 class CommittedIsDurable {
  public:
-  static constexpr Card kCard{"CommittedIsDurable", "Every committed record is synced on a majority of voters' disks.",
-                              "Raft thesis §3.8; KIP-595; KAFKA-10533", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"CommittedIsDurable",
+                                       "Every committed record is synced on a majority of voters' disks.",
+                                       "Raft thesis §3.8; KIP-595; KAFKA-10533", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kDisk;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step, const CommittedHistory& committed) {

@@ -20,9 +20,9 @@ namespace kraftsim::check {
 // must be synced on the disk by the time the Fetch leaves (KIP-595; KAFKA-10533, KAFKA-17332).
 class FetchAcknowledgesOnlyDurable {
  public:
-  static constexpr Card kCard{"FetchAcknowledgesOnlyDurable",
-                              "A voter's fetch offset never exceeds the offset that it has synced to disk.",
-                              "KIP-595; KAFKA-10533; KAFKA-17332", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"FetchAcknowledgesOnlyDurable",
+                                       "A voter's fetch offset never exceeds the offset that it has synced to disk.",
+                                       "KIP-595; KAFKA-10533; KAFKA-17332", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kRequestSent;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
@@ -42,8 +42,8 @@ class FetchAcknowledgesOnlyDurable {
 // request time-out included, or its state changed, which ends all that was under way.
 class OneFetchInFlight {
  public:
-  static constexpr Card kCard{"OneFetchInFlight", "A replica has at most one Fetch request in flight.",
-                              "KIP-595; KafkaRaftClient.maybeSendFetch", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"OneFetchInFlight", "A replica has at most one Fetch request in flight.",
+                                       "KIP-595; KafkaRaftClient.maybeSendFetch", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt =
       about::kFetches | about::kDisconnected | about::kProcess | about::kStanding | about::kQuorumState;
 
@@ -85,8 +85,9 @@ class OneFetchInFlight {
 // where a timer of the node was due as well: then something may change, and not on the answer's account.
 class StaleResponseIgnored {
  public:
-  static constexpr Card kCard{"StaleResponseIgnored", "A response to a request that is no longer in flight is ignored.",
-                              "KIP-595; KafkaRaftClient.RequestManager", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"StaleResponseIgnored",
+                                       "A response to a request that is no longer in flight is ignored.",
+                                       "KIP-595; KafkaRaftClient.RequestManager", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt =
       about::kRequestSent | about::kResponseReceived | about::kProcess | about::kStanding;
 
@@ -145,9 +146,9 @@ class StaleResponseIgnored {
 // nobody here: it is counted on the wire instead.
 class SnapshotArrivesWhole {
  public:
-  static constexpr Card kCard{"SnapshotArrivesWhole",
-                              "A fetched snapshot is installed only after all of its chunks have been received.",
-                              "KIP-630; RaftSnapshotWriter", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{
+      "SnapshotArrivesWhole", "A fetched snapshot is installed only after all of its chunks have been received.",
+      "KIP-630; RaftSnapshotWriter", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kSnapshotTransfer | about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -182,7 +183,7 @@ class SnapshotArrivesWhole {
 // whole wait). And a node that does not lead, or whose wait is over, keeps none at all (KAFKA-10677).
 class FetchWakesOnCommit {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "FetchWakesOnCommit",
       "A Fetch request is not held for a commit that has already occurred, or by a node that is not the leader.",
       "KIP-1166; KAFKA-13959; KAFKA-10677", kDelta, assumes::kNothing};

@@ -18,9 +18,9 @@ namespace kraftsim::check {
 // make logs diverge for ever).
 class EpochIndexMatchesLog {
  public:
-  static constexpr Card kCard{"EpochIndexMatchesLog",
-                              "The leader epoch index matches the epochs of the records in the log.",
-                              "KIP-595; KAFKA-10706", kBasic, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"EpochIndexMatchesLog",
+                                       "The leader epoch index matches the epochs of the records in the log.",
+                                       "KIP-595; KAFKA-10706", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
@@ -53,8 +53,8 @@ class EpochIndexMatchesLog {
 // may go (KIP-853).
 class SnapshotHasVoterSet {
  public:
-  static constexpr Card kCard{"SnapshotHasVoterSet", "A snapshot records the voter set as of its end offset.",
-                              "KIP-853", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"SnapshotHasVoterSet", "A snapshot records the voter set as of its end offset.",
+                                       "KIP-853", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -82,9 +82,9 @@ class SnapshotHasVoterSet {
 // log was cut, a snapshot taken in, or a record of voters appended.
 class VotersMatchLog {
  public:
-  static constexpr Card kCard{"VotersMatchLog",
-                              "A node's voter set matches the one recorded in its own snapshot and log.", "KIP-853",
-                              kBasic, assumes::kKnownVoters};
+  static constexpr InvariantInfo kInfo{"VotersMatchLog",
+                                       "A node's voter set matches the one recorded in its own snapshot and log.",
+                                       "KIP-853", kBasic, assumes::kKnownVoters};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kSnapshots;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
@@ -129,9 +129,9 @@ class VotersMatchLog {
 // its start, in memory and on disk (KIP-630; KAFKA-14238, KAFKA-14240).
 class SnapshotAtLogStart {
  public:
-  static constexpr Card kCard{"SnapshotAtLogStart",
-                              "A node has a snapshot that covers all records before its log start offset.",
-                              "KIP-630; KAFKA-14238; KAFKA-14240", kBasic, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"SnapshotAtLogStart",
+                                       "A node has a snapshot that covers all records before its log start offset.",
+                                       "KIP-630; KAFKA-14238; KAFKA-14240", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kLogStart | about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -157,9 +157,9 @@ class SnapshotAtLogStart {
 // given, and so is what a disk made up.
 class RecordsComeFromTheirLeader {
  public:
-  static constexpr Card kCard{"RecordsComeFromTheirLeader",
-                              "Every record in a log was appended by the leader of the record's epoch.",
-                              "Raft §5.3; camunda#5360", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"RecordsComeFromTheirLeader",
+                                       "Every record in a log was appended by the leader of the record's epoch.",
+                                       "Raft §5.3; camunda#5360", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
@@ -199,9 +199,10 @@ class RecordsComeFromTheirLeader {
 // and so is what a disk made up.
 class EpochStartsWithLeaderChange {
  public:
-  static constexpr Card kCard{"EpochStartsWithLeaderChange",
-                              "The first record of an epoch is a LeaderChange record that identifies its leader.",
-                              "KIP-595; KAFKA-12331", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{
+      "EpochStartsWithLeaderChange",
+      "The first record of an epoch is a LeaderChange record that identifies its leader.", "KIP-595; KAFKA-12331",
+      kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kTruncation | about::kControlBatch;
 
   [[nodiscard]] Broken check(const Step& step) {

@@ -8,9 +8,9 @@ namespace kraftsim::check {
 
 class NoFatalFault {
  public:
-  static constexpr Card kCard{"NoFatalFault", "No exception halts a controller that runs on the Kafka engine.",
-                              "KafkaRaftClientDriver.doWork; ProcessTerminatingFaultHandler", kDelta,
-                              assumes::kIntactControllers};
+  static constexpr InvariantInfo kInfo{"NoFatalFault", "No exception halts a controller that runs on the Kafka engine.",
+                                       "KafkaRaftClientDriver.doWork; ProcessTerminatingFaultHandler", kDelta,
+                                       assumes::kIntactControllers};
   static constexpr Facets kLooksAt = about::kIncident;
 
   [[nodiscard]] Broken check(const Step& step) const {

@@ -22,8 +22,9 @@ namespace kraftsim::check {
 // it read its snapshots). The disk has reckoned by itself what is right.
 class CorruptionDetected {
  public:
-  static constexpr Card kCard{"CorruptionDetected", "No process starts with a batch that has an invalid checksum.",
-                              "LogSegment.recover; KAFKA-14104", kBasic, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"CorruptionDetected",
+                                       "No process starts with a batch that has an invalid checksum.",
+                                       "LogSegment.recover; KAFKA-14104", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -36,8 +37,8 @@ class CorruptionDetected {
 // of them (Raft §5.1; Kafka's simulation test has it under this name).
 class EpochMonotonic {
  public:
-  static constexpr Card kCard{"EpochMonotonic", "A node's epoch never decreases, in memory or on disk.",
-                              "Raft §5.1; Kafka's MonotonicEpoch", kDelta, assumes::kIntactFiles};
+  static constexpr InvariantInfo kInfo{"EpochMonotonic", "A node's epoch never decreases, in memory or on disk.",
+                                       "Raft §5.1; Kafka's MonotonicEpoch", kDelta, assumes::kIntactFiles};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kQuorumState;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -59,9 +60,9 @@ class EpochMonotonic {
 // way through another role is one that can be cast again).
 class VoteNotForgotten {
  public:
-  static constexpr Card kCard{"VoteNotForgotten",
-                              "A vote or leader ID that has been persisted is retained for the rest of the epoch.",
-                              "Raft §5.2; KIP-595; KAFKA-10661", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{
+      "VoteNotForgotten", "A vote or leader ID that has been persisted is retained for the rest of the epoch.",
+      "Raft §5.2; KIP-595; KAFKA-10661", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kQuorumState;
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -101,9 +102,9 @@ class VoteNotForgotten {
 // (KAFKA-10527).
 class RestartNeverLeads {
  public:
-  static constexpr Card kCard{"RestartNeverLeads",
-                              "A restarted process does not resume as the leader of an epoch from before the restart.",
-                              "KIP-595; KAFKA-10527", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{
+      "RestartNeverLeads", "A restarted process does not resume as the leader of an epoch from before the restart.",
+      "KIP-595; KAFKA-10527", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -122,9 +123,9 @@ class RestartNeverLeads {
 // nobody becomes leader of an epoch below one that it led.
 class LeadershipHeldOnce {
  public:
-  static constexpr Card kCard{"LeadershipHeldOnce",
-                              "A node that has stopped leading does not become the leader again in the same epoch.",
-                              "KIP-595; KAFKA-10527; KAFKA-18379", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{
+      "LeadershipHeldOnce", "A node that has stopped leading does not become the leader again in the same epoch.",
+      "KIP-595; KAFKA-10527; KAFKA-18379", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -152,8 +153,9 @@ class LeadershipHeldOnce {
 // in it.
 class LegalTransitions {
  public:
-  static constexpr Card kCard{"LegalTransitions", "A node makes only the state transitions that KRaft permits.",
-                              "KIP-595; KIP-996; KAFKA-16144; KAFKA-18379", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"LegalTransitions",
+                                       "A node makes only the state transitions that KRaft permits.",
+                                       "KIP-595; KIP-996; KAFKA-16144; KAFKA-18379", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -206,9 +208,10 @@ class LegalTransitions {
 // jumped drew out proves nothing, and is equal to no other.
 class ElectionTimeoutsRandomised {
  public:
-  static constexpr Card kCard{"ElectionTimeoutsRandomised",
-                              "Election timeouts are randomised: no three consecutive waits have the same duration.",
-                              "Raft §5.2; KAFKA-18345", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{
+      "ElectionTimeoutsRandomised",
+      "Election timeouts are randomised: no three consecutive waits have the same duration.", "Raft §5.2; KAFKA-18345",
+      kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -277,7 +280,7 @@ class ElectionTimeoutsRandomised {
 // the quorum-state file is written before the transition is acted on).
 class QuorumStateMatchesDisk {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "QuorumStateMatchesDisk",
       "A voter acts in a role only after persisting the corresponding state in its quorum-state file.",
       "KIP-595; Raft §5.2", kBasic, assumes::kNothing};
@@ -304,9 +307,9 @@ class QuorumStateMatchesDisk {
 // (Raft §5.2). An answer counted twice, or one of an earlier round, is not a vote.
 class LeaderHasMajority {
  public:
-  static constexpr Card kCard{"LeaderHasMajority",
-                              "A leader has received the votes of a majority of its voter set in its epoch.",
-                              "Raft §5.2; KIP-595", kDelta, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"LeaderHasMajority",
+                                       "A leader has received the votes of a majority of its voter set in its epoch.",
+                                       "Raft §5.2; KIP-595", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step, const VoteOnce& votes) const {
@@ -326,9 +329,9 @@ class LeaderHasMajority {
 // taken at their role and followers at their word; either is enough to convict.
 class ElectionSafety {
  public:
-  static constexpr Card kCard{"ElectionSafety",
-                              "Each epoch has at most one leader, and all nodes agree on its identity.",
-                              "Raft §5.2; KIP-595", kBasic, assumes::kConsensus};
+  static constexpr InvariantInfo kInfo{"ElectionSafety",
+                                       "Each epoch has at most one leader, and all nodes agree on its identity.",
+                                       "Raft §5.2; KIP-595", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
   /// The first leader seen in an epoch, by role or by a follower's word, is the only one.
   [[nodiscard]] Broken check(const Step& step) {
@@ -351,8 +354,8 @@ class ElectionSafety {
 // Whoever else does is a follower, and cuts only what its leader says is not in common.
 class LeaderAppendOnly {
  public:
-  static constexpr Card kCard{"LeaderAppendOnly", "A leader only appends to its log.", "Raft §5.3", kDelta,
-                              assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"LeaderAppendOnly", "A leader only appends to its log.", "Raft §5.3", kDelta,
+                                       assumes::kNothing};
   static constexpr Facets kLooksAt = about::kTruncation;
 
   [[nodiscard]] Broken check(const Step& step) const {

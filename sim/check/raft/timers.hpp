@@ -24,9 +24,9 @@ namespace kraftsim::check {
 // is one timeout from then, and applies as soon as the thread has served its timers.
 class CheckQuorum {
  public:
-  static constexpr Card kCard{"CheckQuorum",
-                              "A leader resigns one check-quorum timeout after its last contact with a majority.",
-                              "KIP-595; KAFKA-15489; Raft thesis §6.2", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{
+      "CheckQuorum", "A leader resigns one check-quorum timeout after its last contact with a majority.",
+      "KIP-595; KAFKA-15489; Raft thesis §6.2", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
@@ -101,9 +101,9 @@ class CheckQuorum {
 // count for Kafka, too.
 class MajorityKeepsLeader {
  public:
-  static constexpr Card kCard{"MajorityKeepsLeader",
-                              "A leader does not fail its quorum check while a majority is fetching from it.",
-                              "KIP-595; Raft thesis §6.2", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"MajorityKeepsLeader",
+                                       "A leader does not fail its quorum check while a majority is fetching from it.",
+                                       "KIP-595; Raft thesis §6.2", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kProcess | about::kStanding;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
@@ -175,9 +175,9 @@ class MajorityKeepsLeader {
 // moment at which the thread has seen that, the next request is due after the retry backoff and one more period.
 class BeginQuorumEpochResent {
  public:
-  static constexpr Card kCard{"BeginQuorumEpochResent",
-                              "The leader keeps sending BeginQuorumEpoch to a voter that does not fetch.",
-                              "KIP-595; KAFKA-17030; KAFKA-16926", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"BeginQuorumEpochResent",
+                                       "The leader keeps sending BeginQuorumEpoch to a voter that does not fetch.",
+                                       "KIP-595; KAFKA-17030; KAFKA-16926", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
@@ -245,9 +245,9 @@ class BeginQuorumEpochResent {
 // Any message from the leader may reset the timer, and a Fetch response that extends the log must do so.
 class FetchTimeoutHolds {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       .name = "FetchTimeoutHolds",
-      .promise =
+      .statement =
           "A voter starts an election when its leader has not responded for the fetch timeout, and no sooner "
           "unless the leader has resigned.",
       .source = "KIP-595",
@@ -311,7 +311,7 @@ class FetchTimeoutHolds {
 // (KAFKA-19400).
 class JoinsWithoutWaiting {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "JoinsWithoutWaiting",
       "A node that requests to join the voter set does not wait for a commit that needs its own Fetch.",
       "KIP-1186; KAFKA-19400", kDelta, assumes::kNothing};
@@ -331,8 +331,9 @@ class JoinsWithoutWaiting {
 // be woken (KAFKA-17751, KAFKA-19605: a deadline that nobody resets makes the poll time-out zero for ever).
 class NoBusyLoop {
  public:
-  static constexpr Card kCard{"NoBusyLoop", "A node's timers do not fire repeatedly while almost no time passes.",
-                              "KAFKA-17751; KAFKA-19605", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"NoBusyLoop",
+                                       "A node's timers do not fire repeatedly while almost no time passes.",
+                                       "KAFKA-17751; KAFKA-19605", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kTimer | about::kIncident;
   /// Within `kWindow`, besides one for each node: fetches that wait may all be due at once.
   static constexpr int kLimit = 16;

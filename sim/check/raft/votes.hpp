@@ -20,9 +20,9 @@ namespace kraftsim::check {
 // network.
 class VoteOnce {
  public:
-  static constexpr Card kCard{"VoteOnce",
-                              "A node votes for at most one candidate per epoch, and only after persisting the vote.",
-                              "Raft §5.2; KIP-595", kDelta, assumes::kRememberedVotes};
+  static constexpr InvariantInfo kInfo{
+      "VoteOnce", "A node votes for at most one candidate per epoch, and only after persisting the vote.",
+      "Raft §5.2; KIP-595", kDelta, assumes::kRememberedVotes};
   static constexpr Facets kLooksAt = about::kElections;
   /// A candidate's own vote counts when it asks for others'. On disk it may by then read "leader: self".
   [[nodiscard]] Broken check(const Step& step) {
@@ -72,8 +72,9 @@ class VoteOnce {
 // vote (KAFKA-17067).
 class ObserverOnlyFollows {
  public:
-  static constexpr Card kCard{"ObserverOnlyFollows", "A broker never votes, becomes a candidate or leads the quorum.",
-                              "KIP-595; KAFKA-17067", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"ObserverOnlyFollows",
+                                       "A broker never votes, becomes a candidate or leads the quorum.",
+                                       "KIP-595; KAFKA-17067", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections | about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -92,7 +93,7 @@ class ObserverOnlyFollows {
 // if it comes back with a log that is behind (§5.4.1).
 class VoteRepeated {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "VoteRepeated", "A voter grants its vote again whenever the same candidate requests it with an up-to-date log.",
       "Raft §5.2; nebula#2419", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections;
@@ -119,9 +120,9 @@ class VoteRepeated {
 // voter's: by the epoch of the last record first, then by length (Raft §5.4.1), also when it is given again.
 class VoteNeedsUpToDateLog {
  public:
-  static constexpr Card kCard{"VoteNeedsUpToDateLog",
-                              "A node does not vote for a candidate whose log is behind its own.",
-                              "Raft §5.4.1; KIP-595", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"VoteNeedsUpToDateLog",
+                                       "A node does not vote for a candidate whose log is behind its own.",
+                                       "Raft §5.4.1; KIP-595", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections;
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -159,7 +160,7 @@ class VoteNeedsUpToDateLog {
 // voter with a bad link could unseat a leader that a majority is content with.
 class LiveFollowerDeniesPreVote {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "LiveFollowerDeniesPreVote",
       "A follower that has received a high watermark from its leader rejects pre-vote requests.",
       "KIP-996; KAFKA-17641", kDelta, assumes::kNothing};
@@ -197,9 +198,9 @@ class LiveFollowerDeniesPreVote {
 // opens no epoch, asks for none and writes nothing, and who grants a pre-vote has not voted (KIP-996).
 class PreVoteChangesNothing {
  public:
-  static constexpr Card kCard{"PreVoteChangesNothing",
-                              "A pre-vote neither starts a new epoch nor changes the state on disk.", "KIP-996", kDelta,
-                              assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"PreVoteChangesNothing",
+                                       "A pre-vote neither starts a new epoch nor changes the state on disk.",
+                                       "KIP-996", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -236,7 +237,7 @@ class PreVoteChangesNothing {
 // leave again.
 class CandidacyNeedsPreVotes {
  public:
-  static constexpr Card kCard{
+  static constexpr InvariantInfo kInfo{
       "CandidacyNeedsPreVotes",
       "A node becomes a candidate only after a majority granted it pre-votes in the previous epoch, or a voter "
       "turned out not to support pre-vote.",
@@ -275,9 +276,9 @@ class CandidacyNeedsPreVotes {
 // has it.
 class HigherEpochAdopted {
  public:
-  static constexpr Card kCard{"HigherEpochAdopted",
-                              "A voter that receives a request with a higher epoch transitions to that epoch.",
-                              "Raft §5.1; KIP-595", kDelta, assumes::kNothing};
+  static constexpr InvariantInfo kInfo{"HigherEpochAdopted",
+                                       "A voter that receives a request with a higher epoch transitions to that epoch.",
+                                       "Raft §5.1; KIP-595", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections;
 
   [[nodiscard]] Broken check(const Step& step) const {

@@ -10,7 +10,7 @@ namespace kraftsim::check {
 namespace partition_history {
 namespace {
 
-Finding finding(const Card& card, std::string detail) { return {.card = &card, .detail = std::move(detail)}; }
+Finding finding(const InvariantInfo& info, std::string detail) { return {.info = &info, .detail = std::move(detail)}; }
 
 bool has_batch(const std::deque<kraft_host::StoredBatch>& log, const kraft_host::StoredBatch& batch) {
   const auto found = std::ranges::lower_bound(log, batch.base, {}, &kraft_host::StoredBatch::base);
@@ -114,7 +114,7 @@ std::optional<Finding> PartitionHistory::change(const ReplicaUpdate& update, con
   }
   // The first metadata that the broker has applied lacked the replica, so it took the log for a stray one.
   if (update.kind == ReplicaUpdate::Kind::kCreated && !replica.batches.empty() && !replica.has_lost_writes) {
-    return Finding{.card = &kRetained,
+    return Finding{.info = &kRetained,
                    .detail = *failure(name_, " on n", update.broker, " ended at ", replica.position.end,
                                       " before its restart, and has a new log"),
                    .signature = KnownBugId::kStaleLeaderAtStart};
@@ -174,7 +174,7 @@ std::optional<Finding> PartitionHistory::check_agreement(kraft::NodeId broker, R
   const auto& position = replica.position;
   if (missing == nullptr || std::max({missing->base, position.start, start_}) >= position.high_watermark)
     return std::nullopt;
-  return Finding{.card = &kAgree,
+  return Finding{.info = &kAgree,
                  .detail = *failure(name_, " on n", broker, " has the high watermark ", position.high_watermark,
                                     ", but other records than the committed ones of leader epoch ", missing->epoch,
                                     " at offset ", missing->base),
@@ -224,7 +224,7 @@ std::optional<Finding> PartitionHistory::check_in_sync(const BrokerConditions& b
       if (brokers.unreported_loss.contains(member) || permits_loss_by(member, brokers)) continue;
       Replica& replica = replicas_[member];
       if (const StoredBatch* const missing = first_missing(replica)) {
-        return Finding{.card = &kInSync,
+        return Finding{.info = &kInSync,
                        .detail = *failure("n", member, " is in the ", members == &isr_ ? "ISR" : "ELR", " of ", name_,
                                           ", but lacks the committed records of leader epoch ", missing->epoch,
                                           " at offset ", missing->base, "; its log ends at ", replica.position.end),
@@ -251,7 +251,7 @@ std::optional<Finding> PartitionHistory::pending_recovery(const std::vector<kraf
   const auto is_healed = [&](kraft::NodeId broker) { return contains(healed, broker); };
   if (!std::ranges::all_of(assigned_, is_healed)) return std::nullopt;
   if (leader_ == kraft::records::kNoLeader) {
-    return Finding{.card = &kRecovers, .detail = name_ + " has no leader", .signature = why_leaderless()};
+    return Finding{.info = &kRecovers, .detail = name_ + " has no leader", .signature = why_leaderless()};
   }
   const kraft::Offset end = replicas_[leader_].position.end;
   recovery_target_ = std::min(end, recovery_target_.value_or(end));

@@ -28,30 +28,31 @@ struct BrokerConditions {
 /// then on, replicas in earlier leader epochs are not compared with them.
 class PartitionHistory {
  public:
-  static constexpr Card kInSync{
+  static constexpr InvariantInfo kInSync{
       .name = "InSyncReplicasAreComplete",
-      .promise =
+      .statement =
           "Every member of the ISR and the ELR has all committed records, until an election is unclean or, without "
           "ELR, the last member loses unsynced writes.",
       .source = "KIP-497; KIP-903; KIP-966",
       .kind = kBasic,
       .assumptions = assumes::kConsensus};
-  static constexpr Card kAgree{.name = "ReplicasAgree",
-                               .promise = "Below its high watermark, a replica has exactly the committed records.",
-                               .source = "KIP-101; KIP-279",
-                               .kind = kBasic,
-                               .assumptions = assumes::kConsensus};
-  static constexpr Card kRetained{
+  static constexpr InvariantInfo kAgree{
+      .name = "ReplicasAgree",
+      .statement = "Below its high watermark, a replica has exactly the committed records.",
+      .source = "KIP-101; KIP-279",
+      .kind = kBasic,
+      .assumptions = assumes::kConsensus};
+  static constexpr InvariantInfo kRetained{
       .name = "RecordsAreRetained",
-      .promise =
+      .statement =
           "A replica drops records only by truncation as a follower, DeleteRecords, retention or the loss of unsynced "
           "writes. A leader's high watermark does not fall.",
       .source = "KIP-107; KIP-207",
       .kind = kDelta,
       .assumptions = assumes::kConsensus};
-  static constexpr Card kRecovers{
+  static constexpr InvariantInfo kRecovers{
       .name = "IsrRecovers",
-      .promise =
+      .statement =
           "With Kafka's replication code, a partition whose replicas are all healed regains a leader and a full ISR, "
           "and every replica learns that the leader's records are committed.",
       .source = "Apache Kafka documentation, Replication",

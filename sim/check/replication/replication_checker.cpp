@@ -9,7 +9,7 @@
 
 namespace kraftsim::check {
 
-std::vector<Card> replication_invariants() {
+std::vector<InvariantInfo> replication_invariants() {
   return {PartitionHistory::kInSync, PartitionHistory::kAgree, PartitionHistory::kRetained,
           PartitionHistory::kRecovers};
 }
@@ -93,7 +93,7 @@ std::optional<Finding> ReplicationChecker::apply_to_replica(const kraft_host::Re
   // The checkpoint of the log start offsets identifies a partition by its name.
   const bool has_former_start = update.kind == kraft_host::ReplicaUpdate::Kind::kLoaded &&
                                 update.position.start > kraft::Offset(0) && first_topic != update.id.topic_id;
-  if (finding && finding->card == &PartitionHistory::kRetained && has_former_start) {
+  if (finding && finding->info == &PartitionHistory::kRetained && has_former_start) {
     finding->signature = KnownBugId::kRecreatedTopicKeepsStartOffset;
   }
   return finding;

@@ -15,7 +15,7 @@
 
 namespace kraftsim::check {
 
-[[nodiscard]] std::vector<Card> replication_invariants();
+[[nodiscard]] std::vector<InvariantInfo> replication_invariants();
 
 /// The time in which replicas catch up once the control plane has recovered; 0 for native replication.
 [[nodiscard]] kraft::Duration isr_recovery_allowance(const cluster::ClusterSpec& spec);

@@ -129,8 +129,8 @@ std::string word(check::PromiseKind kind) {
 
 Listing invariants(const std::optional<std::string>&) {
   Listing listing{{"name", "kind", "promise", "source", "caught", "assumes"}, {}, {"name", "kind"}, "promise", true};
-  for (const check::Card& card : check::promises()) {
-    listing.rows.push_back({card.name, word(card.kind), card.promise, card.source, caught_by(card.name),
+  for (const check::InvariantInfo& card : check::all_invariants()) {
+    listing.rows.push_back({card.name, word(card.kind), card.statement, card.source, caught_by(card.name),
                             assumption_names(card.assumptions)});
   }
   return listing;

@@ -14,10 +14,10 @@ namespace kraftsim::check {
 namespace {
 
 std::optional<Exemption::Effect> effect_on(std::string_view invariant, const std::vector<BrokenAssumption>& broken) {
-  const std::vector<Card> cards = promises();
-  const auto card = std::ranges::find_if(cards, [&](const Card& each) { return each.name == invariant; });
-  REQUIRE(card != cards.end());
-  const auto found = exemption(violation_of(*card, "").assumptions, broken);
+  const std::vector<InvariantInfo> infos = all_invariants();
+  const auto info = std::ranges::find_if(infos, [&](const InvariantInfo& each) { return each.name == invariant; });
+  REQUIRE(info != infos.end());
+  const auto found = exemption(violation_of(*info, "").assumptions, broken);
   return found ? std::optional(found->effect) : std::nullopt;
 }
 

@@ -13,13 +13,13 @@ namespace kraftsim::check {
 
 TEST_CASE("every invariant has a card with a name of its own") {
   std::vector<std::string> names;
-  for (const Card& card : invariants()) {
-    CHECK(std::string(card.promise).size() > 10);
-    CHECK(std::string(card.source).size() > 3);
-    names.emplace_back(card.name);
+  for (const InvariantInfo& info : invariants()) {
+    CHECK(std::string(info.statement).size() > 10);
+    CHECK(std::string(info.source).size() > 3);
+    names.emplace_back(info.name);
   }
   CHECK(names.size() >= 25);
-  for (const Card& card : liveness_demands()) names.emplace_back(card.name);
+  for (const InvariantInfo& info : liveness_demands()) names.emplace_back(info.name);
   std::sort(names.begin(), names.end());
   CHECK(std::adjacent_find(names.begin(), names.end()) == names.end());
 }

@@ -38,7 +38,7 @@ kraft_host::ControllerStep step_at(kraft::Duration time, const ImageRef& before,
   return {.now = now, .arrival = now, .was_active = true, .is_active = true, .before = before, .after = after};
 }
 
-std::string name_of(const std::optional<Finding>& finding) { return finding ? finding->card->name : ""; }
+std::string name_of(const std::optional<Finding>& finding) { return finding ? finding->info->name : ""; }
 
 api::BrokerHeartbeatRequest heartbeat_of(const api::Image& image, NodeId broker) {
   return {.broker_id = broker,

@@ -45,7 +45,7 @@ records::UserScramCredentialRecord credential(const std::string& user) { return 
 
 TEST_CASE("a snapshot that differs from the log is reported with the records that differ") {
   const MetadataRecords log{topic(), retention("orders")};
-  CHECK(finding_of(log, log, {Offset(0)}).card == nullptr);
+  CHECK(finding_of(log, log, {Offset(0)}).info == nullptr);
   const Finding finding = finding_of(log, {topic()}, {Offset(0)});
   CHECK(finding.detail.find("lacks Config(resourceType=2 resourceName=orders name=retention.ms") != std::string::npos);
   CHECK_FALSE(finding.signature);

@@ -46,7 +46,7 @@ struct Detecting {
       if (first || !step.is_about(Invariant::kLooksAt)) return;
       const Broken broken = invariant.check(step, facts...);
       if (!broken) return;
-      Violation violation{Invariant::kCard.name, *broken};
+      Violation violation{Invariant::kInfo.name, *broken};
       if (!detector.tolerates(violation, step, committed)) first = violation.detail;
     };
     ask(no_fatal_fault);
@@ -171,12 +171,12 @@ TEST_CASE("a safety finding is listed as a bug of Kafka's only if more than simu
 
 TEST_CASE("the table of known bugs is in the order of its IDs and names supported releases and invariants") {
   std::set<std::string_view> names;
-  const std::vector<Card> cards = promises();
+  const std::vector<InvariantInfo> infos = all_invariants();
   for (const KnownBug& bug : known_bugs()) {
     CAPTURE(bug.name);
     CHECK(&known_bug(bug.id) == &bug);
     CHECK(names.insert(bug.name).second);
-    CHECK(std::ranges::any_of(cards, [&](const Card& card) { return card.name == bug.invariant; }));
+    CHECK(std::ranges::any_of(infos, [&](const InvariantInfo& info) { return info.name == bug.invariant; }));
     for (const ReleaseRange& range : bug.releases) {
       const bool precedes_engine =
           external::release_numbers(range.first) < external::release_numbers(external::kReleases.front());
@@ -453,7 +453,7 @@ TEST_CASE("KAFKA-19522 needs an unclean election by Kafka's controller with elig
     kraft::metadata::Image& image = cluster.image();
     for (const records::MetadataRecord& record : written) kraft::metadata::apply(image, record);
     image.epoch = Epoch(1);
-    cluster.invariant().reported = FencedBrokerLeadsNothing::kCard.name;
+    cluster.invariant().reported = FencedBrokerLeadsNothing::kInfo.name;
     CHECK(cluster.broken(1, {.timer = true}));
     return cluster.hits();
   };

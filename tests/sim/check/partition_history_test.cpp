@@ -40,7 +40,7 @@ struct Partition {
   std::string apply(const ReplicaUpdate& update) {
     found = history.apply(update, brokers);
     if (!found) found = history.check_in_sync(brokers);
-    return found ? found->card->name : "";
+    return found ? found->info->name : "";
   }
 
   /// The known bug that keeps it from recovering. It must not have recovered.

@@ -46,7 +46,7 @@ TEST_CASE("a wrong log start offset is a known bug only if it was loaded, and is
     for (const std::int64_t start : {7, 8}) {
       const std::vector updates{starting_at(7, kDeletedTopic, kChanged), starting_at(start, kNewTopic, kind)};
       const Finding found = ReplicationChecker().after_event(updates, committed()).value_or(Finding());
-      CHECK(found.card == &PartitionHistory::kRetained);
+      CHECK(found.info == &PartitionHistory::kRetained);
       CHECK((found.signature == KnownBugId::kRecreatedTopicKeepsStartOffset) == (kind == kLoaded && start == 7));
     }
   }

@@ -33,7 +33,8 @@ ADDITIONS = [
         {
             "using RoleInvariants": """
                 struct NobodyLeads {
-                  static constexpr Card kCard{"NobodyLeads", "No node leads.", "A test", kBasic, assumes::kNothing};
+                  static constexpr InvariantInfo kInfo{
+                      "NobodyLeads", "No node leads.", "A test", kBasic, assumes::kNothing};
                   static constexpr Facets kLooksAt = about::kStanding;
                   Broken check(const Step& step) const {
                     return step.after->role == kraft::raft::Role::kLeader ? failure("as planted") : Broken();
@@ -50,7 +51,8 @@ ADDITIONS = [
         {
             "using HistoryInvariants": """
                 struct NothingCommits {
-                  static constexpr Card kCard{"NothingCommits", "No commits.", "A test", kBasic, assumes::kNothing};
+                  static constexpr InvariantInfo kInfo{
+                      "NothingCommits", "No commits.", "A test", kBasic, assumes::kNothing};
                   static bool applies(const Step& step) { return step.has_commits(); }
                   Broken check(const Step&) const { return failure("as planted"); }
                 };
@@ -63,8 +65,9 @@ ADDITIONS = [
         "migration",
         "migration/checker.cpp",
         {
-            "constexpr Card kEquals": """
-                constexpr Card kNothingMigrates{"NothingMigrates", "Never.", "A test", kBasic, assumes::kNothing};
+            "constexpr InvariantInfo kEquals": """
+                constexpr InvariantInfo kNothingMigrates{
+                    "NothingMigrates", "Never.", "A test", kBasic, assumes::kNothing};
             """,
             "/// Pairs a descriptor": 'Broken nothing_migrates(const MigrationCluster&) { return "as planted"; }\n',
             "Invariant<kEquals": "Invariant<kNothingMigrates, &Impl::nothing_migrates>, ",
@@ -106,7 +109,7 @@ def program(tmp_path_factory) -> Path:
 
 def test_no_invariant_is_missing_from_its_list():
     sources = "".join(path.read_text() for path in (ROOT / "sim/check").rglob("*.?pp"))
-    declared = set(re.findall(r'constexpr Card \w+\{\s*(?:\.name = )?"(\w+)"', sources))
+    declared = set(re.findall(r'constexpr InvariantInfo \w+\{\s*(?:\.name = )?"(\w+)"', sources))
     assert len(declared) > 80
     assert declared <= listed(BIN)
 
