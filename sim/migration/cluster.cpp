@@ -456,7 +456,14 @@ void MigrationCluster::stop_cleanly(NodeId id) {
 }
 
 void MigrationCluster::visit_partitions(const cluster::PartitionVisitor& visitor) const {
-  for (const cluster::PartitionStatus& status : partitions()) visitor(status, {});
+  bool has_any = false;  // KRaft has no partitions until the metadata have been copied
+  if (kraft_commands_) {
+    kraft_.visit_partitions([&](const cluster::PartitionStatus& status, const cluster::EligibleReplicas&) {
+      has_any = true;
+      visitor(status, {});
+    });
+  }
+  if (!has_any) zookeeper_.visit_partitions(visitor);
 }
 
 /// The controllers belong to the cluster from their first start until a rollback removes them.

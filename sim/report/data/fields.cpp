@@ -29,8 +29,8 @@ Field Field::one_of(std::vector<std::string> choices) && {
   return std::move(*this);
 }
 
-Field Field::where(const std::string& keyword, scenario::Document value) && {
-  type.constraints[keyword] = std::move(value);
+Field Field::where(const std::string& keyword, scenario::Document keyword_value) && {
+  type.constraints[keyword] = std::move(keyword_value);
   return std::move(*this);
 }
 

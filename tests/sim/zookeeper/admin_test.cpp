@@ -25,7 +25,7 @@ Run ready_cluster() {
 }
 
 void submit(Run& run, std::uint64_t id, Call kind) {
-  run.cluster.submit({.id = id, .kind = kind, .topic = "orders", .partitions = 4, .replication = kReplicas});
+  run.cluster.control().submit({.id = id, .kind = kind, .topic = "orders", .partitions = 4, .replication = kReplicas});
 }
 
 /// "ok" or the error; none while the call is pending.
@@ -43,7 +43,9 @@ std::string call(Run& run, std::uint64_t id, Call kind) {
   return outcome(run, id).value_or("pending");
 }
 
-bool has_znode(const Run& run, const Path& path) { return run.cluster.truth().tree().find(path) != nullptr; }
+bool has_znode(const Run& run, const Path& path) {
+  return run.cluster.zookeeper()->truth().tree().find(path) != nullptr;
+}
 
 NodeId other_than_controller(const Run& run) {
   return cluster::broker_id(run.who("active_controller") == cluster::broker_id(1) ? 2 : 1);
@@ -61,7 +63,7 @@ TEST_CASE("a deleted topic keeps its name until every replica has responded") {
     RC_ASSERT(call(run, 3, Call::kCreateTopic) == "TOPIC_ALREADY_EXISTS");
     run.until(resumed - 1ms);
     RC_ASSERT(has_znode(run, topic_path(kCreatedTopic)));
-    RC_ASSERT(std::ranges::count(run.cluster.partitions(), "orders", &cluster::PartitionStatus::topic) == 0);
+    RC_ASSERT(std::ranges::count(run.cluster.control().partitions(), "orders", &cluster::PartitionStatus::topic) == 0);
     run.for_(5s);
     RC_ASSERT(!has_znode(run, topic_path(Path::Kind::kDeleteTopic, kCreatedTopic)));
     RC_ASSERT(call(run, 4, Call::kCreateTopic) == "ok");

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/model/cluster.hpp"
 #include "sim/zookeeper/cluster.hpp"
 
 namespace kraftsim::zookeeper::testing {
@@ -57,17 +58,17 @@ inline world::WorldOptions options(std::uint64_t seed) {
   return options;
 }
 
-/// A ZookeeperCluster with its own clock hand.
+/// A cluster in ZooKeeper mode with its own clock hand.
 struct Run {
-  ZookeeperCluster cluster;
+  model::Cluster cluster;
   std::vector<cluster::Observation> seen;
 
   explicit Run(const Shape& shape) : Run(make_spec(shape), shape.seed) {}
-  Run(const cluster::ClusterSpec& spec, std::uint64_t seed) : cluster(spec, options(seed)) { cluster.boot(); }
+  Run(const cluster::ClusterSpec& spec, std::uint64_t seed) : cluster(spec, options(seed)) { cluster.control().boot(); }
 
   [[nodiscard]] Time now() const { return cluster.world().now(); }
   void until(Time time) {
-    while (const auto* happening = cluster.world().advance(time)) cluster.handle(*happening);
+    while (const auto* happening = cluster.world().advance(time)) cluster.control().handle(*happening);
     cluster.take_observations(seen);
   }
   void for_(Duration time) { until(now() + time); }
@@ -77,16 +78,16 @@ struct Run {
     while (!condition()) {
       const auto* happening = cluster.world().advance(limit);
       REQUIRE_MESSAGE(happening != nullptr, "it never happened");
-      cluster.handle(*happening);
+      cluster.control().handle(*happening);
     }
     cluster.take_observations(seen);
   }
   void until_ready() {
-    until([&] { return cluster.ready(); });
+    until([&] { return cluster.control().ready(); });
   }
   [[nodiscard]] NodeId who(std::string_view target) const {
     kraft::Rng rng(1);
-    const auto nodes = cluster.resolve(*cluster::parse_target(target), rng);
+    const auto nodes = cluster.control().resolve(*cluster::parse_target(target), rng);
     REQUIRE(nodes.size() == 1);
     return nodes.front();
   }
@@ -100,7 +101,8 @@ struct Run {
   }
   /// The partition states as committed.
   [[nodiscard]] PartitionState state(std::int32_t topic, std::int32_t partition) const {
-    return as<PartitionState>(cluster.truth().tree().find(state_path({TopicNumber(topic), partition}))->data);
+    return as<PartitionState>(
+        cluster.zookeeper()->truth().tree().find(state_path({TopicNumber(topic), partition}))->data);
   }
 };
 
