@@ -61,7 +61,7 @@ struct LogWitness {
   }
 };
 
-std::map<std::int32_t, LogWitness> witness_logs(scenario::Run& run, Coordination mode) {
+std::map<std::int32_t, LogWitness> witness_logs(scenario::Run& run) {
   std::map<std::int32_t, LogWitness> logs;
   while (run.step()) {
     for (const cluster::Observation& observation : run.observations()) {
@@ -128,7 +128,7 @@ measure::Measures check_observers(const Document& document, Coordination mode, s
   INFO("seed ", seed, " of ", document.dump());
   const scenario::Scenario scenario = read(document);
   scenario::Run run(scenario, mode, seed, {});
-  const auto logs = witness_logs(run, mode);
+  const auto logs = witness_logs(run);
   measure::Measures measures = run.result().measures;
   check_stalls_are_explained(measures);
   check_outages_stall_producers(run, measures);

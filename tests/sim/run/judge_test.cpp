@@ -20,9 +20,9 @@ TEST_CASE("an exempt violation does not hide an earlier or a later one") {
     exempt.assumptions = check::assumes::kConsensus;
     exempt.broken_locally = {{.assumption = check::Assumption::kSameVoters}};
     Judge judge(scenario.spec(Coordination::kKraft));
-    judge.violated(stall, started.plane());
+    judge.violated(stall, started.cluster());
     CHECK_FALSE(judge.over());
-    judge.violated(loss, started.plane());
+    judge.violated(loss, started.cluster());
     CHECK(judge.over());
     CHECK(judge.broken() == (stall_is_exempt ? "Loss: lost" : "Stall: stalled; then Loss: lost"));
   }
@@ -33,7 +33,7 @@ TEST_CASE("outdated leader epochs do not exempt an assertion in another event") 
   Run stale(scenario, Coordination::kMigration, 1, {});
   REQUIRE(stale.finish({}).verdict == Verdict::kInconclusive);
   Judge judge(scenario.spec(Coordination::kMigration));
-  judge.assertion_failed("elsewhere", stale.plane());
+  judge.assertion_failed("elsewhere", stale.cluster());
   CHECK(judge.broken() == "Assertion: elsewhere");
 }
 
