@@ -26,7 +26,7 @@ std::optional<std::string> conflicting_voters(const model::Cluster& cluster, con
     return why;
   }
   if (spec.coordination != cluster::Coordination::kKraft) return std::nullopt;
-  const auto& changed = cluster.kraft()->upgrades().other_voters;
+  const auto& changed = cluster.kraft()->installer().other_voters();
   if (changed.empty()) return std::nullopt;
   return cluster::names(changed, spec.naming()) +
          " ran with other ids in controller.quorum.voters than the quorum was created with; "

@@ -158,14 +158,14 @@ class Checker::Impl {
 [[gnu::noinline]] std::optional<Violation> Checker::Impl::after_shared_event(const kraft_host::KraftCluster& cluster,
                                                                              const world::Happening& happening) {
   const auto step_of = [&](const kraft_host::Host* host, const world::Happening& event) {
-    std::vector<const Message*> sent = cluster.sent();
-    std::vector<VoteCast> votes = cluster.votes_cast();
+    std::vector<const Message*> sent = cluster.last_event().sent;
+    std::vector<VoteCast> votes = cluster.last_event().votes_cast;
     std::erase_if(sent, [&](const Message* message) { return message->from != host->id; });
     std::erase_if(votes, [&](const VoteCast& vote) { return vote.voter != host->id; });
     return after_step(cluster, host, event, sent, votes);
   };
-  std::optional<Violation> violation = step_of(cluster.touched(), happening);
-  for (const std::size_t index : cluster.also_touched()) {
+  std::optional<Violation> violation = step_of(cluster.nodes().touched(), happening);
+  for (const std::size_t index : cluster.nodes().also_touched()) {
     if (!violation) violation = step_of(&cluster.hosts()[index], {.at = happening.at, .what = world::Due{}});
   }
   return violation;
@@ -198,22 +198,25 @@ std::optional<Violation> Checker::Impl::after_step(const kraft_host::KraftCluste
             .nodes = nodes_,
             .votes = votes,
             .index = index,
-            .disconnected = holds_alternative<world::ConnectionLost>(happening.what) || cluster.dropped_connections(),
+            .disconnected =
+                holds_alternative<world::ConnectionLost>(happening.what) || cluster.last_event().dropped_connections,
             .received = received == nullptr ? nullptr : get_if<Message>(received),
             .sent = sent};
   if (node.is_external()) {
-    step.busy_loop = cluster.busy_loop() ? &*cluster.busy_loop() : nullptr;
-    step.fatal_fault = cluster.fatal_fault() ? &*cluster.fatal_fault() : nullptr;
-    step.ignored_setting = cluster.ignored_setting() ? &*cluster.ignored_setting() : nullptr;
+    step.busy_loop = cluster.engine().incidents().busy_loop ? &*cluster.engine().incidents().busy_loop : nullptr;
+    step.fatal_fault = cluster.engine().incidents().fatal_fault ? &*cluster.engine().incidents().fatal_fault : nullptr;
+    step.ignored_setting =
+        cluster.engine().incidents().ignored_setting ? &*cluster.engine().incidents().ignored_setting : nullptr;
   }
   note_facets(step, changes);
   if (node.is_external()) observe_external(cluster, *host, step, received);
   // An exception makes the controller resign, so it is reported before the consequences for Raft.
-  const bool has_thrown = cluster.controller_fault().has_value() && host == cluster.touched();
+  const bool has_thrown =
+      cluster.engine().incidents().controller_fault.has_value() && host == cluster.nodes().touched();
   bool violated = has_thrown && check_controller(cluster, arrived, step);
   violated = violated || (step.facets != 0 && (step.fatal_fault == nullptr ? check(step) : check_halt(step)));
   if (step.is_about(about::kLog | about::kDisk | about::kSnapshots)) held_[index].update(node);
-  if (!violated && !has_thrown && !cluster.controller_steps().empty() && host == cluster.touched()) {
+  if (!violated && !has_thrown && !cluster.last_event().controller_steps.empty() && host == cluster.nodes().touched()) {
     violated = check_controller(cluster, arrived, step);
   }
   if (!violated && node.is_external()) violated = check_external(*host, step);
@@ -224,7 +227,7 @@ std::optional<Violation> Checker::Impl::after_step(const kraft_host::KraftCluste
 [[gnu::noinline]] bool Checker::Impl::check_controller(const kraft_host::KraftCluster& cluster,
                                                        const world::Arrived* arrived, const Step& step) {
   const std::vector<Finding> findings = controllers_.after_event(
-      cluster, *cluster.touched(), arrived == nullptr ? world::PayloadRef() : arrived->payload, committed());
+      cluster, *cluster.nodes().touched(), arrived == nullptr ? world::PayloadRef() : arrived->payload, committed());
   return std::ranges::any_of(findings, [&](const Finding& finding) { return is_violation(finding, step); });
 }
 
@@ -248,7 +251,7 @@ bool Checker::Impl::check_kafka_snapshot(const kraft_host::Host& host, const Ste
                                                        const kraft_host::Host& host, const Step& step,
                                                        const kraft::node::Message* received) {
   if (step.after->incarnation != step.before->incarnation) {
-    known_bugs_.set_build(step.index, cluster.engine_release(host), cluster.engine_changes(host));
+    known_bugs_.set_build(step.index, cluster.engine().release(host), cluster.engine().changes(host));
   }
   if (const auto* rpc = received == nullptr ? nullptr : get_if<kraft::node::Rpc>(received)) {
     const auto* deletion = get_if<kraft::node::DeleteTopicsRequest>(&rpc->body);
@@ -380,9 +383,10 @@ Checker::Checker() : impl_(std::in_place) {}
 
 std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cluster,
                                               const world::Happening& happening) {
-  if (cluster.touched() == nullptr) return std::nullopt;
-  if (!cluster.also_touched().empty()) return impl_->after_shared_event(cluster, happening);
-  return impl_->after_step(cluster, cluster.touched(), happening, cluster.sent(), cluster.votes_cast());
+  if (cluster.nodes().touched() == nullptr) return std::nullopt;
+  if (!cluster.nodes().also_touched().empty()) return impl_->after_shared_event(cluster, happening);
+  return impl_->after_step(cluster, cluster.nodes().touched(), happening, cluster.last_event().sent,
+                           cluster.last_event().votes_cast);
 }
 
 const MarkerCounts& Checker::markers() const { return impl_->markers_.counts(); }

@@ -37,7 +37,7 @@ std::vector<InvariantInfo> engine_invariants() {
 
 std::optional<Violation> check_engine_findings(const kraft_host::KraftCluster& cluster,
                                                const ReplicationChecker& replication, KnownBugDetector& detector) {
-  for (const external::Finding& finding : cluster.engine_findings()) {
+  for (const external::Finding& finding : cluster.engine().incidents().findings) {
     const std::vector<InvariantInfo> infos = engine_invariants();
     const auto info =
         std::ranges::find_if(infos, [&](const InvariantInfo& each) { return finding.invariant == each.name; });

@@ -6,23 +6,6 @@
 
 namespace kraftsim::kraft_host {
 
-cluster::StartupPhase KraftCluster::startup_phase(NodeId node) const {
-  using cluster::StartupPhase;
-  using kraft::node::BrokerState;
-  if (world_->process(node) == world::ProcessState::kDown) return StartupPhase::kDown;
-  if (!cluster::is_broker(node)) return StartupPhase::kListening;
-  const Host& host = hosts_[index_of(node)];
-  if (host.broker() == nullptr) return StartupPhase::kStopping;
-  switch (host.broker()->state()) {
-    case BrokerState::kStarting:
-    case BrokerState::kRecovery: break;
-    case BrokerState::kRunning:
-    case BrokerState::kPendingControlledShutdown: return StartupPhase::kListening;
-    case BrokerState::kShuttingDown: return StartupPhase::kStopping;
-  }
-  return host.process.logs == Host::Logs::kLoading ? StartupPhase::kLoadingLogs : StartupPhase::kStarting;
-}
-
 /// Until a broker is first unfenced, connections to it are refused.
 void KraftCluster::open_listeners(const Host& host) {
   if (host.broker() == nullptr || host.beside_zookeeper || !runs(host)) return;
@@ -32,7 +15,7 @@ void KraftCluster::open_listeners(const Host& host) {
 }
 
 void KraftCluster::continue_startup(Host& host) {
-  if (is_gone(host) || host.broker()->state() == kraft::node::BrokerState::kShuttingDown) return;
+  if (nodes_.is_gone(host) || host.broker()->state() == kraft::node::BrokerState::kShuttingDown) return;
   const bool is_caught_up = host.broker()->state() != kraft::node::BrokerState::kStarting;
   if (host.process.logs == Host::Logs::kUnloaded) {
     const auto committed = host.replica()->high_watermark();
@@ -52,13 +35,13 @@ void KraftCluster::continue_startup(Host& host) {
 /// MetadataLoader publishes once it has caught up, so the fetchers start while the former session keeps the broker in
 /// its ISRs. Under the recovery model they first copy a backlog, which that model accounts for.
 void KraftCluster::follow_unregistered(Host& host) {
-  if (is_gone(host) || host.beside_zookeeper || host.process.logs != Host::Logs::kInUse) return;
+  if (nodes_.is_gone(host) || host.beside_zookeeper || host.process.logs != Host::Logs::kInUse) return;
   if (!host.process.follows_unregistered) {
     const auto committed = host.replica()->high_watermark();
     const auto* const former = host.image()->brokers.find(host.id);
     if (!committed || host.image()->end_offset < *committed || former == nullptr || !former->active()) return;
     host.process.follows_unregistered = true;
-    emit(host.id, cluster::FollowsUnregistered{});
+    nodes_.emit(host.id, cluster::FollowsUnregistered{});
   }
   if (!data_->exists() || host.replicas) return;
   data::DataPlane::News followed = in_use_.all(*host.image());
@@ -70,21 +53,21 @@ void KraftCluster::follow_unregistered(Host& host) {
 
 void KraftCluster::advance_recovery() {
   data::RecoveryStep step = data_->advance_recovery(*this);
-  for (auto& [broker, fact] : step.facts) emit_and_trace(broker, std::move(fact));
+  for (auto& [broker, fact] : step.facts) nodes_.emit_and_trace(broker, std::move(fact));
   for (const NodeId broker : step.loaded) logs_loaded(broker);
   for (const auto& [leader, requests] : step.isrs) request_isrs(leader, requests);
 }
 
 void KraftCluster::logs_loaded(NodeId broker) {
-  Host& host = *find(broker);
+  Host& host = *nodes_.find(broker);
   if (host.broker() == nullptr) return;
-  touch(broker);
+  nodes_.touch(broker);
   host.process.logs = Host::Logs::kLoaded;
   tell_main(host, kMainThread, kraft::node::Tick{});
 }
 
 void KraftCluster::request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests) {
-  Host& host = *find(leader);
+  Host& host = *nodes_.find(leader);
   if (host.broker() == nullptr) return;
   kraft::node::IsrsWanted wanted;
   for (const data::IsrRequest& request : requests) {
@@ -93,7 +76,7 @@ void KraftCluster::request_isrs(NodeId leader, const std::vector<data::IsrReques
     wanted.partitions.emplace_back(kraft::metadata::TopicPartition{*topic, kraft::PartitionId(request.partition)},
                                    request.isr);
   }
-  touch(leader);
+  nodes_.touch(leader);
   tell_main(host, kMainThread, std::move(wanted));
 }
 

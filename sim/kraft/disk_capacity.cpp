@@ -1,11 +1,12 @@
-// The members of KraftCluster that enforce `disk.size` and report the usage of metadata disks.
+// The growth of the metadata log is measured on the disks themselves, and extrapolated by disk_forecast.hpp.
+#include "sim/kraft/disk_capacity.hpp"
+
 #include <algorithm>
 #include <chrono>
 
 #include "core/metadata/image_records.hpp"
 #include "sim/kraft/config_keys.hpp"
 #include "sim/kraft/disk_forecast.hpp"
-#include "sim/kraft/kraft_cluster.hpp"
 #include "sim/kraft/metadata_disk.hpp"
 
 namespace kraftsim::kraft_host {
@@ -26,7 +27,7 @@ std::int64_t present_snapshot_bytes(const std::vector<Host>& hosts) {
 
 }  // namespace
 
-void KraftCluster::open_metadata_disk(Host& host) {
+void DiskCapacity::open(Host& host) {
   const RetentionConfig config = retention_config(*host.spec);
   if (!host.space) host.space = kraft::Boxed<MetadataDisk>(std::in_place, host.spec->disk_size, config);
   const bool replaced = std::exchange(host.space_is_replaced, false);
@@ -35,49 +36,51 @@ void KraftCluster::open_metadata_disk(Host& host) {
 }
 
 /// A full disk is failed again at every write, because the end of a `fail_disk` fault clears the error.
-void KraftCluster::use_disk_space(Host& host, const kraft::raft::Persist& persist) {
+void DiskCapacity::write(Host& host, const kraft::raft::Persist& persist) {
   const bool was_full = host.space->is_full();
   host.space->write(world_->now(), persist.writes);
   if (!host.space->is_full()) return;
   world_->fail_disk(host.id, world::DiskError::kFull);
   if (was_full) return;
   const MetadataFiles& files = host.space->files();
-  emit_and_trace(host.id, cluster::DiskFilled{.capacity = host.space->capacity(),
-                                              .log_bytes = files.log_bytes(),
-                                              .snapshot_bytes = files.snapshot_bytes(),
-                                              .snapshots = files.snapshots(),
-                                              .active_segment_bytes = files.active_segment_bytes(),
-                                              .segment_bytes = files.config().segment_bytes});
+  nodes_->emit_and_trace(host.id, cluster::DiskFilled{.capacity = host.space->capacity(),
+                                                      .log_bytes = files.log_bytes(),
+                                                      .snapshot_bytes = files.snapshot_bytes(),
+                                                      .snapshots = files.snapshots(),
+                                                      .active_segment_bytes = files.active_segment_bytes(),
+                                                      .segment_bytes = files.config().segment_bytes});
 }
 
-bool KraftCluster::is_disk_full(const Host& host) const {
-  const auto is_full = [](const Host& each) { return each.space && each.space->is_full() && !each.space_is_replaced; };
-  const auto partner = cluster::partner_of(*spec_, host.id);
-  return is_full(host) || (partner && is_full(hosts_[index_of(*partner)]));
+bool DiskCapacity::is_full(const Host& host) const {
+  const auto is_filled = [](const Host& each) {
+    return each.space && each.space->is_full() && !each.space_is_replaced;
+  };
+  const auto partner = cluster::partner_of(nodes_->spec(), host.id);
+  return is_filled(host) || (partner && is_filled(nodes_->at(*partner)));
 }
 
-std::int64_t KraftCluster::disk_bytes(const Host& host) {
+std::int64_t DiskCapacity::used_bytes(const Host& host) {
   return host.space_is_replaced ? 0 : host.space->used_bytes();
 }
 
-void KraftCluster::measure_disk_growth() {
-  disk_growth_since_ = world_->now();
-  for (Host& host : hosts_) {
+void DiskCapacity::measure_growth() {
+  growth_since_ = world_->now();
+  for (Host& host : nodes_->hosts()) {
     if (host.space) host.space->begin_measuring();
   }
 }
 
-std::vector<cluster::DiskUsage> KraftCluster::disk_usage() const {
+std::vector<cluster::DiskUsage> DiskCapacity::usage() const {
   std::int64_t grown = 0;  // all nodes store the same log, so a node that was down does not lower the rate
-  for (const Host& host : hosts_) {
+  for (const Host& host : nodes_->hosts()) {
     if (host.space) grown = std::max(grown, host.space->grown_bytes());
   }
   const auto observed =
-      std::chrono::floor<std::chrono::milliseconds>(world_->now() - disk_growth_since_.value_or(world_->now()));
-  const std::int64_t snapshot_bytes = grown > 0 ? present_snapshot_bytes(hosts_) : 0;
+      std::chrono::floor<std::chrono::milliseconds>(world_->now() - growth_since_.value_or(world_->now()));
+  const std::int64_t snapshot_bytes = grown > 0 ? present_snapshot_bytes(nodes_->hosts()) : 0;
   const bool has_forecast = snapshot_bytes > 0 && observed >= kShortestGrowthSample;
   std::vector<cluster::DiskUsage> disks;
-  for (const Host& host : hosts_) {
+  for (const Host& host : nodes_->hosts()) {
     if (!host.space) continue;
     cluster::DiskUsage& usage = disks.emplace_back(cluster::DiskUsage{.node = host.id,
                                                                       .capacity = host.space->capacity(),

@@ -7,7 +7,6 @@
 
 #include "core/metadata/feature_control.hpp"
 #include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/cluster/versions.hpp"
 
 namespace kraftsim::kraft_host {
@@ -57,21 +56,6 @@ std::int32_t controller_min_isr(const cluster::ClusterSpec& spec, const cluster:
                           (cluster::partner_of(spec, controller.id) || starts_with_elr(spec, controller));
   return static_cast<std::int32_t>(
       keys::kMinInsyncReplicas.number((of_brokers ? spec.brokers.front() : controller).config));
-}
-
-Upgrades::Upgrades(const cluster::ClusterSpec& spec)
-    : initial_metadata_version(kraft_host::initial_metadata_version(spec)),
-      metadata_version(initial_metadata_version),
-      kraft_version(spec.kraft_version) {
-  const auto differs = [&](const cluster::NodeSpec& node) {
-    return !node.release.empty() && node.release != spec.release;
-  };
-  if (!cluster::tracks_releases(spec)) return;
-  // Later releases treat a node with another voter list like any other.
-  const bool checks_voters =
-      cluster::version_number(spec.release) <= cluster::version_number(cluster::kReleaseThatChecksLeader);
-  active = !spec.metadata_version.empty() || std::ranges::any_of(spec.coordinators, differs) ||
-           std::ranges::any_of(spec.brokers, differs) || (checks_voters && cluster::disagree_about_voters(spec));
 }
 
 }  // namespace kraftsim::kraft_host

@@ -1,9 +1,8 @@
 // Installation: the changes that an operator has made to a node for its next start, and what its earlier starts have
-// left behind that the next one checks. node_changes.cpp applies and checks them.
+// left behind that the next one checks. Installer applies and checks them.
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,20 +32,6 @@ struct Installation {
     friend bool operator==(const LevelCheck&, const LevelCheck&) = default;
   };
   LevelCheck last_level_check{};  // an equal check is not repeated
-};
-
-/// What a cluster knows of its releases and voter lists as a whole.
-struct Upgrades {
-  /// Nodes may differ from the scenario's release or from their first voters. From then on, nodes that start state
-  /// their feature levels and requests are checked against the receiver's release.
-  bool active = false;
-  std::int16_t initial_metadata_version = 0;
-  std::int16_t metadata_version = 0;  // the newest that any node has applied
-  std::int16_t kraft_version = 0;
-  std::map<std::string, std::int16_t> written_levels{};  // by feature: the highest that Kafka's controller has written
-  std::vector<kraft::NodeId> other_voters{};  // controllers that have run with another voter set than the first
-
-  explicit Upgrades(const cluster::ClusterSpec& spec);
 };
 
 /// The metadata.version that the cluster was formatted with: as the scenario says, or else the newest that all of its

@@ -6,7 +6,7 @@
 #include "core/metadata/partition_change.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
-#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/kraft/quorum_observer.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
@@ -30,9 +30,11 @@ std::int32_t default_min_isr(const kraft::metadata::Image& image, const ClusterS
 
 }  // namespace
 
-bool KraftCluster::has_metadata_version() const { return cluster::tracks_releases(*spec_) || is_migrating(); }
+bool QuorumObserver::has_metadata_version() const {
+  return cluster::tracks_releases(nodes_->spec()) || nodes_->is_migrating();
+}
 
-cluster::Membership KraftCluster::membership() const {
+cluster::Membership QuorumObserver::membership() const {
   const kraft::metadata::Image& image = *partition_events_.committed_image();
   cluster::Membership members{.voters = voters_};
   for (const auto& [id, broker] : image.brokers) {
@@ -47,31 +49,31 @@ cluster::Membership KraftCluster::membership() const {
   return members;
 }
 
-void KraftCluster::note_voters(const Host& leader) {
+void QuorumObserver::note_voters(const Host& leader) {
   voters_ = leader.replica()->voters().ids();
   const std::int16_t version = leader.replica()->voter_history().latest().kraft_version;
   if (std::exchange(kraft_version_, version) != version) {
-    emit(leader.id,
-         cluster::FeatureChanged{.feature = cluster::kKraftVersionFeature, .level = std::to_string(version)});
+    nodes_->emit(leader.id,
+                 cluster::FeatureChanged{.feature = cluster::kKraftVersionFeature, .level = std::to_string(version)});
   }
-  emit(leader.id, cluster::VotersChanged{voters_});
+  nodes_->emit(leader.id, cluster::VotersChanged{voters_});
 }
 
-void KraftCluster::note_features(NodeId controller, const kraft::metadata::Image& before,
-                                 const kraft::metadata::Image& after) {
+void QuorumObserver::note_features(NodeId controller, const kraft::metadata::Image& before,
+                                   const kraft::metadata::Image& after) {
   if (before.features.empty() || after.features.empty()) return;
   if (has_metadata_version() && metadata_version_of(before) != metadata_version_of(after)) {
-    emit(controller, cluster::FeatureChanged{.feature = kraft::metadata::kMetadataVersionFeature,
-                                             .level = metadata_version_of(after)});
+    nodes_->emit(controller, cluster::FeatureChanged{.feature = kraft::metadata::kMetadataVersionFeature,
+                                                     .level = metadata_version_of(after)});
   }
   if (elr_level(before) == elr_level(after)) return;
   cluster::FeatureChanged change{.feature = keys::kEligibleLeaderReplicasVersion.name,
                                  .level = std::to_string(elr_level(after))};
   if (elr_level(after) > 0) {
-    change.min_isr_before = default_min_isr(before, *spec_);
-    change.min_isr_after = default_min_isr(after, *spec_);
+    change.min_isr_before = default_min_isr(before, nodes_->spec());
+    change.min_isr_after = default_min_isr(after, nodes_->spec());
   }
-  emit(controller, std::move(change));
+  nodes_->emit(controller, std::move(change));
 }
 
 }  // namespace kraftsim::kraft_host

@@ -7,6 +7,7 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/external/dispatch.hpp"
+#include "sim/external/negotiation.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/kraft/kraft_payload.hpp"
 #include "sim/kraft/replication/kafka_replicas.hpp"
@@ -67,9 +68,34 @@ void KraftCluster::note_arrival(Host& host, world::ThreadNumber thread, const wo
     host.process.asked.add(arrived.from, {message.correlation_id, thread, arrived.channel, arrived.generation});
   } else {
     host.process.awaited.erase(arrived.from, arrived.channel);
-    if (const auto rejection = rejection_in(message)) report_rejection(host.id, *rejection);
+    if (const auto rejection = rejection_in(message)) nodes_.report_rejection(host.id, *rejection);
   }
   world_->occupy({host.id, thread}, host.service.sample(service_of(message)));
+}
+
+bool KraftCluster::refuses(Host& host, const raft::Message& request) {
+  if (const auto* update = get_if<raft::UpdateFeaturesRequest>(&request.body)) {
+    if (!releases_.refuses_kraft_version(host, update->kraft_version)) return false;
+    Clients::Effects effects;
+    clients_.finish(static_cast<std::uint64_t>(request.correlation_id.value()),
+                    line(kraft::Error::kInvalidUpdateVersion), effects);
+    carry_out(std::move(effects));
+  } else {
+    std::optional<raft::Body> body;
+    if (host.replica()->external_client() != nullptr) body = external::negotiate_version(*engine_.session(), request);
+    bool lacks_version = body.has_value();
+    if (!body) body = election_refusal(host, request);
+    if (!body) return false;
+    if (const auto* vote = get_if<raft::VoteResponse>(&*body)) {
+      lacks_version = vote->error == kraft::Error::kUnsupportedVersion;
+    }
+    raft::Message response(host.id, request.from, request.correlation_id, *std::move(body));
+    if (engine_.is_used() && lacks_version) external::note_unsupported_version(*engine_.session(), response);
+    answer(host, kRaftThread, request.from, request.correlation_id,
+           world::PayloadRef(new KraftPayload(std::move(response))));
+  }
+  nodes_.forget_touched();  // the replica has not seen the request
+  return true;
 }
 
 void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
@@ -77,10 +103,12 @@ void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
   const auto* raft_message = get_if<raft::Message>(&message);
   if (raft_message == nullptr) return rpc_arrived(host, arrived, get<node::Rpc>(message));
   note_arrival(host, kRaftThread, arrived, *raft_message);
-  if (upgrades_.active && refuses(host, *raft_message)) return;
+  if (releases_.is_active() && refuses(host, *raft_message)) return;
   begin_raft_step(host);
   host.process.raft->step(world_->local_now(host.id), *raft_message, raft_effects_);
-  if (const auto* vote = get_if<raft::VoteRequest>(&raft_message->body)) observe_vote(host, arrived.from, *vote);
+  if (const auto* vote = get_if<raft::VoteRequest>(&raft_message->body)) {
+    observer_.observe_vote(host, arrived.from, *vote, raft_effects_.raft);
+  }
   settle_raft(host);
 }
 
@@ -107,13 +135,8 @@ void KraftCluster::rpc_arrived(Host& host, const world::Arrived& arrived, const 
 
 // ---- from one thread to another ----
 
-/// The process has ended in this very event, or is about to hear of it: nobody is left to be told anything.
-bool KraftCluster::is_gone(const Host& host) const {
-  return host.replica() == nullptr || world_->process(host.id) == world::ProcessState::kDown;
-}
-
 void KraftCluster::tell_raft(Host& host, world::ThreadNumber from, raft::Input&& input) {
-  if (is_gone(host)) return;
+  if (nodes_.is_gone(host)) return;
   if (holds_alternative<raft::Append>(input)) {
     if (!world_->take_over({host.id, kAccumulator}, from)) {
       host.process.for_accumulator.push_back(std::move(input));
@@ -128,13 +151,13 @@ void KraftCluster::tell_raft(Host& host, world::ThreadNumber from, raft::Input&&
 }
 
 void KraftCluster::tell_main(Host& host, world::ThreadNumber from, node::Input&& input) {
-  if (is_gone(host)) return;
+  if (nodes_.is_gone(host)) return;
   if (world_->take_over({host.id, kMainThread}, from)) return step_main(host, std::move(input));
   host.process.for_main.push_back(std::move(input));
 }
 
 void KraftCluster::tell_loader(Host& host, node::RaftNews&& news) {
-  if (is_gone(host)) return;
+  if (nodes_.is_gone(host)) return;
   if (world_->take_over({host.id, kLoaderThread}, kRaftThread)) return step_loader(host, news);
   host.process.for_loader.push_back(std::move(news));
 }
@@ -164,20 +187,20 @@ void KraftCluster::step_raft(Host& host, raft::Input&& input) {
 
 void KraftCluster::close_timed_out(Host& host, NodeId peer, world::Channel channel) {
   const kraft::Duration waited = host.replica()->config().request_timeout;
-  report(host.id, cluster::Reason{.request = std::string(host.process.awaited.api(peer, channel)),
+  nodes_.report(host.id, cluster::Reason{.request = std::string(host.process.awaited.api(peer, channel)),
                                   .key = keys::kQuorumRequestTimeout.name,
                                   .timeout = waited,
                                   .peer = peer});
   world_->give_up(host.id, peer, channel, waited);
-  dropped_connections_ = true;
+  last_event_.dropped_connections = true;
 }
 
 void KraftCluster::settle_raft(Host& host) {
-  if (engine_ && !settle_incidents(host)) return;
+  if (engine_.is_used() && !settle_incidents(host)) return;
   raft::Effects& effects = raft_effects_.raft;
-  if (host.space && effects.persist) use_disk_space(host, *effects.persist);
+  if (host.space && effects.persist) disks_.write(host, *effects.persist);
   // The engine's log accepts every append, but Kafka's would have thrown before the client committed these records.
-  if (engine_ && commits_own_append(*host.replica(), effects) && world_->refuses_write(host.id)) {
+  if (engine_.is_used() && commits_own_append(*host.replica(), effects) && world_->refuses_write(host.id)) {
     world_->die_of_disk(host.id);
     return end_process(host);
   }
@@ -187,10 +210,10 @@ void KraftCluster::settle_raft(Host& host) {
   if (!sends_first) charge_first_use(*world_, host);
   bool ended = false;
   for (const raft::Notice& notice : effects.notices) {
-    observe(host, notice);
+    observer_.observe(host, notice);
     ended = ended || holds_alternative<raft::ShutdownComplete>(notice);
   }
-  for (const node::BatchCommitted& batch : raft_effects_.committed) observe(host, batch);
+  for (const node::BatchCommitted& batch : raft_effects_.committed) observer_.observe(host, batch);
   for (const NodeId peer : effects.disconnects) close_timed_out(host, peer, host.raft_channel(peer));
   for (raft::Message& message : effects.sends) send(host, std::move(message));
   if (sends_first) charge_first_use(*world_, host);
@@ -202,11 +225,11 @@ void KraftCluster::settle_raft(Host& host) {
   world_->note_digest(position ^ (committed << 20U) ^ role);
   world_->set_timer({host.id, kRaftThread}, end_of_poll(replica, world_->local_now(host.id), effects.wake_at));
   std::optional<node::RaftNews> news = std::move(raft_effects_.news);
-  if (news && news->leads) note_commits(*news);
+  if (news && news->leads) observer_.note_commits(*news);
   if (effects.persist) perform(host, std::move(*effects.persist));
-  if (upgrades_.active && !is_gone(host)) check_leader(host);
+  if (releases_.is_active() && !nodes_.is_gone(host)) installer_.check_leader(host);
   if (!news && !ended) return;
-  if (is_gone(host)) return;  // its disk or its leader ended it
+  if (nodes_.is_gone(host)) return;  // its disk or its leader ended it
   if (ended) {
     // Whoever waits for the controller's answer gets one before the process goes.
     if (news && host.controller() != nullptr) step_main(host, std::move(*news));
@@ -247,7 +270,7 @@ void KraftCluster::finish_write(Host& host) {
   host.process.writing.reset();
   auto& phases = host.process.when_durable;
   if (!phases.empty()) world_->occupy({host.id, kRaftThread}, host.service.sample(Service::kBecomeLeader));
-  for (cluster::PhaseReached& phase : phases) emit(host.id, std::move(phase));
+  for (cluster::PhaseReached& phase : phases) nodes_.emit(host.id, std::move(phase));
   phases.clear();
   go_on_after_write(host, std::move(done));
 }
@@ -260,17 +283,13 @@ void KraftCluster::go_on_after_write(Host& host, raft::Persist&& done) {
 }
 
 void KraftCluster::send(Host& host, raft::Message&& said) {
-  if (upgrades_.active) fit_to_receiver(said);
+  if (releases_.is_active()) fit_to_receiver(nodes_, said);
   kraft::Ref<KraftPayload> payload = kraft::share<KraftPayload>(std::move(said));
   const auto& message = get<raft::Message>(payload->message());
   const bool is_external = host.spec->engine != cluster::Engine::kNative;
   const auto dispatch =
-      is_external ? external::take_dispatch(*engine_.shared(), message) : external::Dispatch::kImmediate;
-  if (dispatch != external::Dispatch::kReleased) {
-    note_vote(message);
-    sent_.push_back(&message);
-    sent_payloads_.emplace_back(payload);
-  }
+      is_external ? external::take_dispatch(*engine_.session(), message) : external::Dispatch::kImmediate;
+  if (dispatch != external::Dispatch::kReleased) last_event_.note_sent(message, payload);
   if (dispatch == external::Dispatch::kQueued) {
     if (world_->trace().enabled()) world_->note(host.id, "waits for its connection: " + line(message));
     return;
@@ -291,7 +310,7 @@ void KraftCluster::send(Host& host, raft::Message&& said) {
 void KraftCluster::report_unreachable(const Host& host, const Host& asked, std::string_view api) {
   using Kind = cluster::Reason::Kind;
   const bool foreign = host.spec->cluster_id != asked.spec->cluster_id;
-  report(host.id, cluster::Reason{.kind = foreign ? Kind::kRejection : Kind::kUnreachable,
+  nodes_.report(host.id, cluster::Reason{.kind = foreign ? Kind::kRejection : Kind::kUnreachable,
                                   .request = std::string(api),
                                   .key = foreign ? "cluster.id" : "controller.quorum.voters",
                                   .error = foreign ? line(kraft::Error::kInconsistentClusterId) : "",
@@ -301,12 +320,12 @@ void KraftCluster::report_unreachable(const Host& host, const Host& asked, std::
 /// Whoever is not to be found there, or refuses it, leaves it unanswered. (A damaged quorum-state file may name a
 /// leader that there is not.)
 void KraftCluster::request(Host& host, NodeId to, world::PayloadRef payload, world::Channel channel) {
-  const Host* const asked = find(to);
+  const Host* const asked = nodes_.find(to);
   if (asked == nullptr) return;
   const std::string_view api = node::api_name(static_cast<const KraftPayload&>(*payload).message());
   host.process.awaited.set(to, channel, api);
-  if ((host.replica()->leader_id() != to && !cluster::finds(*spec_, *host.spec, *asked->spec)) ||
-      (upgrades_.active && lacks_address(host, to))) {
+  if ((host.replica()->leader_id() != to && !cluster::finds(spec(), *host.spec, *asked->spec)) ||
+      (releases_.is_active() && installer_.lacks_address(host, to))) {
     return report_unreachable(host, *asked, api);
   }
   world_->request(host.id, to, std::move(payload), channel);
@@ -319,14 +338,6 @@ void KraftCluster::answer(Host& host, world::ThreadNumber thread, NodeId to, kra
   }
 }
 
-void KraftCluster::note_vote(const raft::Message& m) {
-  if (const auto* asked = get_if<raft::VoteRequest>(&m.body)) {
-    if (!asked->pre_vote) votes_cast_.push_back({m.from, asked->epoch, m.from});
-  } else if (const auto* answered = get_if<raft::VoteResponse>(&m.body)) {
-    if (answered->vote_granted && !answered->pre_vote) votes_cast_.push_back({m.from, answered->leader.epoch, m.to});
-  }
-}
-
 // ---- the threads above ----
 
 void KraftCluster::step_main(Host& host, node::Input&& input) {
@@ -335,7 +346,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
   const bool starts = data_->exists() && host.broker() != nullptr && !host.beside_zookeeper &&
                       host.broker()->state() == node::BrokerState::kStarting;
   std::optional<node::RaftNews> news;
-  if (const auto* heard = get_if<node::RaftNews>(&input); heard != nullptr && is_migrating()) news = *heard;
+  if (const auto* heard = get_if<node::RaftNews>(&input); heard != nullptr && nodes_.is_migrating()) news = *heard;
   if (auto* controller = get_if<HostedController>(&host.process.above)) {
     step_controller(host, *controller, std::move(input));
     if (news) {
@@ -350,8 +361,8 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
                         effects_);
   }
   settle(host, kMainThread);
-  if (upgrades_.active && !is_gone(host)) check_levels(host);
-  if (is_gone(host)) return;
+  if (releases_.is_active() && !nodes_.is_gone(host)) releases_.check_levels(host);
+  if (nodes_.is_gone(host)) return;
   if (starts && host.broker() != nullptr && host.broker()->state() != node::BrokerState::kStarting &&
       host.broker()->state() != node::BrokerState::kShuttingDown) {
     lose_replicas(host);
@@ -366,14 +377,14 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
   }
   host.process.stopping = true;
   // Also when it gives up by itself (initial.broker.registration.timeout.ms): Kafka ends the whole process.
-  host.process.partner_follows = cluster::partner_of(*spec_, host.id).has_value();
+  host.process.partner_follows = cluster::partner_of(spec(), host.id).has_value();
   tell_raft(host, kMainThread, raft::Shutdown{kObserverShutdown});
 }
 
 /// Also records the step for the invariants. `settle` adds its responses.
 void KraftCluster::step_controller(Host& host, HostedController& controller, node::Input&& input) {
   const Time now = world_->local_now({host.id, kMainThread});
-  if (is_migrating()) return controller.step(now, std::move(input), applied_, effects_);
+  if (nodes_.is_migrating()) return controller.step(now, std::move(input), applied_, effects_);
   const auto* received = get_if<node::Receive>(&input);
   ControllerStep step{.node = host.id,
                       .now = now,
@@ -391,12 +402,12 @@ void KraftCluster::step_controller(Host& host, HostedController& controller, nod
   step.committed_end = controller.committed_image()->end_offset;
   step.wake_at = controller.wake_at();
   for (const raft::Input& each : effects_.to_raft) {
-    if (const auto* append = get_if<raft::Append>(&each); append != nullptr && engine_) {
+    if (const auto* append = get_if<raft::Append>(&each); append != nullptr && engine_.is_used()) {
       step.writes.push_back(append->records);
-      note_written_levels(append->records);
+      releases_.note_written_levels(append->records);
     }
   }
-  controller_steps_.push_back(std::move(step));
+  last_event_.controller_steps.push_back(std::move(step));
 }
 
 /// So many partitions, by what was committed. (What is created is led from the start, at no cost here.)
@@ -426,30 +437,26 @@ std::vector<kraft::metadata::TopicPartition> KraftCluster::lacking(const Host& h
 }
 
 void KraftCluster::told_by(NodeId broker, bool kraft) {
-  Host& host = *find(broker);
+  Host& host = *nodes_.find(broker);
   if (host.broker() == nullptr || std::exchange(host.process.obeys_kraft, kraft) == kraft || !kraft) return;
-  touch(broker);
+  nodes_.touch(broker);
   // The broker now leads and fetches, so its own ISRs and those of its leaders can grow.
-  for (Host& leader : hosts_) {
-    if (leader.broker() == nullptr || is_gone(leader) || awaits_metadata(leader.id)) continue;
-    if (auto found = lacking(leader); !found.empty()) expand_isrs(touch(leader.id), kLoaderThread, std::move(found));
+  for (Host& leader : nodes_.hosts()) {
+    if (leader.broker() == nullptr || nodes_.is_gone(leader) || nodes_.awaits_metadata(leader.id)) continue;
+    if (auto found = lacking(leader); !found.empty())
+      expand_isrs(nodes_.touch(leader.id), kLoaderThread, std::move(found));
   }
-}
-
-bool KraftCluster::awaits_metadata(NodeId broker) const {
-  const std::size_t index = index_of(broker);
-  return index != SIZE_MAX && hosts_[index].beside_zookeeper && !hosts_[index].process.obeys_kraft;
 }
 
 void KraftCluster::expand_isrs(Host& leader, world::ThreadNumber from,
                                std::vector<kraft::metadata::TopicPartition> partitions) {
-  if (is_gone(leader)) return;
+  if (nodes_.is_gone(leader)) return;
   const kraft::metadata::Image& image = *leader.image();
   node::IsrsWanted restricted;
   std::erase_if(partitions, [&](const kraft::metadata::TopicPartition& id) {
     const kraft::metadata::Partition* const partition = image.partition(id);
     const auto must_wait = [&](NodeId replica) {
-      return awaits_metadata(replica) && !kraft::metadata::contains(partition->isr, replica) &&
+      return nodes_.awaits_metadata(replica) && !kraft::metadata::contains(partition->isr, replica) &&
              image.can_serve(*partition, replica);
     };
     if (partition == nullptr || std::ranges::none_of(partition->replicas, must_wait)) return false;
@@ -470,7 +477,7 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
     return batch->has<kraft::records::ZkMigrationStateRecord>();
   };
   // Beside ZooKeeper it asks the controller for ISRs that it was told by last.
-  if (awaits_metadata(host.id)) {
+  if (nodes_.awaits_metadata(host.id)) {
     effects_.returned.clear();
   } else if (host.beside_zookeeper && std::ranges::any_of(news.committed, migrates)) {
     std::ranges::move(lacking(host), std::back_inserter(effects_.returned));
@@ -478,16 +485,15 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   // Where there are data, a replica is in sync when it has them.
   std::erase_if(effects_.returned, [&](const auto& partition) { return has_data(host, partition); });
   settle(host, kLoaderThread);
-  if (upgrades_.active && !is_gone(host)) check_levels(host);
-  if (is_gone(host)) return;  // Raft's answer ended the process, or its disk did
+  if (releases_.is_active() && !nodes_.is_gone(host)) releases_.check_levels(host);
+  if (nodes_.is_gone(host)) return;  // Raft's answer ended the process, or its disk did
   // The metadata cache has it now; the replicas follow.
-  propagation_.applied(host.id, host.image()->end_offset.value(), world_->done_at({host.id, kLoaderThread}));
-  report_propagation();
+  observer_.metadata_applied(host);
   if (const auto state = host.broker()->state();
       state == node::BrokerState::kRunning || state == node::BrokerState::kPendingControlledShutdown) {
     // A broker keeps leading its partitions until it learns that it is fenced or in controlled shutdown.
     const auto* const own = host.image()->brokers.find(host.id);
-    if ((own == nullptr || !own->active()) && !host.beside_zookeeper) emit(host.id, cluster::MetadataApplied{});
+    if ((own == nullptr || !own->active()) && !host.beside_zookeeper) nodes_.emit(host.id, cluster::MetadataApplied{});
   }
   if (host.broker()->state() != node::BrokerState::kStarting) {
     world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kLead, begins_to_lead(host.id, news)));
@@ -504,17 +510,20 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
 }
 
 void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
-  if (engine_ && !settle_incidents(host)) return;
+  if (engine_.is_used() && !settle_incidents(host)) return;
   if (world_->trace().enabled()) world_->note(host.id, line(effects_, world_->local_now({host.id, thread})));
   const kraft::Duration decided = host.service.sample(Service::kDecideRecord, effects_.work.records_decided);
   const kraft::Duration applied = host.service.sample(Service::kApplyRecord, effects_.work.records_applied);
   world_->occupy({host.id, thread}, decided + applied);
-  for (const node::Notice& notice : effects_.notices) observe(host, notice);
-  if (active_ == host.id) note_leaderships();
+  for (const node::Notice& notice : effects_.notices) {
+    observer_.observe(host, notice);
+    if (holds_alternative<node::BrokerStateChanged>(notice)) create_initial_topics();
+  }
+  if (active_controller() == host.id) observer_.note_leaderships();
   if (effects_.migrated) for_migration_.push_back({host.id, *effects_.migrated});
   for (const node::HangUp& hang_up : effects_.hang_ups) {
     world_->give_up(host.id, hang_up.peer, on(hang_up.channel), hang_up.waited);
-    dropped_connections_ = true;
+    last_event_.dropped_connections = true;
   }
   for (node::Outgoing& request : effects_.requests) {
     const NodeId to = request.rpc.to;
@@ -524,7 +533,8 @@ void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
     const NodeId to = rpc.to;
     const kraft::CorrelationId id = rpc.correlation_id;
     world::PayloadRef payload = kraft::share<KraftPayload>(std::move(rpc));
-    if (host.controller() != nullptr && !is_migrating()) controller_steps_.back().responses.push_back(payload);
+    if (host.controller() != nullptr && !nodes_.is_migrating())
+      last_event_.controller_steps.back().responses.push_back(payload);
     answer(host, thread, to, id, std::move(payload));
   }
   if (thread == kMainThread) world_->set_timer({host.id, kMainThread}, effects_.wake_at);

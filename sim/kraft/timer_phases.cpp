@@ -8,7 +8,7 @@
 namespace kraftsim::kraft_host {
 
 void KraftCluster::apply_phases(cluster::TimerPhases& phases) {
-  for (Host& host : hosts_) {
+  for (Host& host : nodes_.hosts()) {
     if (!host.process.raft || world_->process(host.id) == world::ProcessState::kDown) continue;
     const Time now = world_->local_now({host.id, kMainThread});
     const kraft::NextRun next_run = phases.tasks(host.id);

@@ -87,7 +87,7 @@ const data::DataPlane& Cluster::data() const { return parts_->data; }
 
 void Cluster::keep_engine_log(external::LogLevel level) {
   ENSURE(parts_->kraft.has_value());
-  parts_->kraft->keep_engine_log(level);
+  parts_->kraft->engine().keep_log(level);
 }
 
 void Cluster::apply_phases(cluster::TimerPhases& phases) {

@@ -22,7 +22,7 @@ constexpr Duration kLookEvery = std::chrono::milliseconds(100);
 std::string incompatible_controllers(const kraft_host::KraftCluster& kraft) {
   std::vector<cluster::NodeId> nodes;
   for (const kraft_host::Host& host : kraft.hosts()) {
-    if (cluster::is_coordinator(host.id) && kraft.refuses_to_start(host)) nodes.push_back(host.id);
+    if (cluster::is_coordinator(host.id) && kraft.installer().refuses_to_start(host)) nodes.push_back(host.id);
   }
   if (nodes.empty()) return {};
   return "the release or voter list of " + cluster::names(nodes, kraft.spec().naming()) + " does not fit its disk, so ";
@@ -32,7 +32,7 @@ std::string incompatible_controllers(const kraft_host::KraftCluster& kraft) {
 std::vector<cluster::NodeId> able_to_start(const kraft_host::KraftCluster& cluster,
                                            std::vector<cluster::NodeId> nodes) {
   for (const kraft_host::Host& host : cluster.hosts()) {
-    if (cluster.refuses_to_start(host)) std::erase(nodes, host.id);
+    if (cluster.installer().refuses_to_start(host)) std::erase(nodes, host.id);
   }
   return nodes;
 }
@@ -42,7 +42,7 @@ std::string why_incompatible(const kraft_host::KraftCluster& cluster, const std:
                              const std::vector<check::Candidate>& candidates) {
   const bool has_incompatible = std::ranges::any_of(cluster.hosts(), [&](const kraft_host::Host& host) {
     return cluster::is_coordinator(host.id) && std::ranges::binary_search(core, host.id) &&
-           cluster.refuses_to_start(host);
+           cluster.installer().refuses_to_start(host);
   });
   const std::string why = has_incompatible ? check::why_stuck(core, candidates) : std::string();
   return why.empty() ? why : incompatible_controllers(cluster) + why;
@@ -79,7 +79,8 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   }
   // Whoever may not start on its disk can be asked for nothing. (Of controllers the oracle knows.)
   for (const kraft_host::Host& host : cluster.kraft()->hosts()) {
-    if (!cluster.kraft()->disk_is_sound(host) || cluster.kraft()->refuses_to_start(host)) std::erase(brokers, host.id);
+    if (!cluster.kraft()->disk_is_sound(host) || cluster.kraft()->installer().refuses_to_start(host))
+      std::erase(brokers, host.id);
   }
   auto rng = kraft::Rng::stream(seed, 0, "liveness");
   const check::CommittedHistory& committed = judge.committed();

@@ -45,12 +45,12 @@ void Judge::after_event(const model::Cluster& cluster, const world::Happening& h
   if (judges()) {
     const auto& kraft = *cluster.kraft();
     if (!holds(promises_->kraft.after_event(kraft, happening))) return;
-    if (!kraft.engine_findings().empty() &&
+    if (!kraft.engine().incidents().findings.empty() &&
         !holds(check::check_engine_findings(kraft, promises_->replication, known_bugs()))) {
       return;
     }
     if (!spec_->kafka_replication) return;
-    const auto finding = promises_->replication.after_event(kraft.replica_updates(), committed());
+    const auto finding = promises_->replication.after_event(kraft.engine().replica_updates(), committed());
     if (finding) violated(*finding, cluster);
   } else if (spec_->coordination == cluster::Coordination::kMigration) {
     const auto& migration = *cluster.migration();

@@ -551,11 +551,11 @@ RunResult Run::result() const {
   if (!broken_assumption_.empty()) judge_.report(result);  // a failed assertion overrides the expectations
   if (cluster::uses_external_engine(*spec_)) {
     const auto& kraft = *cluster_.kraft();
-    result.engine_builds = kraft.engine_builds();
+    result.engine_builds = kraft.engine().builds();
     result.engine_release = result.engine_builds.front().release;
-    result.engine_log = kraft.engine_log();
-    result.engine_steps = kraft.engine_steps();
-    if (schema_inputs_ != nullptr) *schema_inputs_ = kraft.schema_inputs();
+    result.engine_log = kraft.engine().log();
+    result.engine_steps = kraft.engine().steps();
+    if (schema_inputs_ != nullptr) *schema_inputs_ = kraft.engine().schema_inputs();
   }
   for (external::LogLine& logged : result.engine_log) logged.at -= zero;
   for (check::KnownBugHit& hit : result.known_bugs) hit.first_at -= zero;

@@ -118,7 +118,7 @@ ControllerAudit::ControllerAudit(const kraft_host::KraftCluster& cluster) {
   constexpr std::int16_t kOldestModelled = 17;  // 3.7-IV2; the native controller writes no older records
   // The model knows neither the settings of each release nor a topic policy.
   has_model_ = all_run_kafka && !cluster.spec().workload.uses_schemas() &&
-               cluster.upgrades().initial_metadata_version >= kOldestModelled;
+               cluster.releases().initial_metadata_version() >= kOldestModelled;
 }
 
 ControllerAudit::Term ControllerAudit::begin_term(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
@@ -134,7 +134,7 @@ ControllerAudit::Term ControllerAudit::begin_term(const kraft_host::KraftCluster
   term.no_ops.emplace(config.max_idle_interval, step.now);
   const std::int32_t series = cluster::version_number(external::full_release(host.spec->release));
   term.fences_after_requests = series < cluster::version_number("4.0");
-  if (has_model_ && series >= cluster::version_number("4.1") && !cluster.engine_changes(host).changes_decisions) {
+  if (has_model_ && series >= cluster::version_number("4.1") && !cluster.engine().changes(host).changes_decisions) {
     term.model.emplace(config, host.id, series, *step.after, step.now);
   }
   return term;
@@ -146,8 +146,9 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
   std::vector<Finding> findings;
   Process& process = processes_[host.id];
   if (process.incarnation != host.incarnation) process = {.incarnation = host.incarnation};
-  if (const auto& fault = cluster.controller_fault()) {
-    const ControllerStep* step = cluster.controller_steps().empty() ? nullptr : &cluster.controller_steps().front();
+  if (const auto& fault = cluster.engine().incidents().controller_fault) {
+    const ControllerStep* step =
+        cluster.last_event().controller_steps.empty() ? nullptr : &cluster.last_event().controller_steps.front();
     const Body* body = step != nullptr && step->arrival ? &rpc_in(request).body : nullptr;
     const kraft::metadata::Image* const before = step == nullptr ? nullptr : step->before.get();
     std::optional<Finding> finding = check_controller_fault(host.id, *fault, before, body, stale_);
@@ -159,7 +160,7 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
     add(std::move(finding), findings);
   }
   if (host.controller() == nullptr) return findings;  // the process has ended in this event
-  for (const ControllerStep& step : cluster.controller_steps()) {
+  for (const ControllerStep& step : cluster.last_event().controller_steps) {
     if (step.activated) {
       if (host.spec->engine == cluster::Engine::kKafka) add(check_bootstrap(step, process), findings);
       process.term = begin_term(cluster, host, step, *step.activated);

@@ -167,7 +167,7 @@ bool is_kept_from_starting(const KraftCluster& cluster, NodeId node, const Known
   // A metadata.version that the controller's release lacks can commit after the core was chosen.
   // Kafka's Raft client then halts a broker too, at the first record of a newer version.
   const bool halts = cluster::is_coordinator(controller) || host->spec->engine != cluster::Engine::kNative;
-  if (halts && cluster.refuses_to_start(*host)) return true;
+  if (halts && cluster.installer().refuses_to_start(*host)) return true;
   return known_bugs.cannot_start(static_cast<std::size_t>(host - cluster.hosts().begin()));
 }
 
@@ -215,12 +215,12 @@ std::vector<Candidate> candidates(const KraftCluster& cluster, const CommittedHi
     if (!cluster::is_coordinator(host.id)) continue;
     const kraft::raft::Durable own = goes_on_with(cluster, host);
     const kraft::records::Snapshot* snapshot = own.snapshots.empty() ? nullptr : own.snapshots.back().get();
-    const kraft::raft::VoterHistory history(cluster.configured_voters(), snapshot, own.log);
+    const kraft::raft::VoterHistory history(cluster.nodes().configured_voters(), snapshot, own.log);
     all.push_back({.key = host.key(),
                    .voters = history.latest().voters,
                    .end = own.log.end(),
                    .sound = std::ranges::find(forgetful, host.id) == forgetful.end() && cluster.disk_is_sound(host) &&
-                            !host.disk.misled() && !cluster.refuses_to_start(host),
+                            !host.disk.misled() && !cluster.installer().refuses_to_start(host),
                    .holds_committed = committed.is_held_by(own.log, own.log.end_offset()),
                    .runs = cluster.world().exists(host.id) || cluster.world().awaits_restart(host.id)});
   }
@@ -317,7 +317,7 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
     if (const auto* broker = host.broker();
         broker != nullptr && (broker->state() != kraft::node::BrokerState::kRunning || broker->is_fenced())) {
       // A metadata.version that its release lacks can commit after the core was chosen.
-      if (!broker->broker_epoch() && cluster.refuses_to_start(host)) continue;
+      if (!broker->broker_epoch() && cluster.installer().refuses_to_start(host)) continue;
       if (was_unregistered(cluster, host, *leader)) continue;
       unserved_by_ = why_unserved(host, *leader);
       const std::string name = cluster::name(host.id, cluster.spec().naming());

@@ -203,7 +203,7 @@ TEST_CASE("an updated view of a host equals a new one, across a failover and a r
     const Time until = cluster.world().now() + duration;
     while (const world::Happening* happening = cluster.world().advance(until)) {
       cluster.control().handle(*happening);
-      const Host* host = cluster.kraft()->touched();
+      const Host* host = cluster.kraft()->nodes().touched();
       if (host == nullptr) continue;
       check::NodeView& view = views[static_cast<std::size_t>(host - cluster.kraft()->hosts().data())];
       const check::NodeView expected = check::view_of(*cluster.kraft(), *host);

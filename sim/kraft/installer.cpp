@@ -1,4 +1,6 @@
-// A node's new release and voters: how they take effect at its next start, and when it refuses to start with them.
+// The checks of a starting node follow KafkaConfig and QuorumState of its release.
+#include "sim/kraft/installer.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -7,7 +9,6 @@
 #include "sim/cluster/node_change.hpp"
 #include "sim/cluster/upgrade_event.hpp"
 #include "sim/cluster/versions.hpp"
-#include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
@@ -23,15 +24,10 @@ void forget_unlisted_leader(Host& host, const kraft::raft::VoterSet& configured,
 
 }  // namespace
 
-void KraftCluster::reinstall(NodeId id, const cluster::NodeChange& change) {
-  if (engine_ && !change.kafka.empty() && !cluster::tracks_releases(*spec_)) {
-    throw external::EngineError(external::EngineError::Kind::kUnsupported,
-                                "on the Kafka engine, a node can change its release during a run only if the scenario "
-                                "sets \"kafka\" and cluster.metadata_version");
-  }
-  upgrades_.active = true;
+void Installer::reinstall(NodeId id, const cluster::NodeChange& change) {
+  releases_->activate();
   for (const NodeId each : world_->sharing(id)) {
-    std::optional<Installation::Pending>& pending = find(each)->installation.pending;
+    std::optional<Installation::Pending>& pending = nodes_->find(each)->installation.pending;
     if (!pending) pending = Installation::Pending{};
     if (!change.kafka.empty()) pending->release = change.kafka;
     if (change.voters) pending->voters = cluster::parse_voters(*change.voters);
@@ -39,36 +35,29 @@ void KraftCluster::reinstall(NodeId id, const cluster::NodeChange& change) {
   }
 }
 
-cluster::NodeSpec KraftCluster::next_spec(const Host& host) const {
+cluster::NodeSpec Installer::next_spec(const Host& host) const {
   cluster::NodeSpec next = *host.spec;
   const std::optional<Installation::Pending>& pending = host.installation.pending;
   if (!pending) return next;
   if (!pending->release.empty()) {
     const auto role = cluster::is_broker(host.id) ? cluster::KeyRole::kBroker : cluster::KeyRole::kController;
-    cluster::set_release(next, pending->release, spec_->coordination, role);
+    cluster::set_release(next, pending->release, nodes_->spec().coordination, role);
   }
   if (pending->voters) next.voters = pending->voters;
   return next;
 }
 
-void KraftCluster::replace_spec(const cluster::NodeSpec& replacement) {
-  auto changed = std::make_shared<ClusterSpec>(*spec_);
+void Installer::replace_spec(const cluster::NodeSpec& replacement) {
+  ClusterSpec changed = nodes_->spec();
   // The version that the cluster was formatted with does not follow its nodes' releases.
-  if (cluster::tracks_releases(*spec_)) {
-    changed->metadata_version = kraft::metadata::metadata_version_name(upgrades_.initial_metadata_version);
+  if (cluster::tracks_releases(changed)) {
+    changed.metadata_version = kraft::metadata::metadata_version_name(releases_->initial_metadata_version());
   }
-  for (auto* nodes : {&changed->coordinators, &changed->brokers}) {
-    for (cluster::NodeSpec& node : *nodes) {
-      if (node.id == replacement.id) node = replacement;
-      find(node.id)->spec = &node;
-    }
-  }
-  spec_ = std::move(changed);
-  replica_configs_.erase(replacement.id);
+  nodes_->replace_spec(std::move(changed), replacement);
 }
 
-void KraftCluster::configure(NodeId id, const cluster::ConfigValues& settings) {
-  const Host* const host = find(id);
+void Installer::configure(NodeId id, const cluster::ConfigValues& settings) {
+  const Host* const host = nodes_->find(id);
   if (host == nullptr) return;
   cluster::NodeSpec node = *host->spec;
   cluster::set_explicitly(node, settings);
@@ -76,18 +65,19 @@ void KraftCluster::configure(NodeId id, const cluster::ConfigValues& settings) {
 }
 
 /// KafkaConfig.validateValues and QuorumState.initialize. A combined process has one file, its controller's.
-std::optional<cluster::QuorumStateMismatch> KraftCluster::quorum_state_mismatch(const Host& node) const {
-  const auto partner = cluster::partner_of(*spec_, node.id);
-  const Host& host = partner && cluster::is_broker(node.id) ? hosts_[index_of(*partner)] : node;
+std::optional<cluster::QuorumStateMismatch> Installer::quorum_state_mismatch(const Host& node) const {
+  const auto partner = cluster::partner_of(nodes_->spec(), node.id);
+  const Host& host = partner && cluster::is_broker(node.id) ? nodes_->at(*partner) : node;
   const Installation& installed = host.installation;
   const bool has_file = !installed.recorded_voters.empty() && installed.recorded_on_disk == host.disk.generation() &&
                         !(installed.pending && installed.pending->deletes_quorum_state);
   std::optional<cluster::NodeSpec> changed;
   const cluster::NodeSpec& next = host.installation.pending ? changed.emplace(next_spec(host)) : *host.spec;
-  cluster::QuorumStateMismatch mismatch{
-      .release = next.release, .configured = configured_voters(next).ids(), .recorded = installed.recorded_voters};
+  cluster::QuorumStateMismatch mismatch{.release = next.release,
+                                        .configured = nodes_->configured_voters(next).ids(),
+                                        .recorded = installed.recorded_voters};
   if (mismatch.configured.empty()) return std::nullopt;
-  mismatch.is_original = mismatch.configured == configured_voters().ids();
+  mismatch.is_original = mismatch.configured == nodes_->configured_voters().ids();
   const bool is_rewritten = installed.voters_rewritten || (installed.pending && installed.pending->voters);
   mismatch.omits_self =
       is_rewritten && cluster::is_coordinator(host.id) && std::ranges::count(mismatch.configured, host.id) == 0;
@@ -102,7 +92,7 @@ std::optional<cluster::QuorumStateMismatch> KraftCluster::quorum_state_mismatch(
   return std::nullopt;
 }
 
-bool KraftCluster::install(Host& host) {
+bool Installer::install(Host& host) {
   if (host.installation.pending) {
     replace_spec(next_spec(host));
     const Installation::Pending done = *std::exchange(host.installation.pending, std::nullopt);
@@ -113,77 +103,65 @@ bool KraftCluster::install(Host& host) {
     }
     if (done.voters) {
       host.installation.voters_rewritten = true;
-      emit_upgrade(host.id, {cluster::VotersRewritten{spec_}});
+      nodes_->emit_upgrade(host.id, {cluster::VotersRewritten{nodes_->shared_spec()}});
     }
   }
   auto mismatch = quorum_state_mismatch(host);
   if (!mismatch) {
-    const bool is_static = spec_->kraft_version == 0 && upgrades_.kraft_version == 0;
-    if (is_static && (host.spec->voters || !upgrades_.other_voters.empty()))
-      forget_unlisted_leader(host, configured_voters(*host.spec), world_->now());
+    const bool is_static = nodes_->spec().kraft_version == 0 && releases_->kraft_version() == 0;
+    if (is_static && (host.spec->voters || !other_voters_.empty()))
+      forget_unlisted_leader(host, nodes_->configured_voters(*host.spec), world_->now());
     return true;
   }
   world_->note(host.id, "it cannot start with its controller.quorum.voters");
-  emit_upgrade(host.id, {*std::move(mismatch)});
-  report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
+  nodes_->emit_upgrade(host.id, {*std::move(mismatch)});
+  nodes_->report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
   world_->stop(host.id);
   return false;
 }
 
 /// Every start writes the quorum-state file.
-void KraftCluster::record_voters(Host& host) {
-  host.installation.recorded_voters = configured_voters(*host.spec).ids();
+void Installer::record_voters(Host& host) {
+  host.installation.recorded_voters = nodes_->configured_voters(*host.spec).ids();
   host.installation.recorded_on_disk = host.disk.generation();
   // The log takes precedence once it has a voter set.
-  if (!upgrades_.active || cluster::is_broker(host.id) || host.replica()->voter_history().latest().kraft_version > 0 ||
-      host.installation.recorded_voters == configured_voters().ids()) {
+  if (!releases_->is_active() || cluster::is_broker(host.id) ||
+      host.replica()->voter_history().latest().kraft_version > 0 ||
+      host.installation.recorded_voters == nodes_->configured_voters().ids()) {
     return;
   }
-  if (std::ranges::count(upgrades_.other_voters, host.id) == 0) upgrades_.other_voters.push_back(host.id);
+  if (std::ranges::count(other_voters_, host.id) == 0) other_voters_.push_back(host.id);
 }
 
-bool KraftCluster::refuses_to_start(const Host& host) const {
-  if (!upgrades_.active) return false;
+bool Installer::refuses_to_start(const Host& host) const {
+  if (!releases_->is_active()) return false;
   std::optional<cluster::NodeSpec> changed;
   const cluster::NodeSpec& next = host.installation.pending ? changed.emplace(next_spec(host)) : *host.spec;
-  return (next.voters && next.voters->empty()) || quorum_state_mismatch(host) ||
-         unsupported_level(next, upgrades_.metadata_version, upgrades_.kraft_version) || unsupported_by_kafka(next);
+  return (next.voters && next.voters->empty()) || quorum_state_mismatch(host) || !releases_->can_run(next);
 }
 
 /// Before Kafka 3.9, controller.quorum.voters is the only source of addresses.
-bool KraftCluster::lacks_address(const Host& host, NodeId peer) const {
+bool Installer::lacks_address(const Host& host, NodeId peer) const {
   const HostedReplica& replica = *host.replica();
   return !replica.voters().contains(peer) && !host.spec->release.empty() &&
-         replica.voter_history().latest().kraft_version == 0 && spec_->kraft_version == 0 &&
+         replica.voter_history().latest().kraft_version == 0 && nodes_->spec().kraft_version == 0 &&
          cluster::version_number(host.spec->release) <= cluster::version_number(cluster::kReleaseThatChecksLeader);
 }
 
 /// QuorumState.transitionToFollower throws up to Kafka 3.7, and a fault of the Raft client is fatal.
-void KraftCluster::check_leader(Host& host) {
+void Installer::check_leader(Host& host) {
   const std::optional<NodeId> leader = host.replica()->leader_id();
   if (!leader || leader == host.process.known_leader || *leader == host.id || !lacks_address(host, *leader)) return;
   const bool halts =
       cluster::version_number(host.spec->release) <= cluster::version_number(cluster::kLastReleaseToCheckVoters);
-  emit_upgrade(host.id, {cluster::UnlistedLeader{.release = host.spec->release,
-                                                 .leader = *leader,
-                                                 .configured = host.replica()->voters().ids(),
-                                                 .halts = halts}});
+  nodes_->emit_upgrade(host.id, {cluster::UnlistedLeader{.release = host.spec->release,
+                                                         .leader = *leader,
+                                                         .configured = host.replica()->voters().ids(),
+                                                         .halts = halts}});
   if (!halts) return;
   world_->note(host.id, "its leader is not in controller.quorum.voters");
-  report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
+  nodes_->report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
   world_->crash(host.id);
-}
-
-void KraftCluster::note_uncounted_voter(const Host& host, NodeId leader) {
-  const Host* const led_by = find(leader);
-  if (!host.replica()->is_voter() || led_by == nullptr || led_by->replica() == nullptr) return;
-  const HostedReplica& other = *led_by->replica();
-  if (other.voter_history().latest().kraft_version > 0 || other.voters().contains(host.id)) return;
-  emit_upgrade(host.id, {cluster::NotCountedAsVoter{.leader = leader, .voters = other.voters().ids()}});
-}
-
-void KraftCluster::emit_upgrade(NodeId id, cluster::UpgradeEvent&& event) {
-  emit(id, cluster::UpgradeObserved{std::make_shared<const cluster::UpgradeEvent>(std::move(event))});
 }
 
 }  // namespace kraftsim::kraft_host
