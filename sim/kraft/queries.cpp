@@ -69,15 +69,14 @@ bool KraftCluster::ready() const {
   if (spec().raft_paper) return true;
   if (spec().brokers.empty()) return active_controller().has_value();
   return clients_.initial_topics_exist() && std::ranges::all_of(nodes_.hosts(), [&](const Host& host) {
-    return !cluster::is_broker(host.id) || runs(host) || !is_member(host.id);
-  });
+           return !cluster::is_broker(host.id) || runs(host) || !is_member(host.id);
+         });
 }
 
 std::vector<cluster::File> KraftCluster::log_dir(NodeId node) const {
   const Host& host = nodes_.at(node);
   std::vector<cluster::File> files;
-  for (node::File& file :
-       host.disk.log_dir(host.spec->cluster_id, host.key(), nodes_.configured_voters(*host.spec))) {
+  for (node::File& file : host.disk.log_dir(host.spec->cluster_id, host.key(), nodes_.configured_voters(*host.spec))) {
     files.push_back({.path = std::move(file.path), .content = std::move(file.content)});
   }
   return files;
@@ -187,13 +186,9 @@ std::vector<NodeId> KraftCluster::resolve(const cluster::Target& target, Rng& rn
     case Kind::kAnyFollower:
       pick([&](const Host& host) { return host.controller() != nullptr && host.id != leading; });
       break;
-    case Kind::kAnyBroker:
-      pick([&](const Host& host) { return host.broker() != nullptr; });
-      break;
+    case Kind::kAnyBroker: pick([&](const Host& host) { return host.broker() != nullptr; }); break;
     case Kind::kAnyController:
-    case Kind::kAnyCoordinator:
-      pick([&](const Host& host) { return host.controller() != nullptr; });
-      break;
+    case Kind::kAnyCoordinator: pick([&](const Host& host) { return host.controller() != nullptr; }); break;
     case Kind::kMajority:
     case Kind::kMinority: {
       add_if([&](const Host& host) { return std::ranges::count(observer_.voters(), host.id) > 0; });

@@ -111,10 +111,14 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
   if (component == keys::Component::kRecovery) {
     return spec.recovery ? "" : "recovery is simulated only with a topic size, a produce rate or \"recovery\"";
   }
-  // Even without clients, it bounds how long a leader waits for a follower.
+  // Even without clients, followers fetch over impaired links, and their leaders wait for them.
   const bool has_partitions =
       !spec.topics.empty() || !spec.workload.create_topics.empty() || !spec.workload.actions.empty();
-  if ((spec.recovery || has_partitions) && key == keys::kReplicaLagTimeMax.name) return {};
+  if ((spec.recovery || has_partitions) &&
+      is_any_key(key, {keys::kReplicaLagTimeMax.name, keys::kReplicaFetchWaitMax.name, keys::kReplicaFetchBackoff.name,
+                       keys::kReplicaSocketTimeout.name})) {
+    return {};
+  }
   if (spec.coordination != Coordination::kKraft && key == keys::kRequestTimeout.name) return {};
   if (spec.workload.data_clients.empty() && !spec.kafka_replication && component == keys::Component::kReplication) {
     return "replication is simulated only when the workload has producers or consumers";
