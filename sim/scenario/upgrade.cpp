@@ -72,8 +72,10 @@ void upgrade(Value& document, std::vector<JsonProblem>& warnings) {
 }
 
 std::string current_name(std::string_view stored) {
-  const auto* const found = std::ranges::find(kRenamed, stored, &decltype(kRenamed)::value_type::first);
-  return std::string(found == kRenamed.end() ? stored : found->second);
+  for (const auto& [former, current] : kRenamed) {
+    if (former == stored) return std::string(current);
+  }
+  return std::string(stored);
 }
 
 }  // namespace kraftsim::scenario

@@ -65,11 +65,11 @@ TEST_CASE("of several faults the one that was needed is named, with the silence 
                                      {.kind = kraftsim::measure::Kind::kControllerLost});
   REQUIRE(told.tried.size() == 3);
   CHECK(told.tried[0].faults == std::vector<std::size_t>{2});
-  CHECK(line(told.tried[0].verdict) == "needed");
+  CHECK(line(told.tried[0].verdict) == "necessary");
   CHECK(told.tried[0].still == 0);
   CHECK(told.luck.still == told.luck.runs);
-  CHECK(line(told.tried[1].verdict) == "makes no difference");
-  CHECK(line(told.tried[2].verdict) == "makes no difference");
+  CHECK(line(told.tried[1].verdict) == "no_effect");
+  CHECK(line(told.tried[2].verdict) == "no_effect");
   CHECK(has_step(told, "(fetch timeout), because"));
   CHECK(has_step(told, ", because controller "));
   CHECK(has_step(told, "starts an election to replace controller "));
