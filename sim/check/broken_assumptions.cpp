@@ -13,8 +13,7 @@ namespace kraftsim::check {
 namespace {
 
 bool voters_may_change(const cluster::ClusterSpec& spec) {
-  return spec.kraft_version > 0 ||
-         std::ranges::any_of(spec.workload.quorum_changes, &cluster::QuorumChange::is_for_raft);
+  return spec.kraft_version > 0 || spec.workload.any<cluster::QuorumChange>(&cluster::QuorumChange::is_for_raft);
 }
 
 std::optional<std::string> conflicting_voters(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {

@@ -37,7 +37,7 @@ std::vector<PartitionPlace> sampled_partitions(const ClusterSpec& spec) {
     const std::optional<std::int32_t> offsets = topics.find(kOffsetsTopic);
     for (std::int32_t number = 0; number < topics.count && (wants_more() || number <= offsets); ++number) {
       const auto group = static_cast<std::size_t>(&topics - spec.topics.data());
-      if (!spec.workload.actions.empty() && spec.workload.deletes(initial_topic_name(spec, group, number))) continue;
+      if (!spec.workload.requests.empty() && spec.workload.deletes(initial_topic_name(spec, group, number))) continue;
       for (std::int32_t partition = 0; partition < topics.partitions; ++partition) {
         if (number == offsets && std::ssize(places) >= leading) {
           if (has_groups) skipped_offsets.push_back({first + number, partition});

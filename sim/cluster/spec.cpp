@@ -36,19 +36,16 @@ std::string line(Acks acks) {
   return {};
 }
 
-std::string line(QuorumChange::Kind kind) {
-  switch (kind) {
-    case QuorumChange::Kind::kAddVoter: return "add_voter";
-    case QuorumChange::Kind::kRemoveVoter: return "remove_voter";
-    case QuorumChange::Kind::kUnregisterBroker: return "unregister";
-    case QuorumChange::Kind::kFinalizeVersion:
-    case QuorumChange::Kind::kFinalizeMetadataVersion: break;
-  }
-  return "finalize";
+bool Workload::has(OperatorAction::Kind kind) const {
+  return any<OperatorAction>([&](const OperatorAction& action) { return action.kind == kind; });
+}
+
+bool Workload::has(QuorumChange::Kind kind) const {
+  return any<QuorumChange>([&](const QuorumChange& change) { return change.kind == kind; });
 }
 
 bool Workload::deletes(std::string_view topic) const {
-  return std::ranges::any_of(actions, [&](const OperatorAction& action) {
+  return any<OperatorAction>([&](const OperatorAction& action) {
     return action.kind == OperatorAction::Kind::kDeleteTopic && action.topic == topic;
   });
 }

@@ -6,7 +6,9 @@
 // for admin and ZooKeeper clients, and one for each group of producers or consumers, after all possible brokers.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -194,31 +196,6 @@ struct AdministrationLoad {
   [[nodiscard]] bool is_fuzzing() const { return requests == Requests::kFuzz || requests == Requests::kLimits; }
   friend bool operator==(const AdministrationLoad&, const AdministrationLoad&) = default;
 };
-/// What an administrator asks of the quorum itself (KIP-853): kafka-metadata-quorum.sh add-controller and
-/// remove-controller, kafka-features.sh upgrade.
-struct QuorumChange {
-  enum class Kind : std::uint8_t {
-    kAddVoter,
-    kRemoveVoter,
-    kFinalizeVersion,  // kraft.version
-    kFinalizeMetadataVersion,
-    kUnregisterBroker,  // kafka-cluster.sh unregister
-  } kind = Kind::kAddVoter;
-  Duration at{};
-  NodeId controller{};             // to add or remove
-  std::int16_t kraft_version = 0;  // to finalize
-  std::string metadata_version{};  // to finalize: "3.9" or "3.9-IV0"
-  NodeId broker{};                 // to unregister
-  bool raises_all_features = false;  // with `metadata_version`: kafka-features.sh upgrade --release-version
-  std::optional<Condition> when{};   // that it waits for from `at`
-
-  /// Whether the Raft leader decides it. The active controller decides the others.
-  [[nodiscard]] bool is_for_raft() const {
-    return kind != Kind::kFinalizeMetadataVersion && kind != Kind::kUnregisterBroker;
-  }
-  friend bool operator==(const QuorumChange&, const QuorumChange&) = default;
-};
-[[nodiscard]] std::string line(QuorumChange::Kind kind);  // "add_voter": its key in a workload
 /// Whom a producer waits for: nobody, the leader, or all in-sync replicas.
 enum class Acks : std::uint8_t { kNone, kLeader, kAll };
 [[nodiscard]] std::string line(Acks acks);  // "0", "1", "all"
@@ -261,9 +238,20 @@ struct Workload {
   std::vector<DataClients> data_clients;
   std::vector<ZookeeperClients> zookeeper_clients;
   std::vector<CreateTopicsLoad> create_topics;
-  std::vector<QuorumChange> quorum_changes;        // KRaft only
   std::vector<AdministrationLoad> administration;
-  std::vector<OperatorAction> actions;
+  std::vector<OperatorRequest> requests;  // the changes of the quorum first
+  /// Whether some request is a `Change` for which `predicate` holds.
+  template <class Change, class Predicate> [[nodiscard]] bool any(Predicate predicate) const {
+    return std::ranges::any_of(requests, [&](const OperatorRequest& request) {
+      const auto* const change = std::get_if<Change>(&request.change);
+      return change != nullptr && std::invoke(predicate, *change);
+    });
+  }
+  template <class Change> [[nodiscard]] bool has() const {
+    return any<Change>([](const Change&) { return true; });
+  }
+  [[nodiscard]] bool has(OperatorAction::Kind kind) const;
+  [[nodiscard]] bool has(QuorumChange::Kind kind) const;
   [[nodiscard]] bool deletes(std::string_view topic) const;
   /// Whether an administration load generates its requests from Kafka's schemas.
   [[nodiscard]] bool uses_schemas() const;

@@ -51,8 +51,9 @@ bool is_final_when_settled(const Effect& effect, const Scenario& scenario) {
   const cluster::ClusterSpec& spec = scenario.clusters.front();
   const cluster::Workload& load = spec.workload;
   return effect.is_event() && effect.quantity == Effect::Quantity::kLongest && effect.entry &&
-         !effect.entry->faults.empty() && !obstacle_to_skipping(scenario, spec) && load.actions.empty() &&
-         load.quorum_changes.empty() && std::ranges::none_of(scenario.faults, [](const cluster::Fault& fault) {
+         !effect.entry->faults.empty() && !obstacle_to_skipping(scenario, spec) &&
+         !load.has<cluster::OperatorAction>() && !load.has<cluster::QuorumChange>() &&
+         std::ranges::none_of(scenario.faults, [](const cluster::Fault& fault) {
            return cluster::span_of(fault.action) == cluster::Span();
          });
 }

@@ -27,7 +27,7 @@ struct Versions {
 /// The client that has created the initial topics does not count, although its connections remain.
 bool has_clients(const cluster::Workload& workload) {
   return !workload.data_clients.empty() || !workload.create_topics.empty() || !workload.administration.empty() ||
-         !workload.quorum_changes.empty() || !workload.actions.empty();
+         !workload.requests.empty();
 }
 
 class Scout {

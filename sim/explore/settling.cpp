@@ -19,8 +19,7 @@ std::vector<scenario::Pending> awaited(const scenario::Run& run, scenario::Pendi
 
 Duration last_planned_operation(const cluster::ClusterSpec& spec) {
   Duration last{};
-  for (const auto& change : spec.workload.quorum_changes) last = std::max(last, change.at);
-  for (const auto& change : spec.workload.actions) last = std::max(last, change.at);
+  for (const auto& request : spec.workload.requests) last = std::max(last, request.at);
   for (const auto& load : spec.workload.create_topics) last = std::max(last, load.until.value_or(Duration{}));
   return last;
 }

@@ -26,7 +26,7 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
     inputs_.runs_kafka_servers |= std::ranges::count(*nodes, cluster::Engine::kKafka, &cluster::NodeSpec::engine) > 0;
   }
   inputs_.replicates_with_kafka = spec.kafka_replication;
-  inputs_.reassigns = std::ranges::any_of(spec.workload.actions, &cluster::OperatorAction::moves_replicas);
+  inputs_.reassigns = spec.workload.any<cluster::OperatorAction>(&cluster::OperatorAction::moves_replicas);
   inputs_.has_auto_join = std::ranges::any_of(spec.coordinators, [](const cluster::NodeSpec& node) {
     return keys::kQuorumAutoJoinEnable.enabled(node.config);
   });

@@ -15,6 +15,11 @@ ClientLoad::ClientLoad(const cluster::ClusterSpec& spec, std::uint64_t seed)
   callers_.insert(callers_.end(), spec.workload.administration.size(), cluster::AdminCallers(0));
 }
 
+std::size_t count_quorum_changes(const cluster::Workload& workload) {
+  ENSURE(std::ranges::is_partitioned(workload.requests, &cluster::OperatorRequest::changes_quorum));
+  return static_cast<std::size_t>(std::ranges::count_if(workload.requests, &cluster::OperatorRequest::changes_quorum));
+}
+
 void ClientLoad::begin(world::World& world, Time start, const cluster::TimerPhases& phases) {
   start_ = start;
   const auto first = [&](std::string_view task, std::size_t load, kraft::Duration every) {
@@ -24,11 +29,11 @@ void ClientLoad::begin(world::World& world, Time start, const cluster::TimerPhas
   for (std::size_t i = 0; i < workload.create_topics.size(); ++i) {
     schedule(world, first("create topic", i, workload.create_topics[i].every), Due::kCreateTopic, i);
   }
-  for (std::size_t i = 0; i < workload.quorum_changes.size(); ++i) {
-    schedule(world, start + workload.quorum_changes[i].at, Due::kQuorumChange, i);
-  }
-  for (std::size_t i = 0; i < workload.actions.size(); ++i) {
-    schedule(world, start + workload.actions[i].at, Due::kOperatorAction, i);
+  const std::size_t quorum_changes = count_quorum_changes(workload);
+  for (std::size_t i = 0; i < workload.requests.size(); ++i) {
+    const bool is_action = i >= quorum_changes;
+    schedule(world, start + workload.requests[i].at, is_action ? Due::kOperatorAction : Due::kQuorumChange,
+             is_action ? i - quorum_changes : i);
   }
   for (std::size_t i = 0; i < workload.administration.size(); ++i) {
     schedule(world, first("administer", i, workload.administration[i].every), Due::kAdminister, i);

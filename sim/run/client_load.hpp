@@ -17,6 +17,9 @@
 
 namespace kraftsim::scenario {
 
+/// The event of a request is numbered among those of its `Due` kind, and so the first action follows this many requests.
+[[nodiscard]] std::size_t count_quorum_changes(const cluster::Workload& workload);
+
 class ClientLoad {
  public:
   /// `spec` must outlive it.

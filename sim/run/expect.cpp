@@ -196,9 +196,7 @@ std::optional<std::string> lasting_fault(const Scenario& scenario, const RunResu
 /// No action begins after the end of the run, or in its liveness phase.
 bool ends_before_an_action(const cluster::Workload& workload, const RunResult& run) {
   const Duration end = run.liveness && run.began ? run.liveness->began - *run.began : run.measures.end - Time{};
-  const auto is_too_late = [&](const auto& action) { return action.at > end; };
-  return std::ranges::any_of(workload.actions, is_too_late) ||
-         std::ranges::any_of(workload.quorum_changes, is_too_late);
+  return std::ranges::any_of(workload.requests, [&](const auto& request) { return request.at > end; });
 }
 
 bool has_restarted_nobody(const Scenario& scenario, const RunResult& run) {

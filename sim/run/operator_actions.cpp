@@ -85,8 +85,9 @@ std::set<std::string> topics_of(const OperatorAction& change, const cluster::Clu
     return {};
   }
   std::set<std::string> names;
-  for (const OperatorAction& other : spec.workload.actions) {
-    if (other.kind == OperatorAction::Kind::kCreateTopic) names.insert(other.topic);
+  for (const cluster::OperatorRequest& request : spec.workload.requests) {
+    const auto* const other = std::get_if<OperatorAction>(&request.change);
+    if (other != nullptr && other->kind == OperatorAction::Kind::kCreateTopic) names.insert(other->topic);
   }
   for (std::size_t group = 0; group < spec.topics.size(); ++group) {
     for (std::int32_t number = 0; number < spec.topics[group].count; ++number) {

@@ -63,8 +63,7 @@ class Nodes {
       return change.broker == node ||
              (change.kind == cluster::QuorumChange::Kind::kRemoveVoter && change.controller == node);
     };
-    return !votes(node) && !members_.brokers.contains(node) &&
-           std::ranges::any_of(spec_.workload.quorum_changes, removes_it);
+    return !votes(node) && !members_.brokers.contains(node) && spec_.workload.any<cluster::QuorumChange>(removes_it);
   }
   [[nodiscard]] bool is_absent(NodeId node) const {
     if (plane_.world().exists(node)) return false;

@@ -376,7 +376,8 @@ void Run::due(Due what, std::size_t value) {
     case Due::kSupervisor: supervisor_.timer_fired(value, cluster_.control(), recorder_); return;
     case Due::kPageCache: return;  // page caches are updated after every Due
     case Due::kPause: pauses_.strike(value, cluster_.world()); return;
-    case Due::kQuorumChange: return quorum_change_due(value);
+    case Due::kQuorumChange:
+    case Due::kOperatorAction: return request_due(what, value);
     case Due::kKraftVersion:
       change_quorum({.kind = cluster::QuorumChange::Kind::kFinalizeVersion, .kraft_version = 1});
       return;
@@ -386,7 +387,6 @@ void Run::due(Due what, std::size_t value) {
         submit(*operation);
       }
       return;
-    case Due::kOperatorAction: return action_due(value);
     case Due::kReassignmentCheck:
     case Due::kLook:
     case Due::kSkip:

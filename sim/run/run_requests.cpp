@@ -6,13 +6,15 @@
 
 namespace kraftsim::scenario {
 
-void Run::quorum_change_due(std::size_t index) {
-  const cluster::QuorumChange& change = spec_->workload.quorum_changes[index];
-  if (change.when &&
-      strokes_.watchers().holds_back(Due::kQuorumChange, index, *change.when, line(change.kind), cluster_.world())) {
-    return;
+void Run::request_due(Due due, std::size_t number) {
+  const std::size_t first = due == Due::kOperatorAction ? count_quorum_changes(spec_->workload) : 0;
+  const cluster::OperatorRequest& request = spec_->workload.requests.at(first + number);
+  const std::string name = std::visit([](const auto& change) { return line(change.kind); }, request.change);
+  if (request.when && strokes_.watchers().holds_back(due, number, *request.when, name, cluster_.world())) return;
+  if (const auto* const action = std::get_if<cluster::OperatorAction>(&request.change)) {
+    return carry_out(actions_.begin(*action, [this] { return load_.next_operation(); }, cluster_));
   }
-  change_quorum(change);
+  change_quorum(std::get<cluster::QuorumChange>(request.change));
 }
 
 std::uint64_t Run::change_quorum(const cluster::QuorumChange& change) {
@@ -30,15 +32,6 @@ void Run::continue_release_upgrade(const cluster::OperationDone& done) {
   if (release_upgrades_.erase(done.operation) == 0 || !done.ok || cluster_.control().membership().has_dynamic_quorum())
     return;
   schedule(cluster_.world(), cluster_.world().now(), Due::kKraftVersion, 0);
-}
-
-void Run::action_due(std::size_t index) {
-  const cluster::OperatorAction& action = spec_->workload.actions[index];
-  if (action.when &&
-      strokes_.watchers().holds_back(Due::kOperatorAction, index, *action.when, line(action.kind), cluster_.world())) {
-    return;
-  }
-  carry_out(actions_.begin(action, [this] { return load_.next_operation(); }, cluster_));
 }
 
 void Run::carry_out(const OperatorActions::Steps& steps) {

@@ -129,11 +129,10 @@ class Run {
   void submit(const cluster::Operation& operation);
   void watch();
   // run_requests.cpp
-  void quorum_change_due(std::size_t index);
+  void request_due(Due due, std::size_t number);
   /// Returns the id of the operation.
   std::uint64_t change_quorum(const cluster::QuorumChange& change);
   void continue_release_upgrade(const cluster::OperationDone& done);
-  void action_due(std::size_t index);
   void carry_out(const OperatorActions::Steps& steps);
   // pending.cpp
   /// The nodes, the partitions and what is pending, without descriptions.

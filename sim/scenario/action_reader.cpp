@@ -28,6 +28,7 @@ using ActionKind = OperatorAction::Kind;
 /// What the object of a request states. Its type decides whether `change` or `action` is used. Nodes have the numbers
 /// of the file, and 0 if the key is absent or was refused.
 struct StatedRequest {
+  Duration at{};
   QuorumChange change{};
   OperatorAction action{};
   std::int32_t controller = 0;
@@ -135,7 +136,7 @@ struct RequestType {
 
   void declare(Keys& keys, StatedRequest& request) const {
     keys.type(name, what);
-    keys.duration({.name = "at"}, request.action.at,
+    keys.duration({.name = "at"}, request.at,
                   "Time of the request, or the start of the wait for `when`. Required without `when`.");
     keys.unbound({.name = "when", .kind = Kind::kObject, .of = "moment"}, "A condition that the request waits for.");
     if (own_keys != nullptr) own_keys(keys, request);
@@ -201,7 +202,6 @@ StatedRequest read_request(const RequestType& type, const ObjectView& view) {
   if (const auto* const kind = std::get_if<ActionKind>(&type.kind)) request.action.kind = *kind;
   Keys keys(view, Keys::Defaults::kApplied);
   type.declare(keys, request);
-  request.change.at = request.action.at;
   return request;
 }
 
@@ -250,9 +250,9 @@ std::optional<cluster::Condition> condition_of(const ObjectView& view, const Fau
   return read_condition(when, surroundings, problems);
 }
 
-void add_quorum_change(const ObjectView& view, const StatedRequest& request, const FaultSurroundings& surroundings,
-                       ClusterSpec& spec, Problems& problems) {
-  QuorumChange& change = spec.workload.quorum_changes.emplace_back(request.change);
+void complete_quorum_change(const ObjectView& view, StatedRequest& request, const FaultSurroundings& surroundings,
+                            Problems& problems) {
+  QuorumChange& change = request.change;
   if (request.broker > 0) change.broker = cluster::broker_id(request.broker);
   check_admin_request(view, change, surroundings.clusters, problems);
   if (request.controller == 0) return;
@@ -335,11 +335,12 @@ std::int32_t default_replication(const ClusterSpec& spec) {
   return static_cast<std::int32_t>(key.number(of_brokers ? spec.brokers.front().config : of_controller));
 }
 
-void add_action(const ObjectView& view, const OperatorAction& action, std::span<ClusterSpec> clusters,
+void add_action(const ObjectView& view, const cluster::OperatorRequest& request, std::span<ClusterSpec> clusters,
                 Problems& problems) {
+  const auto& action = std::get<OperatorAction>(request.change);
   for (ClusterSpec& spec : clusters) {
     if (std::string why = refusal(action, spec); !why.empty()) return view.wrong(problems, "", std::move(why));
-    OperatorAction& added = spec.workload.actions.emplace_back(action);
+    auto& added = std::get<OperatorAction>(spec.workload.requests.emplace_back(request).change);
     if (added.kind == ActionKind::kCreateTopic && added.replication == 0) added.replication = default_replication(spec);
   }
 }
@@ -364,7 +365,7 @@ std::string topic_mistake(ActionKind kind, const std::string& name, const Cluste
   const auto creates_it = [&](const OperatorAction& other) {
     return other.kind == ActionKind::kCreateTopic && other.topic == name;
   };
-  if (!is_initial && std::ranges::none_of(spec.workload.actions, creates_it)) {
+  if (!is_initial && !spec.workload.any<OperatorAction>(creates_it)) {
     const std::string example =
         spec.topics.empty() ? "" : ", such as '" + cluster::initial_topic_name(spec, 0, 0) + "'";
     return fmt::format("expected one of the initial topics{}, or one of create_topic, got '{}'", example, shown(name));
@@ -416,7 +417,7 @@ void read_actions(const ObjectView& root, const FaultSurroundings& surroundings,
   auto last_broker = static_cast<std::int32_t>(scenario.clusters.front().initial_brokers().size());
   for (const auto& [type, view] : stated_requests(root)) {
     StatedRequest request = read_request(type, view);
-    request.change.when = request.action.when = condition_of(view, surroundings, problems);
+    const auto when = condition_of(view, surroundings, problems);
     if (!may_be_late(type, root)) check_time(view, scenario, problems);
     const bool is_action = std::holds_alternative<ActionKind>(type.kind);
     if (is_action) complete_action(view, request, scenario.clusters.front(), problems);
@@ -424,10 +425,13 @@ void read_actions(const ObjectView& root, const FaultSurroundings& surroundings,
       view.wrong(problems, "", std::move(why));
     } else if (!is_action) {
       ENSURE(scenario.clusters.size() == 1, "only KRaft mode remains");
-      add_quorum_change(view, request, surroundings, scenario.clusters.front(), problems);
+      complete_quorum_change(view, request, surroundings, problems);
+      auto& requests = scenario.clusters.front().workload.requests;
+      requests.insert(std::ranges::partition_point(requests, &cluster::OperatorRequest::changes_quorum),
+                      {request.at, when, request.change});
     } else {
       if (request.action.kind == ActionKind::kAddBroker) request.action.to = cluster::broker_id(++last_broker);
-      add_action(view, request.action, scenario.clusters, problems);
+      add_action(view, {request.at, when, request.action}, scenario.clusters, problems);
     }
   }
 }
@@ -436,8 +440,7 @@ void check_action_topics(const ObjectView& root, Scenario& scenario, Problems& p
   using namespace action_reading;
   if (scenario.clusters.empty()) return;
   const ClusterSpec& spec = scenario.clusters.front();
-  const bool has_topics = !spec.topics.empty() || std::ranges::count(spec.workload.actions, ActionKind::kCreateTopic,
-                                                                     &OperatorAction::kind) > 0;
+  const bool has_topics = !spec.topics.empty() || spec.workload.has(ActionKind::kCreateTopic);
   for (const auto& [type, view] : stated_requests(root)) {
     if (!std::holds_alternative<ActionKind>(type.kind)) continue;
     const auto kind = std::get<ActionKind>(type.kind);

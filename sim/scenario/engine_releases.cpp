@@ -16,9 +16,7 @@ void complete_engine_releases(cluster::ClusterSpec& spec, std::span<const cluste
     const std::string name = external::full_name(release);
     if (std::ranges::count(spec.engine_releases, name) == 0) spec.engine_releases.push_back(name);
   };
-  bool upgrades =
-      std::ranges::count(spec.workload.quorum_changes, cluster::QuorumChange::Kind::kFinalizeMetadataVersion,
-                         &cluster::QuorumChange::kind) > 0;
+  bool upgrades = spec.workload.has(cluster::QuorumChange::Kind::kFinalizeMetadataVersion);
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
     for (const cluster::NodeSpec& node : *nodes) {
       if (node.engine != cluster::Engine::kNative) add(node.release);

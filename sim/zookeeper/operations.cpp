@@ -39,7 +39,7 @@ AdminRequest::Kind request_kind(const cluster::Operation& operation) {
 }  // namespace
 
 void ZookeeperCluster::number_named_topics() {
-  if (spec_->workload.actions.empty()) return;
+  if (!spec_->workload.has<cluster::OperatorAction>()) return;
   const PartitionStatusReader reader = partition_reader();
   for (std::int32_t number = 1; number <= last_topic_; ++number) {
     topics_.emplace(reader.topic_name(TopicNumber(number)), TopicNumber(number));

@@ -20,11 +20,12 @@ std::span<const kraft_host::Host> kraft_hosts(const model::Cluster& cluster) {
 /// Reads the nodes' present settings, because a restart can change them.
 bool allows_unclean_elections(const model::Cluster& cluster, const cluster::ClusterSpec& spec) {
   if (spec.workload.uses_schemas()) return true;
-  for (const cluster::OperatorAction& action : spec.workload.actions) {
+  const auto allows_them = [](const cluster::OperatorAction& action) {
     const auto setting = action.config.find(keys::kUncleanLeaderElectionEnable.name);
     const bool enables = setting != action.config.end() && setting->second == "true";
-    if (enables || action.kind == cluster::OperatorAction::Kind::kUncleanElection) return true;
-  }
+    return enables || action.kind == cluster::OperatorAction::Kind::kUncleanElection;
+  };
+  if (spec.workload.any<cluster::OperatorAction>(allows_them)) return true;
   for (const kraft_host::Host& host : kraft_hosts(cluster)) {
     if (!cluster::is_coordinator(host.id)) continue;
     const auto rules = kraft_host::controller_config(spec, *host.spec).elections;

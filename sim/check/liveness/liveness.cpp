@@ -132,7 +132,7 @@ bool was_unregistered(const KraftCluster& cluster, const Host& broker, const Hos
   const auto removes_it = [&](const cluster::QuorumChange& change) {
     return change.kind == cluster::QuorumChange::Kind::kUnregisterBroker && change.broker == broker.id;
   };
-  return std::ranges::any_of(cluster.spec().workload.quorum_changes, removes_it) && broker.broker()->broker_epoch() &&
+  return cluster.spec().workload.any<cluster::QuorumChange>(removes_it) && broker.broker()->broker_epoch() &&
          leader.controller()->committed_image()->brokers.find(broker.id) == nullptr;
 }
 

@@ -101,7 +101,7 @@ void warn_of_release_upgrade(const ObjectView& upgrade, const Scenario& scenario
   if (!upgrade.has(key) || !kraft_host::release_enables_elr(upgrade.text(key))) return;
   const cluster::ClusterSpec& spec = scenario.clusters.front();
   const std::string hazard = min_isr_hazard(spec);
-  if (hazard.empty() || std::ranges::any_of(spec.workload.actions, sets_default)) return;
+  if (hazard.empty() || spec.workload.any<cluster::OperatorAction>(sets_default)) return;
   const char* const contrast =
       "this raises only metadata.version, but Kafka's upgrade guide uses the command that \"release_version\" models: ";
   upgrade.wrong(problems, key, (raises_all ? "" : contrast) + hazard);

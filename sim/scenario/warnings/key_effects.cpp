@@ -72,7 +72,7 @@ std::string why_disabled(const Configured& node, std::string_view key) {
 std::string why_not_on_controller(const Configured& controller, std::string_view key) {
   const cluster::ClusterSpec& spec = *controller.spec;
   if (key == keys::kQuorumAutoJoinEnable.name && spec.kraft_version == 0 &&
-      std::ranges::none_of(spec.workload.quorum_changes, &cluster::QuorumChange::is_for_raft)) {
+      !spec.workload.any<cluster::QuorumChange>(&cluster::QuorumChange::is_for_raft)) {
     return "the quorum is static (kraft.version 0)";
   }
   if (key == keys::kEligibleLeaderReplicasVersion.name && spec.coordination == Coordination::kMigration) {
@@ -113,7 +113,7 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
   }
   // Even without clients, followers fetch over impaired links, and their leaders wait for them.
   const bool has_partitions =
-      !spec.topics.empty() || !spec.workload.create_topics.empty() || !spec.workload.actions.empty();
+      !spec.topics.empty() || !spec.workload.create_topics.empty() || spec.workload.has<cluster::OperatorAction>();
   if ((spec.recovery || has_partitions) &&
       is_any_key(key, {keys::kReplicaLagTimeMax.name, keys::kReplicaFetchWaitMax.name, keys::kReplicaFetchBackoff.name,
                        keys::kReplicaSocketTimeout.name})) {
@@ -132,9 +132,8 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
 }
 
 std::string why_no_default_replication(const Configured& node) {
-  using cluster::OperatorAction;
   const cluster::ClusterSpec& spec = *node.spec;
-  if (std::ranges::count(spec.workload.actions, OperatorAction::Kind::kCreateTopic, &OperatorAction::kind) == 0) {
+  if (!spec.workload.has(cluster::OperatorAction::Kind::kCreateTopic)) {
     return R"(it applies only to create_topic; cluster.topics have their own "replication")";
   }
   const bool is_unread = node.role == KeyRole::kBroker && spec.coordination == Coordination::kKraft && !spec.combined;

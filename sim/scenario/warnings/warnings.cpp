@@ -270,7 +270,7 @@ std::string other_coordination(const Scenario&, const ClusterSpec& spec, const m
 }
 
 std::string no_failover(const Scenario& scenario, const ClusterSpec& spec, const measure::Metric& metric) {
-  const bool calm = scenario.faults.empty() && spec.workload.quorum_changes.empty() && !spec.raft_paper;
+  const bool calm = scenario.faults.empty() && !spec.workload.has<cluster::QuorumChange>() && !spec.raft_paper;
   if (metric.per != "failover" || !calm) return {};
   return fmt::format("'{}' is measured during a controller failover, but no fault in this scenario causes one",
                      metric.name);

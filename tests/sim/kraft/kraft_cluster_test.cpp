@@ -169,7 +169,7 @@ TEST_CASE("an administrator adds and removes voters, and the observers of the st
     driver.cluster.control().submit({.id = ++id,
                            .kind = cluster::Operation::Kind::kChangeQuorum,
                            .topic = {},
-                           .change = {.kind = kind, .at = {}, .controller = NodeId(controller)}});
+                           .change = {.kind = kind, .controller = NodeId(controller)}});
     driver.run_for(5s);
     for (const auto& o : driver.seen) {
       if (const auto* done = get_if<cluster::OperationDone>(&o.fact)) return done->ok ? "done" : done->error;
