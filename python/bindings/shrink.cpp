@@ -10,8 +10,8 @@
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
 #include "python/bindings/property.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/replay_section.hpp"
 #include "sim/swarm/materialise.hpp"
 
 namespace kraftsim::python {
@@ -27,7 +27,7 @@ Document for_one_run(const std::string& text, const std::string& path, Seed seed
   const scenario::Scenario scenario = scenario::read_text(text, path);
   Document document = scenario::parse_document(text);
   if (document.contains("coordination") || coordination) {
-    document["coordination"] = line(choose(scenario, coordination));
+    scenario::select_mode(document, choose(scenario, coordination));
   }
   write_engine_of_mode(text, path, choose(scenario, coordination), document);
   if (seed || !document.contains("replay")) scenario::start_replay_section(document, seed.value_or(1));

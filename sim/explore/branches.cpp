@@ -12,9 +12,8 @@
 
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/expect.hpp"
-#include "sim/scenario/fault_text.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/replay_section.hpp"
 
 namespace kraftsim::explore {
 namespace {
@@ -25,31 +24,34 @@ constexpr Duration kUnlimited = std::chrono::hours(24 * 3650);
 /// An expectation of recovery fails only after its time has passed.
 constexpr Duration kMargin = std::chrono::milliseconds(100);
 
-std::size_t expectations_per_run(const Document& document, const std::string& path) {
-  const scenario::Scenario read = scenario::read_text(scenario::text_of(document), path);
+std::size_t expectations_per_run(const scenario::Scenario& read) {
   const auto is_judged = [&](const auto& each) { return is_judged_per_run(each, read.coordination.front()); };
   return static_cast<std::size_t>(std::ranges::count_if(read.expect, is_judged));
 }
 
 /// A random core could restart the crashed node that the others must do without, so the default core is "running".
 /// The core of a scenario with faults of its own is kept, because it may leave some of them in place on purpose.
-void demand_liveness(Document& document, Duration settle) {
-  if (document["coordination"] == line(cluster::Coordination::kKraft)) {
-    const bool has_faults = !document["faults"].empty();
-    const bool keeps_core = document.contains("liveness") && (has_faults || document["liveness"]["core"] == "all");
-    if (!keeps_core) document["liveness"]["core"] = "running";
-    document["liveness"].erase("after");
-    return;
-  }
-  document.erase("liveness");
-  document["expect"].push_back({{"verdict", "live"}, {"within", scenario::duration_value(settle)}});
+void demand_liveness(scenario::Scenario& stated, bool has_faults) {
+  using check::CorePolicy;
+  const bool keeps_core = stated.liveness && (has_faults || stated.liveness->core == CorePolicy::kAll);
+  if (!stated.liveness) stated.liveness.emplace();
+  if (!keeps_core) stated.liveness->core = CorePolicy::kRunning;
+  stated.liveness->after_last_fault = false;
 }
 
-Document prepared(Document document, Duration settle) {
-  if (!document.contains("faults")) document["faults"] = Document::array();
-  document.erase("stop_at_first_failover");
-  document.erase("sometimes");
-  demand_liveness(document, settle);
+Document prepared(Document document, const scenario::Scenario& original, Duration settle) {
+  const bool is_kraft = original.coordination.front() == cluster::Coordination::kKraft;
+  if (original.faults.empty()) scenario::set_faults(document, {});
+  scenario::edit(document, [&](scenario::Scenario& stated) {
+    stated.stop_at_first_failover = false;
+    stated.sometimes.clear();
+    if (is_kraft) {
+      demand_liveness(stated, !original.faults.empty());
+    } else {
+      stated.liveness.reset();
+    }
+  });
+  if (!is_kraft) scenario::expect_live(document, settle);
   scenario::start_replay_section(document, 1);
   return document;
 }
@@ -66,10 +68,14 @@ void put_rare_first(std::vector<Placement>& placements, const Catalog& catalog) 
 
 }  // namespace
 
-Variant::Variant(Document document, const std::string& path, const Settings& settings)
-    : own_expectations_(expectations_per_run(document, path)),
+Variant::Variant(const Document& document, const std::string& path, const Settings& settings)
+    : Variant(document, scenario::read_text(scenario::text_of(document), path), path, settings) {}
+
+Variant::Variant(const Document& document, const scenario::Scenario& original, const std::string& path,
+                 const Settings& settings)
+    : own_expectations_(expectations_per_run(original)),
       settle_(settings.settle),
-      document_(prepared(std::move(document), settle_)),
+      document_(prepared(document, original, settle_)),
       scenario_(scenario::read_text(scenario::text_of(document_), path)),
       catalog_(scenario_, document_, path, settings),
       rule_(scenario_, spec().coordination) {}
@@ -84,15 +90,16 @@ Document Variant::document_of(const Branch& branch) const {
   Document document = document_;
   std::vector<std::string> labels;
   for (const Placement& placement : branch.placements) {
-    document["faults"].push_back(scenario::parse_document(scenario::to_json(catalog_.fault(placement))));
+    scenario::add_fault(document, catalog_.fault(placement));
     labels.push_back(catalog_.label(placement));
   }
-  if (!labels.empty()) {
-    document["description"] =
+  scenario::edit(document, [&](scenario::Scenario& stated) {
+    stated.duration = branch.settled.at;
+    if (labels.empty()) return;
+    stated.description =
         fmt::format("{} with faults from kraftsim explore: {}.", scenario_.name, fmt::join(labels, "; "));
-  }
-  document["duration"] = scenario::duration_value(branch.settled.at);
-  document["replay"]["seed"] = std::to_string(branch.run.seed);
+  });
+  scenario::set_replay_seed(document, branch.run.seed);
   return document;
 }
 

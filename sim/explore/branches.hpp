@@ -25,7 +25,7 @@ struct Branch : scenario::Attempt {
 class Variant {
  public:
   /// `document` is from scenario::mode_document. Throws ScenarioError.
-  Variant(scenario::Document document, const std::string& path, const Settings& settings);
+  Variant(const scenario::Document& document, const std::string& path, const Settings& settings);
   Variant(const Variant&) = delete;
   Variant& operator=(const Variant&) = delete;
 
@@ -42,6 +42,9 @@ class Variant {
   [[nodiscard]] scenario::Document document_of(const Branch& branch) const;
 
  private:
+  Variant(const scenario::Document& document, const scenario::Scenario& original, const std::string& path,
+          const Settings& settings);
+
   std::size_t own_expectations_;
   Duration settle_;
   scenario::Document document_;

@@ -11,7 +11,7 @@
 #include "sim/check/card.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
 #include "sim/narrative/impact.hpp"
-#include "sim/scenario/replay_section.hpp"
+#include "sim/scenario/edit.hpp"
 
 namespace kraftsim::explore {
 namespace {
@@ -72,8 +72,9 @@ class Counter {
   [[nodiscard]] const Example& example() {
     if (example_) return *example_;
     scenario::Document document = tally_.variant->document_of(branch_);
-    if (run_.invariant && run_.invariant != scenario::kPropertyFailure)
-      document["replay"]["invariant"] = *run_.invariant;
+    if (run_.invariant && run_.invariant != scenario::kPropertyFailure) {
+      scenario::edit_replay(document, [&](scenario::Replay& replay) { replay.invariant = *run_.invariant; });
+    }
     scenario::set_replay_outcome(document, run_.digest, run_.engine_builds);
     const std::string text = document.dump(-1, ' ', false, scenario::Document::error_handler_t::replace);
     return example_.emplace(Example{run_.seed, faults(), text});
@@ -143,7 +144,9 @@ class Counter {
     FailureGroup& group = entry->second;
     if (is_new) {
       scenario::Document document = tally_.variant->document_of(branch_);
-      if (run_.invariant == scenario::kPropertyFailure) document["replay"]["property"] = tally_.property->name;
+      if (run_.invariant == scenario::kPropertyFailure) {
+        scenario::edit_replay(document, [&](scenario::Replay& replay) { replay.property = tally_.property->name; });
+      }
       group.first = scenario::failure_of(std::move(document), run_);
       group.first.detail = tally_.variant->rule().failure_detail(branch_);
       group.first_faults = faults();

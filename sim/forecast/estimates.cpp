@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "sim/forecast/episode_run.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/stats/stratified.hpp"
 
 namespace kraftsim::forecast {
@@ -333,16 +334,17 @@ Document example_scenario(const Plan& plan, const Outcomes& outcomes, std::uint6
   const Outcome& outcome = outcomes.at(episode).at(configuration);
   Document document = scenario::parse_document(plan.configurations[configuration].scenario);
   document.erase("failure_rates");
-  document["description"] = "An episode of a forecast: " + plan.episodes[episode].causes[configuration] + ".";
   const std::vector<Failure>& failures = plan.episodes[episode].failures;
   if (failures.empty()) {
-    document["skip_settled"] = false;
+    document["skip_settled"] = false;  // stated, or a forecast of this file would turn it on
     if (const std::string& pauses = plan.configurations[configuration].pauses; !pauses.empty())
       document["pauses"] = scenario::parse_document(pauses);
   }
   const Duration last_start = (failures.empty() ? Duration{} : failures.back().at) + std::chrono::milliseconds(1);
-  document["duration"] =
-      scenario::duration_value(kEpisodeStart + std::max(last_start, from_seconds(outcome.simulated)));
+  scenario::edit(document, [&](scenario::Scenario& stated) {
+    stated.description = "An episode of a forecast: " + plan.episodes[episode].causes[configuration] + ".";
+    stated.duration = kEpisodeStart + std::max(last_start, from_seconds(outcome.simulated));
+  });
   for (const std::string& fault : outcome.faults) document["faults"].push_back(scenario::parse_document(fault));
   document["replay"] = {{"seed", std::to_string(plan.seed_of(episode))}};
   return document;

@@ -60,10 +60,8 @@ class Builder {
 
   Scenario build() {
     if (scenario_.cold_start) scenario_.warm_up = engine::Quantiles();
-    scenario_.replay.seed = seed_of(view_.object("replay"));
-    for (const ObjectView& each : view_.objects("reseed")) {
-      scenario_.reseed.push_back({.at = Time(read(each, reseed_keys)), .seed = seed_of(each)});
-    }
+    check_seed(view_.object("replay"));
+    for (const ObjectView& each : view_.objects("reseed")) check_seed(each);
     std::ranges::stable_sort(scenario_.reseed, {}, &Reseeding::at);
     scenario_.coordination = wanted_;
     check_release();
@@ -129,16 +127,15 @@ class Builder {
     return stated_.timer_phase.value_or(default_timer_phase(has_constant_warm_up, view_.has("replay")));
   }
 
-  [[nodiscard]] std::uint64_t seed_of(const ObjectView& view) {
+  void check_seed(const ObjectView& view) {
     std::uint64_t seed = 1;
     const Value* stated = view.find("seed");
-    if (stated == nullptr || stated->kind != Value::Kind::kString) return seed;
+    if (stated == nullptr || stated->kind != Value::Kind::kString) return;
     const std::string& text = stated->text;
     const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), seed);
     if (error != std::errc() || stop != text.data() + text.size()) {
       view.wrong(problems_, "seed", fmt::format("expected a non-negative integer, got '{}'", shown(text)));
     }
-    return seed;
   }
 
   // ---- nodes ----

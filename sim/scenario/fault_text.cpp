@@ -86,7 +86,7 @@ class Writes final : public cluster::Keys {
     if (bytes_per_s != 0) add(key.name, fmt::format("\"{}B/s\"", bytes_per_s));
   }
   void share(const Key& key, std::uint32_t& millionths) override {
-    if (millionths != 0) add(key.name, decimal(millionths, 1'000'000));
+    if (millionths != 0) add(key.name, fraction_json(millionths));
   }
   void flag(const Key& key, bool& flag) override {
     if (flag) add(key.name, "true");
@@ -137,6 +137,10 @@ std::string condition_json(cluster::Condition condition) {
 }
 
 }  // namespace
+
+std::string to_json(const Quantiles& latency) { return json_of(latency); }
+
+std::string fraction_json(std::uint32_t millionths) { return decimal(millionths, 1'000'000); }
 
 std::string to_json(const cluster::Fault& fault) {
   Writes object;

@@ -5,6 +5,9 @@
 #include "sim/measure/catalogue/metrics.hpp"
 #include "sim/scenario/cluster_keys.hpp"
 
+#include <algorithm>
+#include <charconv>
+
 namespace kraftsim::scenario {
 namespace {
 
@@ -31,6 +34,13 @@ std::vector<std::string_view> markers() {
 /// A list whose entries the builder reads, because their errors need positions.
 Field list_of(std::string_view name, std::string_view type) {
   return {.name = name, .kind = Kind::kObject, .shape = Shape::kList, .of = type};
+}
+
+/// The builder reports a text that is not a number.
+void seed_key(Keys& keys, std::uint64_t& seed, std::string_view what) {
+  std::string text = std::to_string(seed);
+  keys.text({.name = "seed", .required = true}, text, what);
+  std::from_chars(text.data(), text.data() + text.size(), seed);
 }
 
 void pauses_key(Keys& keys, Environment& environment) {
@@ -121,13 +131,15 @@ void scenario_keys(Keys& keys, StatedScenario& stated) {
   keys.object({.name = "liveness"}, liveness_keys, scenario.liveness,
               "Adds a liveness check after the faults: heals some nodes, makes the remaining faults permanent and "
               "requires the cluster to recover (kraft only).");
-  std::vector<std::string> sometimes;
+  std::vector<std::string> sometimes(scenario.sometimes.size());
+  std::ranges::transform(scenario.sometimes, sometimes.begin(), [](check::Marker marker) { return line(marker); });
   keys.texts({.name = "sometimes", .choices = markers()}, sometimes,
              "Coverage markers that a sweep must hit at least once. Otherwise the sweep is inconclusive (kraft only).");
+  scenario.sometimes.clear();
   for (const std::string& name : sometimes) {
     if (const auto marker = check::parse_marker(name)) scenario.sometimes.push_back(*marker);
   }
-  keys.unbound(list_of("reseed", "reseed"),
+  keys.objects({.name = "reseed"}, reseed_keys, scenario.reseed,
                "Times at which all random streams are reseeded. `Simulation.fork(seed=...)` records them.");
   keys.object({.name = "replay"}, replay_keys, scenario.replay,
               "The run that this file reproduces with `kraftsim replay`.");
@@ -166,8 +178,7 @@ void liveness_keys(Keys& keys, LivenessDemand& liveness) {
 
 void replay_keys(Keys& keys, Replay& replay) {
   keys.type("replay", "A saved run and its outcome.");
-  keys.unbound({.name = "seed", .required = true},
-               "The seed, as a string, because many programs round large JSON numbers.");
+  seed_key(keys, replay.seed, "The seed, as a string, because many programs round large JSON numbers.");
   keys.boolean({.name = "shuffle_ties", .fallback = "false"}, replay.shuffle_ties, "Equivalent to --shuffle-ties.");
   keys.text({.name = "invariant"}, replay.invariant, "The invariant that the run violated.");
   keys.text({.name = "property"}, replay.property, "The name of the Python predicate that the run failed.");
@@ -184,13 +195,15 @@ void build_keys(Keys& keys, external::EngineBuild& build) {
   keys.text({.name = "program"}, build.program, "The program in KRAFTSIM_ENGINE_COMMAND, if one replaced the JVM.");
 }
 
-void reseed_keys(Keys& keys, Duration& at) {
+void reseed_keys(Keys& keys, Reseeding& reseeding) {
+  Duration at = reseeding.at.time_since_epoch();
   keys.type("reseed",
             "A time from which the run draws other random numbers. Values that were drawn earlier, such as a running "
             "election timeout or the time of a fault with `between`, remain.");
   keys.duration({.name = "at", .required = true}, at,
                 "The time. At 0 the warm-up is reseeded too, which gives an independent run.");
-  keys.unbound({.name = "seed", .required = true}, "The seed, as a string. It is combined with the run's seed.");
+  reseeding.at = Time(at);
+  seed_key(keys, reseeding.seed, "The seed, as a string. It is combined with the run's seed.");
 }
 
 void expectation_keys(Keys& keys, Expectation& expected) {

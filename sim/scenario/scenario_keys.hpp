@@ -27,7 +27,7 @@ void profile_keys(Keys& keys, Environment& environment);
 void liveness_keys(Keys& keys, LivenessDemand& liveness);
 void replay_keys(Keys& keys, Replay& replay);
 void build_keys(Keys& keys, external::EngineBuild& build);
-void reseed_keys(Keys& keys, Duration& at);
+void reseed_keys(Keys& keys, Reseeding& reseeding);
 void expectation_keys(Keys& keys, Expectation& expected);
 void bound_keys(Keys& keys, Expectation& expected);
 

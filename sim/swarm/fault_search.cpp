@@ -12,7 +12,7 @@
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/sweep_expect.hpp"
-#include "sim/scenario/replay_section.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/mode_document.hpp"
 #include "sim/swarm/reach.hpp"
@@ -77,7 +77,7 @@ FaultSearch::FaultSearch(std::string_view text, std::string path, const ReadOpti
 FaultSearch::Mode FaultSearch::prepare(const Document& document, Coordination coordination) const {
   const cluster::ClusterSpec& spec = scenario_.spec(coordination);
   Mode mode{.coordination = coordination, .base = document, .choices = {.domains = failure_domains(spec)}};
-  if (!settings_.keep_faults || !mode.base.contains("faults")) mode.base["faults"] = Document::array();
+  if (!settings_.keep_faults || scenario_.faults.empty()) set_faults(mode.base, {});
   static_cast<void>(read_text(text_of(mode.base), path_));  // so that no seed fails to be read
   const auto is_wanted = [&](std::string_view type, bool by_default) {
     return settings_.types.empty() ? by_default : std::ranges::count(settings_.types, type) > 0;
@@ -116,8 +116,10 @@ ScenarioWithFaults FaultSearch::generate(std::uint64_t seed, std::optional<Exten
   GeneratedFaults generated = generate_episodes(seed, scenario_.spec(mode.coordination), mode.choices, settings_,
                                                 scenario_.duration, extension);
   Document document = mode.base;
-  document["description"] = fmt::format("{} with the random faults of swarm seed {}.", scenario_.name, seed);
-  document["duration"] = duration_value(std::max(scenario_.duration, generated.duration));
+  edit(document, [&](Scenario& stated) {
+    stated.description = fmt::format("{} with the random faults of swarm seed {}.", scenario_.name, seed);
+    stated.duration = std::max(stated.duration, generated.duration);
+  });
   for (const GeneratedFault& fault : generated.faults) document["faults"].push_back(fault.item);
   start_replay_section(document, seed);
   return {std::move(document), std::move(generated.faults)};

@@ -1,8 +1,7 @@
 // The faults that a run carried out come back as text from fault_text.hpp.
 #include "sim/swarm/materialise.hpp"
 
-#include "sim/scenario/fault_text.hpp"
-#include "sim/scenario/replay_section.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/expectation_failure.hpp"
 #include "sim/swarm/swarm.hpp"
@@ -13,14 +12,13 @@ Materialised materialise(const Document& document, const std::string& path, cons
   const Document narrowed = without_foreign_expectations(document);
   Materialised result{narrowed, run_document(narrowed, path, options)};
   Document& written = result.document;
-  written["coordination"] = line(result.run.coordination);
-  Document faults = Document::array();
-  for (const cluster::Fault& fault : result.run.faults) faults.push_back(parse_document(to_json(fault)));
-  written["faults"] = std::move(faults);
-  set_replay_seed(written, result.run.seed);
-  written["replay"].erase("invariant");
-  if (result.run.invariant) written["replay"]["invariant"] = *result.run.invariant;
-  written["replay"].erase("digest");
+  select_mode(written, result.run.coordination);
+  set_faults(written, result.run.faults);
+  edit_replay(written, [&](Replay& replay) {
+    replay.seed = result.run.seed;
+    replay.invariant = result.run.invariant.value_or("");
+    replay.digest.clear();
+  });
   return result;
 }
 

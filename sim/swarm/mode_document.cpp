@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/scenario/edit.hpp"
 #include "sim/scenario/engine_document.hpp"
 #include "sim/scenario/overrides.hpp"
 #include "sim/swarm/expectation_failure.hpp"
@@ -40,9 +41,9 @@ Document mode_document(std::string_view text, const std::string& path, ReadOptio
   options.only = coordination;
   const Scenario scenario = read_text(text, path, options);
   write_engine(scenario, document);
-  document["coordination"] = line(coordination);
+  select_mode(document, coordination);
   document = without_foreign_expectations(std::move(document));
-  document["name"] = scenario.name;
+  edit(document, [&](Scenario& stated) { stated.name = scenario.name; });
   return document;
 }
 

@@ -15,10 +15,9 @@
 #include "sim/check/known_bugs.hpp"
 #include "sim/cluster/target.hpp"
 #include "sim/run/warm_up_cache.hpp"
-#include "sim/scenario/fault_text.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/swarm/expectation_failure.hpp"
@@ -295,8 +294,7 @@ class Shrinker {
     };
     if (std::ranges::none_of(best_["faults"], is_drawn)) return;
     Document written = best_;
-    written["faults"] = Document::array();
-    for (const cluster::Fault& fault : best_run_.faults) written["faults"].push_back(parse_document(to_json(fault)));
+    set_faults(written, best_run_.faults);
     fails(written);
   }
 
@@ -308,8 +306,8 @@ class Shrinker {
     if (fails(candidate)) return true;
     const std::string own = candidate["replay"].value("seed", "1");
     for (std::uint64_t seed = 1; seed <= seeds_ && minimal_; ++seed) {
-      candidate["replay"]["seed"] = std::to_string(seed);
-      if (candidate["replay"]["seed"] != own && fails(candidate)) return true;
+      set_replay_seed(candidate, seed);
+      if (std::to_string(seed) != own && fails(candidate)) return true;
     }
     refused_.insert(digest.value());
     return false;
@@ -590,15 +588,15 @@ class Shrinker {
     const std::string from = best_.value("name", path_.find('<') == std::string::npos ? path_ : "");
     const std::string bug = known_bug_of(best_run_);
     const std::string violated = fails_property() ? "the property " + options_.property->name : *best_run_.invariant;
-    best_["description"] = fmt::format("Shrunk{}{}: violates {}{}.", from.empty() ? "" : " from ", from, violated,
+    edit(best_, [&](Scenario& stated) {
+      stated.description = fmt::format("Shrunk{}{}: violates {}{}.", from.empty() ? "" : " from ", from, violated,
                                        bug.empty() ? "" : " (" + check::bug_label(bug) + ")");
+    });
     if (!best_["replay"].value("shuffle_ties", false)) best_["replay"].erase("shuffle_ties");
-    best_["replay"].erase(fails_property() ? "invariant" : "property");
-    if (fails_property()) {
-      best_["replay"]["property"] = options_.property->name;
-    } else {
-      best_["replay"]["invariant"] = *best_run_.invariant;
-    }
+    edit_replay(best_, [&](Replay& replay) {
+      replay.property = fails_property() ? options_.property->name : "";
+      replay.invariant = fails_property() ? "" : *best_run_.invariant;
+    });
     set_replay_outcome(best_, best_run_.digest, best_run_.engine_builds);
   }
 

@@ -12,9 +12,9 @@
 #include "sim/external/releases.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/timeline_check.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/replay_section.hpp"
 #include "sim/swarm/draw.hpp"
 #include "sim/swarm/fault_search.hpp"
 #include "sim/swarm/seed_runs.hpp"
@@ -163,7 +163,8 @@ SwarmFailure failure_of(Document document, const RunResult& run) {
   failure.coordination = run.coordination;
   const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
   if (failure.invariant == "Expectation" && failed != run.expect.end()) failure.expectation = failed->text;
-  if (failure.invariant != kPropertyFailure) document["replay"]["invariant"] = failure.invariant;
+  if (failure.invariant != kPropertyFailure)
+    edit_replay(document, [&](Replay& replay) { replay.invariant = failure.invariant; });
   set_replay_outcome(document, run.digest, run.engine_builds);
   failure.scenario = document.dump(-1, ' ', false, Document::error_handler_t::replace);
   return failure;

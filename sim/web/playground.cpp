@@ -17,7 +17,7 @@
 #include "sim/report/saved_digest.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/replay_section.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::web {
@@ -223,8 +223,10 @@ std::string written(const Simulation& simulation, const RunResult& run) {
   }
   document["coordination"] = Document::array({line(run.coordination)});
   scenario::start_replay_section(document, run.seed);
-  document["replay"]["digest"] = kraft::hex(run.digest);
-  if (run.invariant) document["replay"]["invariant"] = *run.invariant;
+  scenario::edit_replay(document, [&](scenario::Replay& replay) {
+    replay.digest = kraft::hex(run.digest);
+    replay.invariant = run.invariant.value_or("");
+  });
   return scenario::text_of(document);
 }
 

@@ -7,8 +7,8 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/scenario/engine_document.hpp"
-#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/materialise.hpp"
 
@@ -31,13 +31,11 @@ int materialise_main(const Arguments& arguments) {
   const std::string text = scenario::scenario_text(path);
   const scenario::Scenario scenario = first_mode_of(load_text(arguments, text, path));
   scenario::Document document = scenario::parse_document(text);
-  if (arguments.count("seed") > 0) {
-    scenario::set_replay_seed(document, arguments["seed"].as<Seed>().value);
-  } else if (!document.contains("replay")) {
-    scenario::set_replay_seed(document, 1);
-  }
-  if (flag(arguments, "shuffle-ties")) document["replay"]["shuffle_ties"] = true;
-  document["coordination"] = line(scenario.coordination.front());
+  scenario::edit_replay(document, [&](scenario::Replay& replay) {
+    if (arguments.contains("seed")) replay.seed = arguments["seed"].as<Seed>().value;
+    if (flag(arguments, "shuffle-ties")) replay.shuffle_ties = true;
+  });
+  scenario::select_mode(document, scenario.coordination.front());
   scenario::write_engine(scenario, document);
   watch_for_interrupt();
   prepare_engines(arguments, {&scenario});

@@ -13,8 +13,8 @@
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/edit.hpp"
 #include "sim/scenario/engine_document.hpp"
-#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/swarm/shrink.hpp"
@@ -50,7 +50,7 @@ int shrink_main(const Arguments& arguments) {
     scenario::set_replay_seed(document, arguments["seed"].as<Seed>().value);
     command += fmt::format(" --seed {}", arguments["seed"].as<Seed>().value);
   }
-  if (document.contains("coordination")) document["coordination"] = line(scenario.coordination.front());
+  if (document.contains("coordination")) scenario::select_mode(document, scenario.coordination.front());
   scenario::write_engine(scenario, document);
 
   announce(arguments, command + engine_arguments(arguments));
