@@ -44,25 +44,13 @@ std::string roles_text(const RolesHit& hit) {
                                             : fmt::format(" (the active controller{})", cases(hit.active_controller)));
 }
 
-/// A fault on the links of producers and consumers leaves the roles of the brokers at their other end alone.
-bool affects_only_clients(const cluster::Fault& fault) {
-  const auto are_entries = [](const std::vector<cluster::Target>& end) {
-    return std::ranges::count(end, cluster::Target::Kind::kClients, &cluster::Target::kind) == std::ssize(end);
-  };
-  const auto has_client_end = [&](const auto& action) {
-    if constexpr (requires { action.both; }) return are_entries(action.from) || are_entries(action.to);
-    return false;
-  };
-  return visit(has_client_end, fault.action);
-}
-
 }  // namespace
 
 std::vector<RolesHit> roles_hit(const scenario::Scenario& scenario, const scenario::RunResult& run) {
   const cluster::ClusterSpec& spec = scenario.spec(run.coordination);
   std::vector<RolesHit> hits;
   for (const measure::Struck& struck : run.measures.faults) {
-    if (!struck.planned || affects_only_clients(scenario.faults.at(*struck.planned))) continue;
+    if (!struck.planned || affects_only_clients(scenario.faults.at(*struck.planned).action)) continue;
     RolesHit hit{.fault = *struck.planned};
     for (const cluster::NodeId node : struck.nodes) {
       if (node == cluster::kClientNode) continue;

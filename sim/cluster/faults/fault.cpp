@@ -135,6 +135,17 @@ bool breaks_durability(const FaultAction& action) {
   return loss == LostData::kSyncedWrites || loss == LostData::kCorruption || loss == LostData::kDisk;
 }
 
+bool affects_only_clients(const FaultAction& action) {
+  const auto are_entries = [](const std::vector<Target>& end) {
+    return std::ranges::count(end, Target::Kind::kClients, &Target::kind) == std::ssize(end);
+  };
+  const auto has_client_end = [&](const auto& fault) {
+    if constexpr (requires { fault.both; }) return are_entries(fault.from) || are_entries(fault.to);
+    return false;
+  };
+  return visit(has_client_end, action);
+}
+
 bool wipes_disks(const FaultAction& action) { return traits(action).loss == LostData::kDisk; }
 
 // `get` asserts that a type with one of these traits is listed here.

@@ -101,6 +101,8 @@ void randomize(FaultAction& action, kraft::Rng& rng);
 /// The fault may take back what a disk had called durable, on which all that Raft promises rests. What a run in which
 /// it did so may be judged for is said at `Run`.
 [[nodiscard]] bool breaks_durability(const FaultAction& action);
+/// It acts only on links of producers and consumers, and so leaves the roles of the brokers at their other end alone.
+[[nodiscard]] bool affects_only_clients(const FaultAction& action);
 /// Its nodes start again with empty disks.
 [[nodiscard]] bool wipes_disks(const FaultAction& action);
 

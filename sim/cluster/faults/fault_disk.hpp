@@ -30,7 +30,7 @@ struct SlowDiskFault {
       .name = "slow_disk",
       .what = "Slows a disk down. The values are added to the disk's normal latencies.",
       .example = R"({"node": "coordinator:leader", "fsync": {"p50": "5ms", "p99": "200ms"}, "for": "1m"})"};
-  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/10, /*weight=*/1, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*position=*/10, /*frequency=*/1, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kDisk, Mechanism::kSlowDisk, Termination::kNone,
             LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
@@ -64,7 +64,8 @@ struct StallDiskFault {
                                    .what = "Stalls a disk: no write or fsync completes. A broker's appends block "
                                            "within 5 s on ext4, and on XFS once its page cache is full.",
                                    .example = R"({"node": "controller:1", "for": "10s"})"};
-  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/9, /*weight=*/2, OnBrokers::kWithRecoveryModel};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*position=*/9, /*frequency=*/2,
+                                 OnBrokers::kWithRecoveryModel};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kDisk, Mechanism::kDiskStall, Termination::kNone,
             LostData::kNone, Persistence::kNone, FaultModes::kAll};
@@ -91,7 +92,7 @@ struct FailDiskFault {
       .what = "Makes a disk return I/O errors. A process halts when a write fails, and does not start if it cannot "
               "read its disk. In both cases it is restarted when the fault ends.",
       .example = R"({"node": "active_controller", "error": "full", "for": "1m"})"};
-  static constexpr FaultUse kUse{UseLevel::kOnRequest, /*rank=*/13, /*weight=*/1, OnBrokers::kNever};
+  static constexpr FaultUse kUse{UseLevel::kOnRequest, /*position=*/13, /*frequency=*/1, OnBrokers::kNever};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kDisk, Mechanism::kDiskError, Termination::kNone,
             LostData::kNone, Persistence::kFailure, FaultModes::kAll};

@@ -20,7 +20,7 @@ struct DnsFailureFault {
           "Makes the names of nodes fail to resolve. Established connections and cached addresses keep working, "
           "and a failed lookup stays cached after the fault (`network.dns`).",
       .example = R"({"node": "coordinators", "for": "8s"})"};
-  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/8, /*weight=*/1, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*position=*/8, /*frequency=*/1, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kProcess, Mechanism::kDnsFailure,    Termination::kNone,
             LostData::kNone,      Persistence::kDegradation, FaultModes::kAll};

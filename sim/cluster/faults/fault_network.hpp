@@ -28,7 +28,7 @@ struct PartitionFault {
       .name = "partition",
       .what = "Partitions the network.",
       .example = R"({"groups": [["coordinator:leader", "broker:1"], ["*"]], "for": "30s"})"};
-  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/4, /*weight=*/3, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*position=*/4, /*frequency=*/3, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kLinks, Mechanism::kCut, Termination::kNone,
             LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
@@ -101,7 +101,7 @@ struct CutFault {
                                    .what = "Drops messages from one set of nodes to another, in one or both "
                                            "directions.",
                                    .example = R"({"from": "active_controller", "to": "brokers", "for": "20s"})"};
-  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/5, /*weight=*/1, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*position=*/5, /*frequency=*/1, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kLinks, Mechanism::kCut, Termination::kNone,
             LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
@@ -128,7 +128,7 @@ struct BlockPortFault {
       .what = "Drops all packets to a node's listeners, as a firewall does, also on established connections. Unlike "
               "with `cut`, the connections that the node opens keep working.",
       .example = R"({"node": "broker:1", "from": "brokers", "for": "1m"})"};
-  static constexpr FaultUse kUse{UseLevel::kOnRequest, /*rank=*/12, /*weight=*/1, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kOnRequest, /*position=*/12, /*frequency=*/1, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kProcess, Mechanism::kCut, Termination::kNone,
             LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
@@ -166,7 +166,7 @@ struct FlakyFault {
       .name = "flaky",
       .what = "Repeatedly cuts and restores links.",
       .example = R"({"from": "controller:1", "to": "*", "both": true, "down": "2s", "up": "5s", "for": "1m"})"};
-  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/6, /*weight=*/1, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*position=*/6, /*frequency=*/1, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kLinks, Mechanism::kCut, Termination::kNone,
             LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
@@ -202,7 +202,7 @@ struct BadLinkFault {
       .what = "Degrades links. The values are added to those of the links. Because of TCP, a process sees only delays, "
               "never lost, duplicated or reordered messages.",
       .example = R"({"from": "coordinators", "to": "coordinators", "loss": 0.05, "for": "1m"})"};
-  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/7, /*weight=*/1, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*position=*/7, /*frequency=*/1, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kLinks, Mechanism::kLinkDamage, Termination::kNone,
             LostData::kNone, Persistence::kDegradation, FaultModes::kAll};

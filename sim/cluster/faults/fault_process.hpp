@@ -29,7 +29,7 @@ struct PauseFault {
   static constexpr FaultCard kCard{.name = "pause",
                                    .what = "Pauses a process, as a long GC pause does.",
                                    .example = R"({"node": "active_controller", "for": "8s"})"};
-  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/3, /*weight=*/3, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*position=*/3, /*frequency=*/3, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kProcess, Mechanism::kPause, Termination::kNone,
             LostData::kNone, Persistence::kNone, FaultModes::kAll};
@@ -82,7 +82,7 @@ struct CrashFault {
   static constexpr FaultCard kCard{.name = "crash",
                                    .what = "Kills a process (kill -9).",
                                    .example = R"({"node": "active_controller", "restart_after": "30s"})"};
-  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*rank=*/1, /*weight=*/5, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*position=*/1, /*frequency=*/5, OnBrokers::kAlways};
   [[nodiscard]] FaultTraits traits() const {
     const LostData loss = wipe ? LostData::kDisk : loses_page_cache() ? LostData::kPageCache : LostData::kNone;
     const bool needs_contents = unsynced_writes() != Unsynced::kLost && unsynced_writes() != usual_outcome();
@@ -160,7 +160,7 @@ struct StopFault {
                                            "it outlasts `supervision.grace`. If the process is down, a restart that "
                                            "is planned waits for the end of this fault.",
                                    .example = R"({"node": "broker:1", "restart_after": "1m"})"};
-  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/2, /*weight=*/2, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*position=*/2, /*frequency=*/2, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kProcess, Mechanism::kDown, Termination::kStop,
             LostData::kNone, Persistence::kNone, FaultModes::kAll};
@@ -191,11 +191,12 @@ struct RestartFault {
       .name = "restart",
       .what = "Shuts a process down cleanly and restarts it, optionally with a different configuration or release.",
       .example = R"({"node": "controller:1", "config": {"controller.quorum.fetch.timeout.ms": 4000}})"};
-  static constexpr FaultUse kUse = kOnlyWithRate;
+  static constexpr FaultUse kUse{UseLevel::kOnRequest, /*position=*/14, /*frequency=*/1, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kProcess, Mechanism::kDown, Termination::kRestart,
             LostData::kNone, Persistence::kNone, FaultModes::kAll};
   }
+  static void randomize(kraft::Rng& /*rng*/) {}
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     change.keys(keys);
@@ -271,7 +272,7 @@ struct SlowCpuFault {
   static constexpr FaultCard kCard{.name = "slow_cpu",
                                    .what = "Slows down all processing on a node.",
                                    .example = R"({"node": "active_controller", "percent": 300, "for": "1m"})"};
-  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*rank=*/11, /*weight=*/1, OnBrokers::kAlways};
+  static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*position=*/11, /*frequency=*/1, OnBrokers::kAlways};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kProcess, Mechanism::kSlowCpu, Termination::kNone,
             LostData::kNone, Persistence::kDegradation, FaultModes::kAll};

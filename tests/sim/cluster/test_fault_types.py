@@ -14,8 +14,8 @@ SCENARIO, FORECAST, ON_REQUEST, SWARM_DEFAULT, EXPLORE_DEFAULT = range(5)
 LEVELS = {
     **dict.fromkeys(["start", "clock", "lying_fsync", "fail_log_dir"], SCENARIO),
     **dict.fromkeys(["bit_rot", "lost_write", "misdirected_write"], SCENARIO),
-    **dict.fromkeys(["restart", "replace", "rolling_restart"], FORECAST),
-    **dict.fromkeys(["block_port", "fail_disk"], ON_REQUEST),
+    **dict.fromkeys(["replace", "rolling_restart"], FORECAST),
+    **dict.fromkeys(["block_port", "fail_disk", "restart"], ON_REQUEST),
     **dict.fromkeys(["stop", "flaky", "bad_link", "dns_failure", "slow_disk", "slow_cpu"], SWARM_DEFAULT),
     **dict.fromkeys(["crash", "pause", "partition", "cut", "stall_disk"], EXPLORE_DEFAULT),
 }
