@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/base/boxed.hpp"
-#include "sim/check/card.hpp"
 #include "sim/check/committed_history.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/check/known_bugs/detector.hpp"
 #include "sim/check/marker.hpp"
 

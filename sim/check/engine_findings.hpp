@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/check/known_bugs/detector.hpp"
 #include "sim/check/replication/replication_checker.hpp"
 #include "sim/kraft/kraft_cluster.hpp"

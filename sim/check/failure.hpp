@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 
 namespace kraftsim::check {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/check/known_bugs.hpp"
 
 namespace kraftsim::check {

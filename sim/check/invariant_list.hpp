@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 
 namespace kraftsim::check {
 

@@ -25,7 +25,7 @@
 #include "core/raft/types.hpp"
 #include "core/raft/voter_history.hpp"
 #include "core/records/snapshot.hpp"
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/check/failure.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 

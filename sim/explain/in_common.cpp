@@ -29,7 +29,7 @@ void note_faults(const RunResult& run, Noted& noted) {
   std::map<std::string_view, int> alike;
   for (std::size_t i = 0; i < run.faults.size(); ++i) {
     const cluster::Fault& fault = run.faults[i];
-    const std::string_view kind = cluster::card(fault.action).name;
+    const std::string_view kind = cluster::info_of(fault.action).name;
     const int number = ++alike[kind];
     const std::string name = number == 1 ? fmt::format("the {}", kind) : fmt::format("{} {}", kind, number);
     noted.times[name + " is injected after"] = kraft::nanos(fault.at);

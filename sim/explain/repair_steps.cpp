@@ -170,7 +170,7 @@ class Proposals {
     for (const std::int64_t index : state_.lasting_faults) {
       const measure::Struck& struck = measures_.faults.at(static_cast<std::size_t>(index));
       const auto ends_process = [&](const cluster::FaultAction& kind) {
-        return traits(kind).ends_processes() && items.at(*struck.planned).value->contains(card(kind).name);
+        return traits(kind).ends_processes() && items.at(*struck.planned).value->contains(info_of(kind).name);
       };
       if (struck.planned && std::ranges::none_of(cluster::fault_kinds(), ends_process)) faults.push_back(struck);
     }

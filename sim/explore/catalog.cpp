@@ -24,8 +24,8 @@ using scenario::duration_value;
 using Need = Candidate::Need;
 using Trigger = Candidate::Trigger;
 
-constexpr std::string_view kCrash = cluster::CrashFault::kCard.name;
-constexpr std::string_view kCut = cluster::CutFault::kCard.name;
+constexpr std::string_view kCrash = cluster::CrashFault::kInfo.name;
+constexpr std::string_view kCut = cluster::CutFault::kInfo.name;
 constexpr std::string_view kLostMessage = "lost_message";
 constexpr std::string_view kLateMessage = "late_message";
 constexpr Duration kQuickRestart = std::chrono::milliseconds(500);

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/digest.hpp"
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/measure/catalogue/unknown.hpp"
 #include "sim/narrative/impact.hpp"
 #include "sim/scenario/edit.hpp"

@@ -86,7 +86,7 @@ std::string name_of(const FailureRate& rate) {
   if (!rate.name.empty()) return rate.name;
   if (traits(rate.action).termination == cluster::Termination::kKill && wipes_disks(rate.action)) return "disk loss";
   if (traits(rate.action).scope == cluster::FaultScope::kMachine) return "power loss";
-  std::string name(card(rate.action).name);
+  std::string name(info_of(rate.action).name);
   std::ranges::replace(name, '_', ' ');
   return name;
 }
@@ -97,7 +97,7 @@ Document describe(const FailureRate& rate) {
           {"each", FailureRate::kEachNames.at(static_cast<std::size_t>(rate.each))},
           {"racks", rate.racks > 0 ? Document(rate.racks) : Document()},
           {"per_year", rate.per_year},
-          {"fault", card(rate.action).name},
+          {"fault", info_of(rate.action).name},
           {"shortest_ns", length.quantile(0).count()},
           {"median_ns", length.quantile(500'000).count()},
           {"longest_ns", length.quantile(1'000'000).count()},

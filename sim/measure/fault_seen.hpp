@@ -27,7 +27,7 @@ struct FaultSeen {
   bool struck_leader = false;            // it hit who led, or took away the majority
   std::vector<NodeId> started{};         // who was down and started as it ended
   std::optional<std::size_t> planned{};  // index into Scenario::faults
-  std::vector<NodeId> clients{};         // see cluster::Stroke
+  std::vector<NodeId> clients{};         // see cluster::AppliedFault
   std::vector<NodeId> reachable{};       // likewise
 
   /// Whether it acts through this state of the world.

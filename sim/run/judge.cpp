@@ -6,7 +6,7 @@
 
 #include "sim/check/broken_assumptions.hpp"
 #include "sim/check/checker.hpp"
-#include "sim/check/data/data_promises.hpp"
+#include "sim/check/data/data_invariants.hpp"
 #include "sim/check/engine_findings.hpp"
 #include "sim/check/ensemble/checker.hpp"
 #include "sim/check/metadata/linearizability.hpp"
@@ -17,13 +17,13 @@
 
 namespace kraftsim::scenario {
 
-struct Judge::Promises {
+struct Judge::Checkers {
   check::Checker kraft;
   check::EnsembleChecker ensemble;  // ZooKeeper
   check::MigrationChecker migration;
   int quorum = 1;  // of a cluster that moves: a new one has a history of its own
   check::ClientHistory clients;
-  check::DataPromises data;
+  check::DataInvariants data;
   check::ReplicationChecker replication;
   std::vector<check::BrokenAssumption> broken_for_failed_event;
 
@@ -31,11 +31,11 @@ struct Judge::Promises {
   [[gnu::noinline]] void restart_kraft() { kraft = {}; }
 };
 
-Judge::Judge(const cluster::ClusterSpec& spec) : spec_(&spec), promises_(std::in_place) {}
+Judge::Judge(const cluster::ClusterSpec& spec) : spec_(&spec), checkers_(std::in_place) {}
 
-const check::CommittedHistory& Judge::committed() const { return promises_->kraft.committed(); }
+const check::CommittedHistory& Judge::committed() const { return checkers_->kraft.committed(); }
 
-check::KnownBugDetector& Judge::known_bugs() { return promises_->kraft.known_bugs(); }
+check::KnownBugDetector& Judge::known_bugs() { return checkers_->kraft.known_bugs(); }
 
 void Judge::after_event(const model::Cluster& cluster, const world::Happening& happening) {
   const auto holds = [&](const std::optional<check::Violation>& broken) {
@@ -44,21 +44,21 @@ void Judge::after_event(const model::Cluster& cluster, const world::Happening& h
   };
   if (judges()) {
     const auto& kraft = *cluster.kraft();
-    if (!holds(promises_->kraft.after_event(kraft, happening))) return;
+    if (!holds(checkers_->kraft.after_event(kraft, happening))) return;
     if (!kraft.engine().incidents().findings.empty() &&
-        !holds(check::check_engine_findings(kraft, promises_->replication, known_bugs()))) {
+        !holds(check::check_engine_findings(kraft, checkers_->replication, known_bugs()))) {
       return;
     }
     if (!spec_->kafka_replication) return;
-    const auto finding = promises_->replication.after_event(kraft.engine().replica_updates(), committed());
+    const auto finding = checkers_->replication.after_event(kraft.engine().replica_updates(), committed());
     if (finding) violated(*finding, cluster);
   } else if (spec_->coordination == cluster::Coordination::kMigration) {
     const auto& migration = *cluster.migration();
-    if (std::exchange(promises_->quorum, migration.quorums()) != migration.quorums()) promises_->restart_kraft();
-    if (holds(promises_->kraft.after_event(*cluster.kraft(), happening)) &&
-        holds(promises_->ensemble.after_event(*cluster.zookeeper(), happening))) {
-      std::optional<check::Violation> violation = promises_->migration.after_event(migration);
-      const auto bug = violation ? promises_->migration.signature(*violation, migration) : std::nullopt;
+    if (std::exchange(checkers_->quorum, migration.quorums()) != migration.quorums()) checkers_->restart_kraft();
+    if (holds(checkers_->kraft.after_event(*cluster.kraft(), happening)) &&
+        holds(checkers_->ensemble.after_event(*cluster.zookeeper(), happening))) {
+      std::optional<check::Violation> violation = checkers_->migration.after_event(migration);
+      const auto bug = violation ? checkers_->migration.signature(*violation, migration) : std::nullopt;
       // A known bug ends the run, and is never the second violation, so that it cannot hide an unexplained one.
       if (bug && verdict_ != Verdict::kViolated) {
         known_bugs().attribute(*bug, *violation, cluster.world().now());
@@ -67,7 +67,7 @@ void Judge::after_event(const model::Cluster& cluster, const world::Happening& h
       holds(violation);
     }
   } else {
-    holds(promises_->ensemble.after_event(*cluster.zookeeper(), happening));
+    holds(checkers_->ensemble.after_event(*cluster.zookeeper(), happening));
   }
 }
 
@@ -78,28 +78,28 @@ void Judge::after_event(const model::Cluster& cluster, const world::Happening& h
 }
 
 std::optional<check::Finding> Judge::pending_replication(const std::vector<cluster::NodeId>& healed) {
-  return promises_->replication.pending_recovery(healed);
+  return checkers_->replication.pending_recovery(healed);
 }
 
 void Judge::asked(const cluster::Operation& operation, Time now) {
-  if (judges()) promises_->clients.call(operation, now);
+  if (judges()) checkers_->clients.call(operation, now);
 }
 
 void Judge::answered(const cluster::OperationDone& done, Time at, const model::Cluster& cluster) {
   if (!judges()) return;
-  const auto broken = promises_->clients.answer(done.operation, done.error, at, committed());
+  const auto broken = checkers_->clients.answer(done.operation, done.error, at, committed());
   if (broken) violated(*broken, cluster);
 }
 
 void Judge::observed(const cluster::Fact& fact, const model::Cluster& cluster) {
-  if (const auto broken = promises_->data.judge(fact, cluster, *spec_)) violated(*broken, cluster);
+  if (const auto broken = checkers_->data.judge(fact, cluster, *spec_)) violated(*broken, cluster);
 }
 
 void Judge::at_the_end(const model::Cluster& cluster) {
   if (safety_violated_) return;
-  if (const auto broken = promises_->migration.at_the_end()) violated(*broken, cluster);
+  if (const auto broken = checkers_->migration.at_the_end()) violated(*broken, cluster);
   if (!judges() || safety_violated_) return;
-  const auto broken = promises_->clients.judge(committed(), [&](const auto& topic, const auto& violation) {
+  const auto broken = checkers_->clients.judge(committed(), [&](const auto& topic, const auto& violation) {
     return known_bugs().tolerates_rejected_deletion(topic, violation);
   });
   if (broken) violated(*broken, cluster);
@@ -114,13 +114,13 @@ void Judge::end_inconclusive(ReasonCode code, std::string detail) {
 }
 
 void Judge::failed_to_handle(const world::Happening& event, const model::Cluster& cluster) {
-  promises_->broken_for_failed_event =
-      check::broken_for_event(event, cluster, *spec_, promises_->data.returned_leader());
+  checkers_->broken_for_failed_event =
+      check::broken_for_event(event, cluster, *spec_, checkers_->data.returned_leader());
 }
 
 void Judge::assertion_failed(std::string detail, const model::Cluster& cluster) {
   check::Violation violation = check::violation_of(check::kAssertion, std::move(detail));
-  violation.broken_locally = promises_->broken_for_failed_event;
+  violation.broken_locally = checkers_->broken_for_failed_event;
   violated(violation, cluster);
 }
 
@@ -141,11 +141,11 @@ void Judge::assertion_failed(std::string detail, const model::Cluster& cluster) 
     reason_ = {};
     if (exemption) reason_ = {ReasonCode::kExemption, check::assumption_names({exemption->assumption})};
     detail_ = exemption ? exemption->message + sequel : violation.detail;
-    verdict_is_of_safety_ = violation.kind != check::PromiseKind::kLiveness;
+    verdict_is_of_safety_ = violation.kind != check::InvariantKind::kLiveness;
   } else if (!safety_violated_) {
     detail_ += sequel;
   }
-  if (violation.kind == check::PromiseKind::kLiveness) return;
+  if (violation.kind == check::InvariantKind::kLiveness) return;
   safety_violated_ = true;
   end();
 }
@@ -156,8 +156,8 @@ void Judge::report(RunResult& result) const {
   result.detail = detail_;
   result.reason = reason_;
   result.violated_at = violated_at_;
-  result.markers = promises_->kraft.markers();
-  result.known_bugs = promises_->kraft.known_bugs().hits();
+  result.markers = checkers_->kraft.markers();
+  result.known_bugs = checkers_->kraft.known_bugs().hits();
 }
 
 }  // namespace kraftsim::scenario

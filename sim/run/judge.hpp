@@ -58,10 +58,10 @@ class Judge {
  private:
   [[nodiscard]] bool judges() const { return spec_->coordination == Coordination::kKraft; }
 
-  struct Promises;  // what sim/check remembers of the run, to judge it by
+  struct Checkers;  // what sim/check remembers of the run, to judge it by
 
   const cluster::ClusterSpec* spec_;
-  kraft::Boxed<Promises> promises_;
+  kraft::Boxed<Checkers> checkers_;
   bool over_ = false;
   bool safety_violated_ = false;  // even if exempt: the checkers' histories are no longer valid
   bool verdict_is_of_safety_ = false;

@@ -90,7 +90,8 @@ bool may_stay_idle(const cluster::ClusterSpec& spec) {
 std::vector<Pending> Run::pending(PendingScope scope) const {
   using Kind = Pending::Kind;
   std::vector<Pending> pending;
-  if (!strokes_.over() || strokes_.watchers().is_active() || strokes_.watchers().has_delayed_request()) {
+  if (!fault_schedule_.over() || fault_schedule_.watchers().is_active() ||
+      fault_schedule_.watchers().has_delayed_request()) {
     pending.push_back({.kind = Kind::kFault});
   }
   if (scope == PendingScope::kAll && began_ && broken_assumption_.empty()) {
@@ -107,7 +108,8 @@ std::vector<Pending> Run::pending(PendingScope scope) const {
   }
   if (!nodes.health().active_controller()) {
     pending.push_back({.kind = Kind::kNoController});
-  } else if (strokes_.over() && !recovery_.live_at(cluster_.control()) && !pending_nodes::may_stay_idle(*spec_)) {
+  } else if (fault_schedule_.over() && !recovery_.live_at(cluster_.control()) &&
+             !pending_nodes::may_stay_idle(*spec_)) {
     pending.push_back({.kind = Kind::kCommit, .nodes = recovery_.behind(cluster_.control())});
   }
   if (load_.awaits_quorum_change()) pending.push_back({.kind = Kind::kQuorumChange});
@@ -133,7 +135,7 @@ measure::FinalState Run::present_state(const measure::Recording& recording) cons
       state.degraded.push_back({.kind = Pending::Kind::kOutdatedIsr, .nodes = {*active}, .partitions = outdated});
   }
   const Time quiet_since =
-      std::max(strokes_.last_end().value_or(Time{}), healing_.result().value_or(LivenessResult{}).began);
+      std::max(fault_schedule_.last_end().value_or(Time{}), healing_.result().value_or(LivenessResult{}).began);
   add_measured_pending({.spec = *spec_,
                         .recording = recording,
                         .recurring = recorder_.reasons().recurring(quiet_since, cluster_.world().now())},

@@ -12,7 +12,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/check.hpp"
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
@@ -106,7 +106,7 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
       cluster_(build(*spec_, stream_seed_, options)),
       recorder_(*spec_),
       judge_(*spec_),
-      strokes_(scenario.faults, *spec_, stream_seed_),
+      fault_schedule_(scenario.faults, *spec_, stream_seed_),
       pauses_(*spec_, stream_seed_),
       load_(*spec_, stream_seed_),
       verdict_only_(options.verdict_only),
@@ -147,9 +147,9 @@ void Run::continue_as(const Scenario& variant) {
   scenario_ = &variant;
   if (!variant.expect.empty()) cluster_.world().note_obstructions();
   ends_at_ = *began_ + variant.duration;
-  Strokes strokes(variant.faults, *spec_, stream_seed_);
-  strokes.begin_in_place_of(strokes_, cluster_.world());
-  strokes_ = std::move(strokes);
+  FaultSchedule strokes(variant.faults, *spec_, stream_seed_);
+  strokes.begin_in_place_of(fault_schedule_, cluster_.world());
+  fault_schedule_ = std::move(strokes);
 }
 
 void Run::set_duration(Duration duration) {
@@ -171,7 +171,7 @@ void Run::begin() {
   world.age_connections(world.now() + (start - world.now()) / 2, spec_->uptime);
   recorder_.planned(scenario_->faults);
   if (starts_cold() && start == world.now()) recorder_.cold_start(start);
-  strokes_.begin(world, start);
+  fault_schedule_.begin(world, start);
   pauses_.begin(world);
   page_caches_.begin(*spec_, cluster_.control());
   disk_growth_from_ = start;
@@ -185,7 +185,7 @@ void Run::begin() {
 
 void Run::add(cluster::Fault fault) {
   if (skipper_.is_active() && cluster_.world().now() >= *began_ + kFirstSkipCheck) skipper_.disturb(cluster_);
-  strokes_.add(cluster_.world(), std::move(fault));
+  fault_schedule_.add(cluster_.world(), std::move(fault));
 }
 
 void Run::add(const Reseeding& reseeding) {
@@ -207,7 +207,7 @@ bool Run::go_on_reseeding(Time until) {
     const engine::Reseed reseed(reseedings_.front().seed);
     reseed.apply(stream_seed_);
     cluster_.reseed(reseed);
-    strokes_.reseed(reseed);
+    fault_schedule_.reseed(reseed);
     load_.reseed(reseed);
     skipper_.reseed(reseed);
     reseedings_.erase(reseedings_.begin());
@@ -277,15 +277,15 @@ bool Run::go_on(Time until) {
   cluster_.take_observations(observations_);
   if (!observations_.empty()) observe();
   if (skipper_.is_active()) skipper_.after_event(observations_, recorder_.inputs().faults.size(), cluster_);
-  if (spec_->coordination == Coordination::kZookeeper && began_ && strokes_.over()) {
+  if (spec_->coordination == Coordination::kZookeeper && began_ && fault_schedule_.over()) {
     recovery_.look_without_commit(cluster_.control());
   }
   if (!began_ && !healing_.has_begun() && cluster_.control().ready()) begin();
-  if (scenario_->stop_at_first_failover && began_ && strokes_.over() && recorder_.settled() &&
+  if (scenario_->stop_at_first_failover && began_ && fault_schedule_.over() && recorder_.settled() &&
       !recorder_.failovers().empty()) {
     finish_safety();
   }
-  if (demands_liveness() && scenario_->liveness->after_last_fault && began_ && strokes_.over()) finish_safety();
+  if (demands_liveness() && scenario_->liveness->after_last_fault && began_ && fault_schedule_.over()) finish_safety();
   if (is_over()) judge_.at_the_end(cluster_);
   return true;
 }
@@ -311,7 +311,7 @@ void Run::finish_safety() {
   over_ = is_over() || healing_.has_begun() || !demands_liveness();
   if (over_) return;
   supervisor_.detach(cluster_.world());
-  strokes_.watchers().abandon(cluster_.control(), recorder_);
+  fault_schedule_.watchers().abandon(cluster_.control(), recorder_);
   if (const auto until = healing_.begin(*scenario_, stream_seed_, cluster_, judge_)) {
     ends_at_ = *until;
     recorder_.healed(healing_.result()->core, cluster_.world().now());
@@ -327,9 +327,10 @@ void Run::due(Due what, std::size_t value) {
     return;
   }
   if (what == Due::kSkip) {
-    return skipper_.check(cluster_, {.awaits_condition = strokes_.watchers().awaits_condition(),
-                                    .may_cut_power_by = [this](Time time) { return strokes_.may_cut_power_by(time); },
-                                    .pending = [this] { return pending(PendingScope::kAll); }});
+    return skipper_.check(cluster_,
+                          {.awaits_condition = fault_schedule_.watchers().awaits_condition(),
+                           .may_cut_power_by = [this](Time time) { return fault_schedule_.may_cut_power_by(time); },
+                           .pending = [this] { return pending(PendingScope::kAll); }});
   }
   if (what == Due::kTaskPhases) {
     cluster::TimerPhases phases = task_phases(*scenario_, *spec_, stream_seed_);
@@ -350,7 +351,7 @@ void Run::due(Due what, std::size_t value) {
   if (healing_.has_begun()) return;  // after that, whatever stands stands for good
   switch (what) {
     case Due::kFault:
-      if (const cluster::Injected* injected = strokes_.strike(value, cluster_.control(), recorder_)) {
+      if (const cluster::Injected* injected = fault_schedule_.strike(value, cluster_.control(), recorder_)) {
         note_impairments();
         const cluster::FaultTraits traits = cluster::traits(injected->action);
         if (traits.persistence == cluster::Persistence::kDegradation)
@@ -362,15 +363,15 @@ void Run::due(Due what, std::size_t value) {
       }
       break;
     case Due::kWatch:
-      if (strokes_.over()) return watch();  // only an operator's request waits
+      if (fault_schedule_.over()) return watch();  // only an operator's request waits
       watch();
       break;
     case Due::kFaultEnd:
-      strokes_.end(value, cluster_.control(), recorder_);
+      fault_schedule_.end(value, cluster_.control(), recorder_);
       note_impairments();
       break;
     case Due::kFaultToggle:
-      strokes_.toggle(value, cluster_.control(), recorder_);
+      fault_schedule_.toggle(value, cluster_.control(), recorder_);
       note_impairments();
       return cluster_.data().probe_replication(cluster_.world());
     case Due::kSupervisor: supervisor_.timer_fired(value, cluster_.control(), recorder_); return;
@@ -398,7 +399,7 @@ void Run::due(Due what, std::size_t value) {
 }
 
 void Run::watch() {
-  strokes_.watch(cluster_.control(), recorder_,
+  fault_schedule_.watch(cluster_.control(), recorder_,
                  [this](const cluster::QuorumChange& change) { return change_quorum(change); });
 }
 
@@ -425,7 +426,7 @@ void Run::note_processes() {
   note_obstructions();
   ++process_changes_;
   if (skipper_.is_active()) skipper_.disturb(cluster_);
-  if (strokes_.watchers().is_active()) strokes_.watchers().processes_changed(cluster_.world());
+  if (fault_schedule_.watchers().is_active()) fault_schedule_.watchers().processes_changed(cluster_.world());
   for (const world::ProcessChange& change : cluster_.world().take_process_changes()) {
     if (cluster::is_data_client(change.node)) continue;  // their stalls are observed instead
     using Change = world::ProcessChange::Kind;
@@ -446,11 +447,11 @@ void Run::note_impairments() {
 void Run::observe() {
   for (const cluster::Observation& observation : observations_) {
     recorder_.observe(observation);
-    if (strokes_.watchers().is_active()) strokes_.watchers().observe(observation, cluster_.world());
+    if (fault_schedule_.watchers().is_active()) fault_schedule_.watchers().observe(observation, cluster_.world());
     if (actions_.is_active()) actions_.observe(observation, cluster_.world());
     judge_.observed(observation.fact, cluster_);
     if (const auto* entered = get_if<cluster::MigrationEntered>(&observation.fact)) {
-      strokes_.reached(cluster_.world(), entered->state);
+      fault_schedule_.reached(cluster_.world(), entered->state);
     }
     if (const auto* done = get_if<cluster::OperationDone>(&observation.fact)) {
       load_.answered(done->operation, observation.at);
@@ -459,7 +460,7 @@ void Run::observe() {
     }
     if (holds_alternative<cluster::CommitAdvanced>(observation.fact)) {
       // In a migration, the ensemble and the quorum also commit while no controller is active.
-      const bool is_quiet = began_ && strokes_.over();
+      const bool is_quiet = began_ && fault_schedule_.over();
       recovery_.committed(cluster_.control(), is_quiet && (spec_->coordination != Coordination::kMigration ||
                                                 has_active_controller(cluster_.control())));
     }
@@ -485,7 +486,7 @@ measure::Measures Run::measures() const {
   std::optional<measure::Recorder> completed;
   measure::Recording recording = up_to_date(completed)
                                      .finish(cluster_.world().now(), recovery_.behind(cluster_.control()), cut_short,
-                                             strokes_.watchers().results(cluster_.control(), recorder_));
+                                             fault_schedule_.watchers().results(cluster_.control(), recorder_));
   recording.facts.actions = actions_.results(cluster_);
   recording.measures.admin_changes_failed +=
       std::ranges::count_if(recording.facts.actions, &measure::ActionResult::has_failed);
@@ -513,8 +514,8 @@ RunResult Run::result() const {
   result.seed = seed_;
   judge_.report(result);
   result.began = began_;
-  result.faults = strokes_.executed();
-  result.armed_faults = strokes_.armed();
+  result.faults = fault_schedule_.executed();
+  result.armed_faults = fault_schedule_.armed();
   result.digest = world.digest();
   result.events = world.events();
   result.simulated = world.now().time_since_epoch();
@@ -525,13 +526,14 @@ RunResult Run::result() const {
   result.liveness = healing_.result();
   result.trace = world.trace();
   std::optional<Duration> recovery;
-  if (const auto live_at = recovery_.live_at(cluster_.control()); live_at && strokes_.last_end()) {
-    recovery = *live_at - *strokes_.last_end();
+  if (const auto live_at = recovery_.live_at(cluster_.control()); live_at && fault_schedule_.last_end()) {
+    recovery = *live_at - *fault_schedule_.last_end();
   }
   // A KRaft leader commits even if nobody asks for anything, and an idle ensemble is judged by its state.
   const bool would_commit = spec_->coordination != Coordination::kMigration || recovery_.commits() ||
                             !has_active_controller(cluster_.control());
-  const Duration watched = would_commit && strokes_.over() ? world.now() - *strokes_.last_end() : Duration{};
+  const Duration watched =
+      would_commit && fault_schedule_.over() ? world.now() - *fault_schedule_.last_end() : Duration{};
   if (result.verdict == Verdict::kHeld && !spec_->rejected_setting.empty()) {
     result.set_inconclusive({ReasonCode::kRejectedSetting}, spec_->rejected_setting);
   }

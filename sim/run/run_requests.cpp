@@ -10,7 +10,7 @@ void Run::request_due(Due due, std::size_t number) {
   const std::size_t first = due == Due::kOperatorAction ? count_quorum_changes(spec_->workload) : 0;
   const cluster::OperatorRequest& request = spec_->workload.requests.at(first + number);
   const std::string name = std::visit([](const auto& change) { return line(change.kind); }, request.change);
-  if (request.when && strokes_.watchers().holds_back(due, number, *request.when, name, cluster_.world())) return;
+  if (request.when && fault_schedule_.watchers().holds_back(due, number, *request.when, name, cluster_.world())) return;
   if (const auto* const action = std::get_if<cluster::OperatorAction>(&request.change)) {
     return carry_out(actions_.begin(*action, [this] { return load_.next_operation(); }, cluster_));
   }

@@ -1,7 +1,7 @@
 // A run in progress: a value that can be stepped, stopped, copied and taken up again. Only who wants that includes
 // this; everyone else is served by run.hpp, which knows nothing of how a cluster is simulated.
 //
-// Each of its parts can be read alone: the faults (Strokes), what clients ask (ClientLoad), what must come back after
+// Each of its parts can be read alone: the faults (FaultSchedule), what clients ask (ClientLoad), what must come back after
 // the faults (Healing), whether promises were kept (Judge), what it was like (Recorder). The run takes one event at a
 // time from the cluster and tells those whom it concerns.
 #pragma once
@@ -26,7 +26,7 @@
 #include "sim/run/pending.hpp"
 #include "sim/run/recovery.hpp"
 #include "sim/run/run.hpp"
-#include "sim/run/strokes.hpp"
+#include "sim/run/fault_schedule.hpp"
 #include "sim/run/supervisor.hpp"
 #include "sim/run/time_skipper.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -83,9 +83,9 @@ class Run {
   [[nodiscard]] const std::vector<cluster::Observation>& observations() const { return observations_; }
   /// The faults carried out so far, with what was settled by role and chance written out; those that struck nobody
   /// left out. A scenario with these in place of its own does the same again.
-  [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return strokes_.executed(); }
+  [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return fault_schedule_.executed(); }
   /// What the last fault to strike did; nullptr: none has.
-  [[nodiscard]] const cluster::Injected* last_stroke() const { return strokes_.last(); }
+  [[nodiscard]] const cluster::Injected* last_stroke() const { return fault_schedule_.last(); }
   /// Why a violation of consensus would be inconclusive from now on.
   [[nodiscard]] std::optional<std::string> durability_lost() const {
     const auto broken = check::exemption(check::assumes::kConsensus, check::broken_assumptions(cluster_, *spec_));
@@ -100,7 +100,7 @@ class Run {
   }
   /// No fault is in effect, due or waiting, and every rolling restart has completed or given up. Faults without an end
   /// count as over once they are injected.
-  [[nodiscard]] bool faults_are_over() const { return strokes_.over(); }
+  [[nodiscard]] bool faults_are_over() const { return fault_schedule_.over(); }
   /// For each of the producers and consumers, as if the run ended now.
   [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics() const;
   /// What the cluster has not finished; empty once it has settled. Requires that the run has begun.
@@ -162,7 +162,7 @@ class Run {
   measure::Recorder recorder_;
   Judge judge_;
   std::map<std::string, bool>* schema_inputs_ = nullptr;  // that of `finish`
-  Strokes strokes_;
+  FaultSchedule fault_schedule_;
   Pauses pauses_;
   ClientLoad load_;
   OperatorActions actions_{*spec_};

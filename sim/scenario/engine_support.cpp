@@ -33,7 +33,7 @@ bool can_hit(const cluster::Target& target, const NodeSpec& node, const cluster:
 }
 
 /// The nodes on a Kafka engine that the targets can resolve to.
-std::vector<const NodeSpec*> kafka_nodes_among(const cluster::Whom& whom, const cluster::ClusterSpec& spec) {
+std::vector<const NodeSpec*> kafka_nodes_among(const cluster::Targets& whom, const cluster::ClusterSpec& spec) {
   std::vector<const NodeSpec*> nodes;
   for (const auto* role : {&spec.coordinators, &spec.brokers}) {
     for (const NodeSpec& node : *role) {
@@ -44,7 +44,7 @@ std::vector<const NodeSpec*> kafka_nodes_among(const cluster::Whom& whom, const 
   return nodes;
 }
 
-std::optional<std::string> refuse_damage(const cluster::Whom& whom, const cluster::ClusterSpec& spec) {
+std::optional<std::string> refuse_damage(const cluster::Targets& whom, const cluster::ClusterSpec& spec) {
   const std::vector<const NodeSpec*> nodes = kafka_nodes_among(whom, spec);
   if (nodes.empty()) return std::nullopt;
   return fmt::format(
@@ -53,7 +53,7 @@ std::optional<std::string> refuse_damage(const cluster::Whom& whom, const cluste
       line(whom), cluster::name(nodes.front()->id, spec.naming()), line(nodes.front()->engine));
 }
 
-std::optional<std::string> refuse_change(const cluster::Whom& whom, const cluster::NodeChange& change,
+std::optional<std::string> refuse_change(const cluster::Targets& whom, const cluster::NodeChange& change,
                                          const cluster::ClusterSpec& spec) {
   for (const NodeSpec* node : kafka_nodes_among(whom, spec)) {
     if (change.voters || change.delete_quorum_state) {

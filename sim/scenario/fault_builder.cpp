@@ -141,7 +141,7 @@ class FaultBuilder {
         view.wrong(problems_, {}, R"(expected coordination "kraft" or "zookeeper" for this fault, got "migration")");
       }
       if (auto refusal = engine_refuses_fault(*action, spec)) {
-        view.wrong(problems_, cluster::card(*action).name, *std::move(refusal));
+        view.wrong(problems_, cluster::info_of(*action).name, *std::move(refusal));
       }
     }
     fault.action = std::move(*action);
@@ -150,7 +150,7 @@ class FaultBuilder {
 
   std::optional<FailureRate> build_rate(const ObjectView& view) {
     const auto is_stated = [&](const FaultAction& kind) {
-      return object_type("failure_rate").find(card(kind).name) != nullptr && view.has(card(kind).name);
+      return object_type("failure_rate").find(info_of(kind).name) != nullptr && view.has(info_of(kind).name);
     };
     const auto kind = std::ranges::find_if(kinds_, is_stated);
     if (kind == kinds_.end() || problems_.any_within(view.pointer())) return std::nullopt;
@@ -170,7 +170,7 @@ class FaultBuilder {
     if (rate.racks > 0 && rate.each != FailureRate::Each::kSite) {
       view.wrong(problems_, "racks", fmt::format(R"(expected "each": "site" with it, got '{}')", view.text("each")));
     }
-    const ObjectView object = view.object(card(*kind).name);
+    const ObjectView object = view.object(info_of(*kind).name);
     Reads reads(object, surroundings_, problems_);
     cluster::go_over(rate.action, reads);
     for (const auto& mistake : cluster::mistakes(with_targets(rate.action, {Target{}}))) report(object, mistake);
@@ -240,7 +240,7 @@ class FaultBuilder {
   /// The fault type that the object specifies, with default values; nullptr if it specifies none.
   [[nodiscard]] const FaultAction* kind_of(const ObjectView& view) const {
     const auto found =
-        std::ranges::find_if(kinds_, [&](const FaultAction& kind) { return view.has(cluster::card(kind).name); });
+        std::ranges::find_if(kinds_, [&](const FaultAction& kind) { return view.has(cluster::info_of(kind).name); });
     return found == kinds_.end() ? nullptr : &*found;
   }
 
@@ -248,14 +248,14 @@ class FaultBuilder {
     const FaultAction* kind = kind_of(view);
     if (kind == nullptr) return {};
     FaultAction action = *kind;
-    const ObjectView object = view.object(cluster::card(action).name);
+    const ObjectView object = view.object(cluster::info_of(action).name);
     Reads reads(object, surroundings_, problems_);
     cluster::go_over(action, reads);
-    for (const cluster::Mistake& mistake : cluster::mistakes(action)) report(object, mistake);
+    for (const cluster::ValidationError& mistake : cluster::mistakes(action)) report(object, mistake);
     return action;
   }
 
-  void report(const ObjectView& view, const cluster::Mistake& mistake) {
+  void report(const ObjectView& view, const cluster::ValidationError& mistake) {
     if (!mistake.key.empty() && !view.has(mistake.key)) return;  // nothing is wrong with what is not stated
     if (mistake.key.empty() && problems_.any_within(view.pointer())) return;  // what was refused may be what is missed
     if (!mistake.item) return view.wrong(problems_, mistake.key, mistake.what);

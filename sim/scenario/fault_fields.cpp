@@ -64,7 +64,7 @@ std::map<std::string_view, std::string> rated_names() {
   std::map<std::string_view, std::string> names;
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
     if (use_of(kind).level < cluster::UseLevel::kForecast) continue;
-    names.emplace(card(kind).name, std::string(kRatedPrefix).append(card(kind).name));
+    names.emplace(info_of(kind).name, std::string(kRatedPrefix).append(info_of(kind).name));
   }
   return names;
 }
@@ -90,7 +90,7 @@ std::vector<ObjectType> fault_objects() {
   types.push_back(when_object());
   std::vector<std::string_view> acts;
   for (cluster::FaultAction& kind : cluster::fault_kinds()) {
-    const cluster::FaultCard& card = cluster::card(kind);
+    const cluster::FaultInfo& card = cluster::info_of(kind);
     acts.push_back(card.name);
     types.front().fields.push_back({.name = card.name, .kind = Kind::kObject, .of = card.name, .what = card.what});
     Describes describes(types.emplace_back(ObjectType{.name = card.name, .what = card.what, .fields = {}}));

@@ -157,7 +157,7 @@ std::string to_json(const cluster::Fault& fault) {
   Writes act;
   cluster::FaultAction action = fault.action;
   cluster::go_over(action, act);
-  object.add(cluster::card(action).name, act.text());
+  object.add(cluster::info_of(action).name, act.text());
   return object.text();
 }
 

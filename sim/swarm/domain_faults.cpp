@@ -39,13 +39,13 @@ std::vector<const FailureDomain*> DomainFaultType::suitable(const std::vector<Fa
 }
 
 Document keys_of(const cluster::FaultAction& action) {
-  return parse_document(to_json({.action = action})).at(std::string(card(action).name));
+  return parse_document(to_json({.action = action})).at(std::string(info_of(action).name));
 }
 
 std::vector<DomainFaultType> domain_fault_types() {
   std::vector<DomainFaultType> types;
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
-    if (use_of(kind).is_generated()) types.push_back({.name = card(kind).name, .use = use_of(kind), .blank = kind});
+    if (use_of(kind).is_generated()) types.push_back({.name = info_of(kind).name, .use = use_of(kind), .blank = kind});
   }
   const auto rank = [](const DomainFaultType& type) { return type.use.rank; };
   std::ranges::sort(types, {}, rank);

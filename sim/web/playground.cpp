@@ -95,7 +95,7 @@ Document list() {
   }
   Document faults = Document::array();
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
-    const cluster::FaultCard& card = cluster::card(kind);
+    const cluster::FaultInfo& card = cluster::info_of(kind);
     const Document example{{card.name, scenario::parse_document(card.example)}};
     faults.push_back({{"name", card.name}, {"example", example.dump()}});
   }

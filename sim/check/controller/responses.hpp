@@ -4,7 +4,7 @@
 
 #include "core/metadata/image.hpp"
 #include "core/node/message.hpp"
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 
 namespace kraftsim::check {
 

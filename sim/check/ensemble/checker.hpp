@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/boxed.hpp"
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/zookeeper/cluster.hpp"
 
 namespace kraftsim::check {

@@ -22,26 +22,26 @@ using kraft_host::KraftCluster;
 
 constexpr InvariantInfo kLeaderElected{
     "LeaderElected", "After faults are healed, a connected majority elects a leader in bounded time.",
-    "Raft §5.2; KIP-595; KIP-996", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
+    "Raft §5.2; KIP-595; KIP-996", InvariantKind::kLiveness, assumes::kRecoverableQuorum};
 constexpr InvariantInfo kCommitsResume{
     "CommitsResume", "After faults are healed, the leader of a connected majority commits in bounded time.",
-    "Raft §5.3; KIP-595", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
+    "Raft §5.3; KIP-595", InvariantKind::kLiveness, assumes::kRecoverableQuorum};
 constexpr InvariantInfo kConverges{
     "Converges",
     "Every node in the healed part of the cluster follows that leader and reaches its high watermark. Does not apply "
     "to a controller whose release lacks the finalized metadata.version.",
-    "KIP-595; KAFKA-10706; KAFKA-17030", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
+    "KIP-595; KAFKA-10706; KAFKA-17030", InvariantKind::kLiveness, assumes::kRecoverableQuorum};
 constexpr InvariantInfo kBrokersServed{
     "BrokersServed",
     "Every broker in the healed part of the cluster is running and unfenced under that leader. Does not apply to a "
     "process whose registration an administrator has removed, because Kafka registers only at start-up.",
-    "KIP-631", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
+    "KIP-631", InvariantKind::kLiveness, assumes::kRecoverableQuorum};
 
 constexpr InvariantInfo kControllersRegister{
     "ControllersRegister",
     "Every controller on the Kafka engine in the healed part of the cluster is registered with its running "
     "incarnation. Applies in upgrades and at a given metadata.version, from 3.7-IV0 on.",
-    "KIP-919; KAFKA-20247", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
+    "KIP-919; KAFKA-20247", InvariantKind::kLiveness, assumes::kRecoverableQuorum};
 
 constexpr int kRounds = 20;
 /// The longest backoff of ControllerRegistrationManager, and the timeout of its channel.

@@ -46,10 +46,10 @@ class ClientHistory {
  public:
   static constexpr InvariantInfo kAcknowledged{
       "AcknowledgedIsCommitted", "Every metadata write that was acknowledged to a client is in the committed log.",
-      "Raft §8; KIP-631", PromiseKind::kHistory, assumes::kConsensus};
+      "Raft §8; KIP-631", InvariantKind::kHistory, assumes::kConsensus};
   static constexpr InvariantInfo kLinearizable{
       "MetadataLinearizable", "Topic creations and deletions are linearizable.", "Herlihy & Wing 1990; Raft §8",
-      PromiseKind::kHistory, assumes::kConsensus};
+      InvariantKind::kHistory, assumes::kConsensus};
   static constexpr std::array kInvariants{kAcknowledged, kLinearizable};
 
   void call(const cluster::Operation& operation, Time now);

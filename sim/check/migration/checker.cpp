@@ -40,7 +40,7 @@ constexpr InvariantInfo kCatchesUp{
     "While the KRaft controller can reach ZooKeeper and has all metadata, the offset in /migration advances at least "
     "once a minute, plus two seconds per 1,000 partitions. Does not apply to a controller that has lost a ZooKeeper "
     "response, or that finds a topic in ZooKeeper whose creation or new partitions a controller change interrupted.",
-    "KAFKA-16171, KAFKA-16667", PromiseKind::kLiveness, assumes::kContinuousMetadata};
+    "KAFKA-16171, KAFKA-16667", InvariantKind::kLiveness, assumes::kContinuousMetadata};
 constexpr InvariantInfo kEpochs{
     "ControllerEpochsRise",
     "A broker that has accepted a controller's request accepts none with a lower controller epoch.",

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/base/boxed.hpp"
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/migration/cluster.hpp"
 

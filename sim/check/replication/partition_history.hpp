@@ -56,7 +56,7 @@ class PartitionHistory {
           "With Kafka's replication code, a partition whose replicas are all healed regains a leader and a full ISR, "
           "and every replica learns that the leader's records are committed.",
       .source = "Apache Kafka documentation, Replication",
-      .kind = PromiseKind::kLiveness,
+      .kind = InvariantKind::kLiveness,
       .assumptions = assumes::kRecoverableQuorum};
 
   void replay(const kraft::records::PartitionRecord& record);

@@ -10,7 +10,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/check/marker.hpp"
 #include "sim/cli/common.hpp"
@@ -117,12 +117,12 @@ std::string caught_by(std::string_view invariant) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
-std::string word(check::PromiseKind kind) {
+std::string word(check::InvariantKind kind) {
   switch (kind) {
-    case check::PromiseKind::kBasic: return "basic";
-    case check::PromiseKind::kDelta: return "delta";
-    case check::PromiseKind::kHistory: return "history";
-    case check::PromiseKind::kLiveness: return "liveness";
+    case check::InvariantKind::kBasic: return "basic";
+    case check::InvariantKind::kDelta: return "delta";
+    case check::InvariantKind::kHistory: return "history";
+    case check::InvariantKind::kLiveness: return "liveness";
   }
   return {};
 }
@@ -156,7 +156,7 @@ Listing markers(const std::optional<std::string>&) {
 Listing faults(const std::optional<std::string>&) {
   Listing listing{{"name", "example", "keys", "what"}, {}, {"name"}, "what", true};
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
-    const cluster::FaultCard& card = cluster::card(kind);
+    const cluster::FaultInfo& card = cluster::info_of(kind);
     std::vector<std::string_view> keys;
     for (const scenario::Field& field : scenario::object_type(card.name).fields) keys.push_back(field.name);
     std::string example = fmt::format(R"({{"at": "10s", "{}": {}}})", card.name, card.example);

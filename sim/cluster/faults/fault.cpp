@@ -43,17 +43,17 @@ std::vector<FaultAction> fault_kinds() {
   return one_of_each(std::type_identity<FaultAction>());
 }
 
-const FaultCard& card(const FaultAction& action) {
-  return visit([](const auto& fault) -> const FaultCard& { return fault.kCard; }, action);
+const FaultInfo& info_of(const FaultAction& action) {
+  return visit([](const auto& fault) -> const FaultInfo& { return fault.kInfo; }, action);
 }
 
 void go_over(FaultAction& action, Keys& keys) {
   visit([&](auto& fault) { fault.keys(keys); }, action);
 }
 
-std::vector<Mistake> mistakes(const FaultAction& action) {
+std::vector<ValidationError> mistakes(const FaultAction& action) {
   return visit(
-      [](const auto& fault) -> std::vector<Mistake> {
+      [](const auto& fault) -> std::vector<ValidationError> {
         if constexpr (requires { fault.mistakes(); }) return fault.mistakes();
         return {};
       },

@@ -5,7 +5,7 @@
 // Each type is one struct, in the header of its family. Its data members are the values that a scenario can state.
 // It does not compile without these members:
 //
-//   kCard                        its name, its description and an example
+//   kInfo                        its name, its description and an example
 //   kUse                         the commands that inject it by themselves (fault_traits.hpp)
 //   traits()                     its effects, as far as other modules depend on them (fault_traits.hpp)
 //   randomize(Rng&)              if kUse generates it: chooses its keys, once its targets and its duration are set
@@ -13,18 +13,18 @@
 //   text()                       its name in results, without the duration
 //   told(Telling)                its text in the timeline, without the duration
 // and at least one of
-//   strike(Hand&)                applies it to a process, a link or a disk
+//   strike(FaultContext&)        applies it to a process, a link or a disk
 //   static set(plane, node, to)  gives a node the fault's setting, or with nullptr its own. The latest active fault of
 //                                the type counts. With FaultScope::kProcess it is called once for each process.
 // These are optional:
 //   over(Telling)                the text of its end in the timeline
-//   end(plane, stroke)           undoes `strike`; cuts and link damages are undone without it
+//   end(plane, applied)          undoes `strike`; cuts and link damages are undone without it
 //   stays(whole)                 for intermittent cuts: how long the links stay healed, or cut
-//   settle(Hand&)                draws the values that the scenario leaves open, other than targets and duration
+//   settle(FaultContext&)        draws the values that the scenario leaves open, other than targets and duration
 //   mistakes()                   the errors in combinations of its keys
 //   sets_machine()               whether `set` or `strike` applies, if it has both
 //
-// Members that take a Hand or a ControlPlane are defined in the family's source file, because scenarios and results
+// Members that take a FaultContext or a ControlPlane are defined in the family's source file, because scenarios and results
 // include these headers.
 //
 // It must not know which protocol coordinates.
@@ -43,7 +43,7 @@
 #include "sim/cluster/faults/fault_process.hpp"
 #include "sim/cluster/faults/fault_roll.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
-#include "sim/cluster/faults/stroke.hpp"
+#include "sim/cluster/faults/applied_fault.hpp"
 
 namespace kraftsim::cluster {
 
@@ -67,20 +67,20 @@ struct Fault {
 };
 
 /// What was done: to whom, and how to undo it when its length is over.
-struct Injected : Stroke {
+struct Injected : AppliedFault {
   std::string text;    // with targets resolved: "crash controller:1"
   FaultAction action;  // the same, to be carried out again; nothing about it is left to chance
 };
 
 /// One of each kind, with nothing stated.
 [[nodiscard]] std::vector<FaultAction> fault_kinds();
-[[nodiscard]] const FaultCard& card(const FaultAction& action);
+[[nodiscard]] const FaultInfo& info_of(const FaultAction& action);
 /// Shows its keys to `keys`, which may change what they hold.
 void go_over(FaultAction& action, Keys& keys);
 /// Replaces each of its targets.
 void map_targets(FaultAction& action, const std::function<Target(const Target&)>& replace);
 /// What is wrong between its keys, as far as these are stated.
-[[nodiscard]] std::vector<Mistake> mistakes(const FaultAction& action);
+[[nodiscard]] std::vector<ValidationError> mistakes(const FaultAction& action);
 
 /// "crash controller:1", "pause coordinator:leader for 8s": the name under which results report it.
 [[nodiscard]] std::string line(const FaultAction& action);

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/faults/fault_hand.hpp"
+#include "sim/cluster/faults/fault_context.hpp"
 
 namespace kraftsim::cluster {
 namespace {
@@ -37,8 +37,8 @@ void SlowDiskFault::set(ControlPlane& plane, NodeId node, const SlowDiskFault* t
   plane.world().slow_disk(node, to == nullptr ? nothing_extra() : to->disk);
 }
 
-void StallDiskFault::strike(Hand& hand) const {
-  hand.each(node, [&](NodeId each) { hand.world().stall_disk(each, length.fixed()); });
+void StallDiskFault::strike(FaultContext& context) const {
+  context.each(node, [&](NodeId each) { context.world().stall_disk(each, length.fixed()); });
 }
 
 void FailDiskFault::set(ControlPlane& plane, NodeId node, const FailDiskFault* to) {
@@ -48,16 +48,16 @@ void FailDiskFault::set(ControlPlane& plane, NodeId node, const FailDiskFault* t
   if (to == nullptr && world.lacks_disk(node) && !world.is_supervised(node) && world.may_start(node)) world.start(node);
 }
 
-void FailLogDirFault::strike(Hand& hand) const {
-  hand.each(node, [&](NodeId each) { return hand.plane().fail_log_dir(each, directory); });
+void FailLogDirFault::strike(FaultContext& context) const {
+  context.each(node, [&](NodeId each) { return context.plane().fail_log_dir(each, directory); });
 }
 
 void LyingFsyncFault::set(ControlPlane& plane, NodeId node, const LyingFsyncFault* to) {
   plane.lie_about_fsync(node, to != nullptr);
 }
 
-void DamageFault::strike(Hand& hand) {
-  hand.each(node, [&](NodeId each) { return hand.plane().damage_disk(each, *this, hand.rng()); });
+void DamageFault::strike(FaultContext& context) {
+  context.each(node, [&](NodeId each) { return context.plane().damage_disk(each, *this, context.rng()); });
 }
 
 }  // namespace kraftsim::cluster

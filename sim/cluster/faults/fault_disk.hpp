@@ -10,7 +10,7 @@
 
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
-#include "sim/cluster/faults/stroke.hpp"
+#include "sim/cluster/faults/applied_fault.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/profile.hpp"
 
@@ -22,11 +22,11 @@ struct SlowDiskFault {
   /// On top of the disk's own times; by itself it adds nothing.
   static world::DiskProfile nothing_extra() { return {.write = {}, .fsync = {}, .bandwidth_bytes_per_s = 0}; }
 
-  Whom node{};
+  Targets node{};
   world::DiskProfile disk = nothing_extra();
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "slow_disk",
       .what = "Slows a disk down. The values are added to the disk's normal latencies.",
       .example = R"({"node": "coordinator:leader", "fsync": {"p50": "5ms", "p99": "200ms"}, "for": "1m"})"};
@@ -43,7 +43,7 @@ struct SlowDiskFault {
     keys.rate({.name = "bandwidth", .what = "Throughput limit. Unlimited by default."}, disk.bandwidth_bytes_per_s);
     keys.span(kFor, length);
   }
-  [[nodiscard]] std::vector<Mistake> mistakes() const {
+  [[nodiscard]] std::vector<ValidationError> mistakes() const {
     if (disk != nothing_extra()) return {};
     return {{"", R"(expected at least one of "write", "fsync" and "bandwidth")"}};
   }
@@ -57,10 +57,10 @@ struct SlowDiskFault {
 };
 
 struct StallDiskFault {
-  Whom node{};
+  Targets node{};
   Span length{};
 
-  static constexpr FaultCard kCard{.name = "stall_disk",
+  static constexpr FaultInfo kInfo{.name = "stall_disk",
                                    .what = "Stalls a disk: no write or fsync completes. A broker's appends block "
                                            "within 5 s on ext4, and on XFS once its page cache is full.",
                                    .example = R"({"node": "controller:1", "for": "10s"})"};
@@ -78,16 +78,16 @@ struct StallDiskFault {
   [[nodiscard]] std::string text() const { return "stalled disk of " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.disks("stalls", "stall"); }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
-  void strike(Hand& hand) const;
+  void strike(FaultContext& context) const;
   friend bool operator==(const StallDiskFault&, const StallDiskFault&) = default;
 };
 
 struct FailDiskFault {
-  Whom node{};
+  Targets node{};
   world::DiskError error{};
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "fail_disk",
       .what = "Makes a disk return I/O errors. A process halts when a write fails, and does not start if it cannot "
               "read its disk. In both cases it is restarted when the fault ends.",
@@ -122,10 +122,10 @@ struct FailDiskFault {
 };
 
 struct FailLogDirFault {
-  Whom node{};
+  Targets node{};
   std::int32_t directory = 0;
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "fail_log_dir",
       .what = "Permanently fails one of a broker's log directories (`log_dirs`) and the replicas in it. The broker "
               "continues with its other directories, but exits if it loses the first, which contains the metadata log "
@@ -150,15 +150,15 @@ struct FailLogDirFault {
   [[nodiscard]] std::string told(const Telling& of) const {
     return (of.one() ? "a log directory of " : "one log directory on each of ") + of.they("fails", "fails");
   }
-  void strike(Hand& hand) const;
+  void strike(FaultContext& context) const;
   friend bool operator==(const FailLogDirFault&, const FailLogDirFault&) = default;
 };
 
 struct LyingFsyncFault {
-  Whom node{};
+  Targets node{};
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "lying_fsync",
       .what = "Makes a disk acknowledge fsync for data that is only cached. A power failure loses everything written "
               "since the fault began (kraft only).",
@@ -193,7 +193,7 @@ enum class DamagedFile : std::uint8_t { kLog, kSnapshot, kQuorumState };
 /// What is left open the disk decides, which alone knows what it holds; what it chose is kept, the same for every
 /// further disk.
 struct DamageFault {
-  Whom node{};
+  Targets node{};
   DiskDamage damage{};
   std::vector<std::int64_t> offsets{};  // of the damaged batches; empty: drawn, or as `damage` has it
   DamagedFile file{};                   // of bit rot, like all that follows
@@ -214,12 +214,12 @@ struct DamageFault {
   }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
-  void strike(Hand& hand);
+  void strike(FaultContext& context);
   friend bool operator==(const DamageFault&, const DamageFault&) = default;
 };
 
 struct BitRotFault : DamageFault {
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "bit_rot",
       .what = "Flips a bit in the metadata log or a related file. The node reads the corrupt file at its next start: "
               "it truncates the log at a batch with a bad checksum, and fails to start on a corrupt snapshot or "
@@ -242,13 +242,13 @@ struct BitRotFault : DamageFault {
     keys.number({.name = "bit", .what = "Bit within the byte; 0 is the least significant. Random by default.",
                  .max = 7}, bit);
   }
-  [[nodiscard]] std::vector<Mistake> mistakes() const {
+  [[nodiscard]] std::vector<ValidationError> mistakes() const {
     if (offsets.empty() || file == DamagedFile::kLog) return {};
     return {{"offsets", "offsets apply only to the log; remove them or set \"file\": \"log\""}};
   }
 };
 struct LostWriteFault : DamageFault {
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "lost_write",
       .what = "Drops a write that the disk acknowledged, by default the last one. Zeros take its place, and the node "
               "truncates the log there at its next start (kraft only).",
@@ -256,7 +256,7 @@ struct LostWriteFault : DamageFault {
   LostWriteFault() : DamageFault{.damage = DiskDamage::kLostWrite} {}
 };
 struct MisdirectedWriteFault : DamageFault {
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "misdirected_write",
       .what = "Redirects a write, by default the last one, to the position of another batch and leaves zeros in its "
               "own. At its next start the node truncates the log where it detects either. It does not detect a batch "

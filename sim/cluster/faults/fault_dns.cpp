@@ -1,7 +1,7 @@
 // The effect of `dns_failure` on the simulated world.
 #include "sim/cluster/faults/fault_dns.hpp"
 
-#include "sim/cluster/faults/fault_hand.hpp"
+#include "sim/cluster/faults/fault_context.hpp"
 
 namespace kraftsim::cluster {
 

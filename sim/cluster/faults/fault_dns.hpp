@@ -4,17 +4,17 @@
 
 #include <string>
 
+#include "sim/cluster/faults/applied_fault.hpp"
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
-#include "sim/cluster/faults/stroke.hpp"
 
 namespace kraftsim::cluster {
 
 struct DnsFailureFault {
-  Whom node{};
+  Targets node{};
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "dns_failure",
       .what =
           "Makes the names of nodes fail to resolve. Established connections and cached addresses keep working, "

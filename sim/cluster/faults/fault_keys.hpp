@@ -28,18 +28,18 @@ using kraft::Time;
 
 struct NodeChange;
 
-/// Whom a fault strikes: one target or several.
-struct Whom {
+/// The nodes that a fault applies to: one target or several.
+struct Targets {
   std::vector<Target> targets;
 
-  Whom() = default;
-  Whom(Target target) : targets{std::move(target)} {}
-  Whom(std::vector<Target> several) : targets(std::move(several)) {}
-  friend bool operator==(const Whom&, const Whom&) = default;
+  Targets() = default;
+  Targets(Target target) : targets{std::move(target)} {}
+  Targets(std::vector<Target> several) : targets(std::move(several)) {}
+  friend bool operator==(const Targets&, const Targets&) = default;
 };
 /// "controller:1,broker:2".
 [[nodiscard]] std::string line(const std::vector<Target>& targets);
-[[nodiscard]] inline std::string line(const Whom& whom) { return line(whom.targets); }
+[[nodiscard]] inline std::string line(const Targets& whom) { return line(whom.targets); }
 
 /// A length, fixed or drawn when the fault strikes.
 struct Span {
@@ -61,8 +61,8 @@ struct Span {
   return std::chrono::duration_cast<std::chrono::milliseconds>(rng.between(low, high));
 }
 
-/// What people read of a fault, in `kraftsim list faults`, the schema and scenarios/README.md.
-struct FaultCard {
+/// The description of a fault type in `kraftsim list faults`, the schema and scenarios/README.md.
+struct FaultInfo {
   std::string_view name;     // in a scenario
   std::string_view what;     // what happens
   std::string_view example;  // its keys with values, as JSON
@@ -150,7 +150,7 @@ class Keys {
 };
 
 /// What is wrong with a fault although each of its keys is right by itself.
-struct Mistake {
+struct ValidationError {
   std::string_view key;            // where; empty: the fault as a whole
   std::string what;
   std::optional<std::size_t> item{};  // of the key's list

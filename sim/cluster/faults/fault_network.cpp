@@ -9,7 +9,7 @@
 #include <iterator>
 #include <set>
 
-#include "sim/cluster/faults/fault_hand.hpp"
+#include "sim/cluster/faults/fault_context.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::cluster {
@@ -35,11 +35,11 @@ bool holds_everything(const std::vector<Target>& targets) {
 }
 
 /// The nodes and the hosts of clients that a target means.
-Nodes hosts(Hand& hand, const Target& target) {
-  return join(hand.nodes({target}), client_hosts(target, hand.plane().data_clients()));
+Nodes hosts(FaultContext& context, const Target& target) {
+  return join(context.nodes({target}), client_hosts(target, context.plane().data_clients()));
 }
 
-Nodes everything(Hand& hand) { return hosts(hand, {Target::Kind::kEverything, 0}); }
+Nodes everything(FaultContext& context) { return hosts(context, {Target::Kind::kEverything, 0}); }
 
 Nodes without_clients(Nodes nodes) {
   std::erase_if(nodes, is_client);
@@ -47,26 +47,26 @@ Nodes without_clients(Nodes nodes) {
 }
 
 /// A fault that singles out only clients counts as one of the brokers at the other ends of its links.
-void name_brokers_for_clients(Stroke& stroke, const std::vector<DirectedLink>& links) {
-  if (!stroke.nodes.empty()) return;
+void name_brokers_for_clients(AppliedFault& applied, const std::vector<DirectedLink>& links) {
+  if (!applied.nodes.empty()) return;
   std::set<NodeId> brokers;
   for (const auto& [from, to] : links) brokers.insert(is_client(from) ? to : from);
-  stroke.nodes.assign(brokers.begin(), brokers.end());
+  applied.nodes.assign(brokers.begin(), brokers.end());
 }
 
 /// Of the fault's brokers, those that it cuts off from a node while some client without a rack still reaches them.
-Nodes still_reachable(Hand& hand) {
+Nodes still_reachable(FaultContext& context) {
   std::set<NodeId> cut_off;
-  for (const auto& [from, to] : hand.stroke().cuts) {
+  for (const auto& [from, to] : context.applied().cuts) {
     if (!is_client(from) && !is_client(to)) cut_off.insert({from, to});
   }
   Nodes brokers;
-  for (const NodeId node : hand.stroke().nodes) {
+  for (const NodeId node : context.applied().nodes) {
     if (!is_broker(node) || !cut_off.contains(node)) continue;
     bool is_reached = false;
-    for (std::int32_t index = 0; const DataClients& clients : hand.plane().data_clients()) {
+    for (std::int32_t index = 0; const DataClients& clients : context.plane().data_clients()) {
       const NodeId host = data_client_id(index++);
-      is_reached |= !clients.rack && !hand.world().is_cut(host, node) && !hand.world().is_cut(node, host);
+      is_reached |= !clients.rack && !context.world().is_cut(host, node) && !context.world().is_cut(node, host);
     }
     if (is_reached) brokers.push_back(node);
   }
@@ -74,10 +74,10 @@ Nodes still_reachable(Hand& hand) {
 }
 
 /// The nodes that a list names itself: its Everything is left to the caller.
-Nodes named(Hand& hand, const std::vector<Target>& targets) {
+Nodes named(FaultContext& context, const std::vector<Target>& targets) {
   Nodes nodes;
   for (const Target& target : targets) {
-    if (target.kind != Target::Kind::kEverything) nodes = join(nodes, hosts(hand, target));
+    if (target.kind != Target::Kind::kEverything) nodes = join(nodes, hosts(context, target));
   }
   return nodes;
 }
@@ -110,11 +110,11 @@ Scope extend_to_processes(const world::World& world, std::vector<Nodes>& sides) 
 }
 
 /// The nodes meant, in the order in which they are named, without a second role of the same process.
-std::vector<NodeId> one_per_process(Hand& hand, const std::vector<Target>& targets) {
+std::vector<NodeId> one_per_process(FaultContext& context, const std::vector<Target>& targets) {
   std::vector<NodeId> nodes;
   std::set<NodeId> processes;
-  for (const NodeId node : hand.nodes(targets)) {
-    if (processes.insert(hand.world().sharing(node).front()).second) nodes.push_back(node);
+  for (const NodeId node : context.nodes(targets)) {
+    if (processes.insert(context.world().sharing(node).front()).second) nodes.push_back(node);
   }
   return nodes;
 }
@@ -142,28 +142,29 @@ class LinkSet {
   std::set<DirectedLink> known_;
 };
 
-void cut(Hand& hand, std::vector<DirectedLink> links) {
-  for (const auto& [from, to] : links) hand.world().cut(from, to);
-  if (links.empty()) hand.stroke().nodes.clear();
-  name_brokers_for_clients(hand.stroke(), links);
-  hand.stroke().cuts = std::move(links);
-  hand.stroke().reachable = still_reachable(hand);
+void cut(FaultContext& context, std::vector<DirectedLink> links) {
+  for (const auto& [from, to] : links) context.world().cut(from, to);
+  if (links.empty()) context.applied().nodes.clear();
+  name_brokers_for_clients(context.applied(), links);
+  context.applied().cuts = std::move(links);
+  context.applied().reachable = still_reachable(context);
 }
 
 // ---- partitions ----
 
 /// Each process is in one group, unless the fault names its roles in different ones.
-std::vector<Nodes> members(Hand& hand, const Groups& stated) {
+std::vector<Nodes> members(FaultContext& context, const Groups& stated) {
   std::vector<Nodes> groups;
   Nodes taken;
   for (const auto& targets : stated) {
-    groups.push_back(minus(named(hand, targets), taken));
+    groups.push_back(minus(named(context, targets), taken));
     taken = join(taken, groups.back());
   }
-  if (extend_to_processes(hand.world(), groups) == Scope::kProcesses) taken = whole_processes(hand.world(), taken);
+  if (extend_to_processes(context.world(), groups) == Scope::kProcesses)
+    taken = whole_processes(context.world(), taken);
   for (std::size_t i = 0; i < groups.size(); ++i) {
     if (!holds_everything(stated[i])) continue;
-    groups[i] = join(groups[i], minus(everything(hand), taken));
+    groups[i] = join(groups[i], minus(everything(context), taken));
     taken = join(taken, groups[i]);
   }
   return groups;
@@ -190,23 +191,23 @@ void shuffle(std::vector<NodeId>& nodes, kraft::Rng& rng) {
   }
 }
 
-Groups halves(Hand& hand, std::vector<NodeId> nodes, std::size_t first) {
+Groups halves(FaultContext& context, std::vector<NodeId> nodes, std::size_t first) {
   const auto middle = nodes.begin() + static_cast<std::ptrdiff_t>(first);
   std::sort(nodes.begin(), middle);
   std::sort(middle, nodes.end());
-  return {hand.by_number({nodes.begin(), middle}), hand.by_number({middle, nodes.end()})};
+  return {context.by_number({nodes.begin(), middle}), context.by_number({middle, nodes.end()})};
 }
 
 /// In a circle each node keeps its neighbours, as many as it needs to see a majority, and loses all others. Of three
 /// nodes each is every other's neighbour: nothing is cut.
-Groups ring(Hand& hand, std::vector<NodeId> nodes) {
-  shuffle(nodes, hand.rng());
+Groups ring(FaultContext& context, std::vector<NodeId> nodes) {
+  shuffle(nodes, context.rng());
   const std::size_t count = nodes.size();
   const std::size_t reach = (count / 2 + 1) / 2;  // to either side: a majority is itself and count / 2 others
   Groups links;
   for (std::size_t a = 0; a < count; ++a) {
     for (std::size_t b = a + 1; b < count; ++b) {
-      if (std::min(b - a, count - (b - a)) > reach) links.push_back(hand.by_number({nodes[a], nodes[b]}));
+      if (std::min(b - a, count - (b - a)) > reach) links.push_back(context.by_number({nodes[a], nodes[b]}));
     }
   }
   return links;
@@ -251,8 +252,8 @@ std::string links_cut(const Groups& stated, const Telling& of) {
 
 }  // namespace
 
-std::vector<Mistake> PartitionFault::mistakes() const {
-  std::vector<Mistake> found;
+std::vector<ValidationError> PartitionFault::mistakes() const {
+  std::vector<ValidationError> found;
   for (const auto& link : links) {
     if (link.size() != 2) found.push_back({"links", "expected exactly two nodes in each link"});
   }
@@ -303,7 +304,7 @@ std::string PartitionFault::told(const Telling& of) const {
   return "a network partition separates " + sides + " from each other";
 }
 
-void PartitionFault::settle(Hand& hand) {
+void PartitionFault::settle(FaultContext& context) {
   const auto become = [this](Groups made, Groups PartitionFault::*shape) {
     if (made.empty()) return;  // too few nodes for it: nothing is cut
     PartitionFault settled{.length = length};
@@ -312,71 +313,72 @@ void PartitionFault::settle(Hand& hand) {
   };
   if (!isolate.empty()) become({isolate, {Target{Target::Kind::kEverything}}}, &PartitionFault::groups);
   if (!bridge.empty()) {
-    std::vector<NodeId> rest = hand.nodes({Target{Target::Kind::kAllCoordinators}});
-    for (const NodeId between : whole_processes(hand.world(), hand.nodes(bridge))) std::erase(rest, between);
-    shuffle(rest, hand.rng());
-    become(halves(hand, rest, rest.size() / 2), &PartitionFault::groups);
+    std::vector<NodeId> rest = context.nodes({Target{Target::Kind::kAllCoordinators}});
+    for (const NodeId between : whole_processes(context.world(), context.nodes(bridge))) std::erase(rest, between);
+    shuffle(rest, context.rng());
+    become(halves(context, rest, rest.size() / 2), &PartitionFault::groups);
   }
-  if (!majorities_ring.empty()) become(ring(hand, one_per_process(hand, majorities_ring)), &PartitionFault::links);
-  if (std::vector<NodeId> all = one_per_process(hand, random); all.size() >= 2) {
-    shuffle(all, hand.rng());
-    const auto first = 1 + static_cast<std::size_t>(hand.rng().below(all.size() - 1));
-    become(halves(hand, all, first), &PartitionFault::groups);
+  if (!majorities_ring.empty())
+    become(ring(context, one_per_process(context, majorities_ring)), &PartitionFault::links);
+  if (std::vector<NodeId> all = one_per_process(context, random); all.size() >= 2) {
+    shuffle(all, context.rng());
+    const auto first = 1 + static_cast<std::size_t>(context.rng().below(all.size() - 1));
+    become(halves(context, all, first), &PartitionFault::groups);
   }
 }
 
-void PartitionFault::strike(Hand& hand) const {
-  LinkSet set(hand.world());
+void PartitionFault::strike(FaultContext& context) const {
+  LinkSet set(context.world());
   for (const auto& link : links) {
-    std::vector<Nodes> ends{named(hand, {link.front()}), named(hand, {link.back()})};
-    const Scope scope = extend_to_processes(hand.world(), ends);
-    const Nodes first = holds_everything({link.front()}) ? everything(hand) : ends.front();
-    const Nodes second = holds_everything({link.back()}) ? everything(hand) : ends.back();
+    std::vector<Nodes> ends{named(context, {link.front()}), named(context, {link.back()})};
+    const Scope scope = extend_to_processes(context.world(), ends);
+    const Nodes first = holds_everything({link.front()}) ? everything(context) : ends.front();
+    const Nodes second = holds_everything({link.back()}) ? everything(context) : ends.back();
     if (first.empty() || second.empty()) continue;
-    if (first == second && first == hand.world().sharing(first.front())) continue;  // both ends are one process
+    if (first == second && first == context.world().sharing(first.front())) continue;  // both ends are one process
     set.add(std::min(first, second), std::max(first, second), scope);
     set.add(std::max(first, second), std::min(first, second), scope);
-    hand.stroke().nodes = join(hand.stroke().nodes, without_clients(join(first, second)));
+    context.applied().nodes = join(context.applied().nodes, without_clients(join(first, second)));
   }
-  const std::vector<Nodes> sides = members(hand, groups);
+  const std::vector<Nodes> sides = members(context, groups);
   for (const Nodes& from : sides) {
     for (const Nodes& to : sides) {
       if (&from != &to) set.add(from, to, Scope::kRoles);
     }
   }
-  hand.stroke().nodes = join(hand.stroke().nodes, cut_off(sides));
-  cut(hand, set.take());
+  context.applied().nodes = join(context.applied().nodes, cut_off(sides));
+  cut(context, set.take());
 }
 
 // ---- links between two sets of nodes ----
 
-std::vector<DirectedLink> links_between(Hand& hand, const std::vector<Target>& from_targets,
+std::vector<DirectedLink> links_between(FaultContext& context, const std::vector<Target>& from_targets,
                                         const std::vector<Target>& to_targets, bool both) {
-  std::vector<Nodes> ends{named(hand, from_targets), named(hand, to_targets)};
-  const Scope scope = extend_to_processes(hand.world(), ends);
+  std::vector<Nodes> ends{named(context, from_targets), named(context, to_targets)};
+  const Scope scope = extend_to_processes(context.world(), ends);
   Nodes& from = ends.front();
   Nodes& to = ends.back();
-  const Nodes all = everything(hand);
+  const Nodes all = everything(context);
   // "*" means all other hosts, or all hosts if it is on both sides. All traffic to a node includes all clients.
   if (holds_everything(from_targets)) from = join(from, minus(all, to));
   if (holds_everything(to_targets)) {
     to = join(to, holds_everything(from_targets) ? all : minus(all, from));
   } else if (holds_everything(from_targets)) {
-    from = join(from, minus(hosts(hand, {Target::Kind::kAllClients, 0}), to));
+    from = join(from, minus(hosts(context, {Target::Kind::kAllClients, 0}), to));
   }
-  LinkSet set(hand.world());
+  LinkSet set(context.world());
   set.add(from, to, scope);
   if (both) set.add(to, from, scope);
   from = without_clients(std::move(from));
   to = without_clients(std::move(to));
-  hand.stroke().nodes = from.size() <= to.size() ? from : to;
+  context.applied().nodes = from.size() <= to.size() ? from : to;
   std::vector<DirectedLink> links = set.take();
-  name_brokers_for_clients(hand.stroke(), links);
+  name_brokers_for_clients(context.applied(), links);
   return links;
 }
 
-void cut_between(Hand& hand, const std::vector<Target>& from, const std::vector<Target>& to, bool both) {
-  cut(hand, links_between(hand, from, to, both));
+void cut_between(FaultContext& context, const std::vector<Target>& from, const std::vector<Target>& to, bool both) {
+  cut(context, links_between(context, from, to, both));
 }
 
 std::string CutFault::told(const Telling& of) const {
@@ -386,8 +388,8 @@ std::string CutFault::told(const Telling& of) const {
          (names_everything(to) ? "all other nodes" : of.names(to));
 }
 
-std::vector<Mistake> BadLinkFault::mistakes() const {
-  std::vector<Mistake> found;
+std::vector<ValidationError> BadLinkFault::mistakes() const {
+  std::vector<ValidationError> found;
   if (damage.loss_millionths == 1'000'000) {
     found.push_back({"loss", "expected a loss below 1; use a \"cut\" fault to drop all traffic"});
   }
@@ -439,9 +441,9 @@ void BadLinkFault::randomize(kraft::Rng& rng) {
   }
 }
 
-void BadLinkFault::strike(Hand& hand) const {
-  for (const DirectedLink& link : links_between(hand, from, to, both)) {
-    hand.stroke().damages.emplace_back(link, hand.world().damage_link(link.first, link.second, damage));
+void BadLinkFault::strike(FaultContext& context) const {
+  for (const DirectedLink& link : links_between(context, from, to, both)) {
+    context.applied().damages.emplace_back(link, context.world().damage_link(link.first, link.second, damage));
   }
 }
 
@@ -449,7 +451,7 @@ void CutFault::randomize(kraft::Rng& rng) {
   if (rng.chance(1, 2)) std::swap(from, to);
 }
 
-void CutFault::strike(Hand& hand) const { cut_between(hand, from, to, both); }
+void CutFault::strike(FaultContext& context) const { cut_between(context, from, to, both); }
 
 void FlakyFault::randomize(kraft::Rng& rng) {
   constexpr Duration kShortest = std::chrono::milliseconds(100);
@@ -459,7 +461,7 @@ void FlakyFault::randomize(kraft::Rng& rng) {
   }
 }
 
-void FlakyFault::strike(Hand& hand) const { cut_between(hand, from, to, both); }
+void FlakyFault::strike(FaultContext& context) const { cut_between(context, from, to, both); }
 
 std::string BlockPortFault::told(const Telling& of) const {
   return "a firewall blocks connections " +
@@ -468,23 +470,23 @@ std::string BlockPortFault::told(const Telling& of) const {
 }
 
 /// The two roles of a combined node have different ports, but one address.
-void BlockPortFault::strike(Hand& hand) const {
-  Nodes sources = whole_processes(hand.world(), named(hand, from));
+void BlockPortFault::strike(FaultContext& context) const {
+  Nodes sources = whole_processes(context.world(), named(context, from));
   if (from.empty() || holds_everything(from)) {
-    sources = join(everything(hand), hosts(hand, {Target::Kind::kAllClients, 0}));
+    sources = join(everything(context), hosts(context, {Target::Kind::kAllClients, 0}));
   }
-  hand.each(node, [&](NodeId server) {
-    const Nodes blocked = minus(sources, whole_processes(hand.world(), {server}));
+  context.each(node, [&](NodeId server) {
+    const Nodes blocked = minus(sources, whole_processes(context.world(), {server}));
     for (const NodeId source : blocked) {
-      hand.world().block(source, server);
-      hand.stroke().blocks.emplace_back(source, server);
+      context.world().block(source, server);
+      context.applied().blocks.emplace_back(source, server);
     }
     return !blocked.empty();
   });
 }
 
-void BlockPortFault::end(ControlPlane& plane, const Stroke& stroke) const {
-  for (const auto& [source, server] : stroke.blocks) plane.world().unblock(source, server);
+void BlockPortFault::end(ControlPlane& plane, const AppliedFault& applied) const {
+  for (const auto& [source, server] : applied.blocks) plane.world().unblock(source, server);
 }
 
 }  // namespace kraftsim::cluster

@@ -9,7 +9,7 @@
 
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
-#include "sim/cluster/faults/stroke.hpp"
+#include "sim/cluster/faults/applied_fault.hpp"
 #include "sim/world/profile.hpp"
 
 namespace kraftsim::cluster {
@@ -24,7 +24,7 @@ struct PartitionFault {
   std::vector<Target> random{};
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "partition",
       .what = "Partitions the network.",
       .example = R"({"groups": [["coordinator:leader", "broker:1"], ["*"]], "for": "30s"})"};
@@ -56,12 +56,12 @@ struct PartitionFault {
     keys.span(kForOrToTheEnd, length);
     keys.one_of({"groups", "links", "isolate", "bridge", "majorities_ring", "random"});
   }
-  [[nodiscard]] std::vector<Mistake> mistakes() const;
+  [[nodiscard]] std::vector<ValidationError> mistakes() const;
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling&) const { return "the network partition heals"; }
-  void settle(Hand& hand);
-  void strike(Hand& hand) const;
+  void settle(FaultContext& context);
+  void strike(FaultContext& context) const;
   friend bool operator==(const PartitionFault&, const PartitionFault&) = default;
 };
 
@@ -86,10 +86,10 @@ std::string text_of_ends(const LinkFault& fault) {
 }
 
 /// The links from one set to the other, each once. The smaller set is struck.
-[[nodiscard]] std::vector<DirectedLink> links_between(Hand& hand, const std::vector<Target>& from,
+[[nodiscard]] std::vector<DirectedLink> links_between(FaultContext& context, const std::vector<Target>& from,
                                                       const std::vector<Target>& to, bool both);
 /// Cuts them.
-void cut_between(Hand& hand, const std::vector<Target>& from, const std::vector<Target>& to, bool both);
+void cut_between(FaultContext& context, const std::vector<Target>& from, const std::vector<Target>& to, bool both);
 
 struct CutFault {
   std::vector<Target> from{};
@@ -97,7 +97,7 @@ struct CutFault {
   bool both = false;
   Span length{};
 
-  static constexpr FaultCard kCard{.name = "cut",
+  static constexpr FaultInfo kInfo{.name = "cut",
                                    .what = "Drops messages from one set of nodes to another, in one or both "
                                            "directions.",
                                    .example = R"({"from": "active_controller", "to": "brokers", "for": "20s"})"};
@@ -114,16 +114,16 @@ struct CutFault {
   [[nodiscard]] std::string text() const { return "cut " + text_of_ends(*this); }
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling&) const { return "the network link is restored"; }
-  void strike(Hand& hand) const;
+  void strike(FaultContext& context) const;
   friend bool operator==(const CutFault&, const CutFault&) = default;
 };
 
 struct BlockPortFault {
-  Whom node{};
+  Targets node{};
   std::vector<Target> from{};
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "block_port",
       .what = "Drops all packets to a node's listeners, as a firewall does, also on established connections. Unlike "
               "with `cut`, the connections that the node opens keep working.",
@@ -148,8 +148,8 @@ struct BlockPortFault {
   }
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling&) const { return "the port is reachable again"; }
-  void strike(Hand& hand) const;
-  void end(ControlPlane& plane, const Stroke& stroke) const;
+  void strike(FaultContext& context) const;
+  void end(ControlPlane& plane, const AppliedFault& applied) const;
   friend bool operator==(const BlockPortFault&, const BlockPortFault&) = default;
 };
 
@@ -162,7 +162,7 @@ struct FlakyFault {
   Duration up{};
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "flaky",
       .what = "Repeatedly cuts and restores links.",
       .example = R"({"from": "controller:1", "to": "*", "both": true, "down": "2s", "up": "5s", "for": "1m"})"};
@@ -186,7 +186,7 @@ struct FlakyFault {
   }
   [[nodiscard]] std::string over(const Telling&) const { return "the network link is stable again"; }
   [[nodiscard]] Duration stays(bool whole) const { return whole ? up : down; }
-  void strike(Hand& hand) const;
+  void strike(FaultContext& context) const;
   friend bool operator==(const FlakyFault&, const FlakyFault&) = default;
 };
 
@@ -197,7 +197,7 @@ struct BadLinkFault {
   world::LinkDamage damage{};
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "bad_link",
       .what = "Degrades links. The values are added to those of the links. Because of TCP, a process sees only delays, "
               "never lost, duplicated or reordered messages.",
@@ -223,11 +223,11 @@ struct BadLinkFault {
               damage.unreachable);
     keys.span(kForOrToTheEnd, length);
   }
-  [[nodiscard]] std::vector<Mistake> mistakes() const;
+  [[nodiscard]] std::vector<ValidationError> mistakes() const;
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling&) const { return "the network link recovers"; }
-  void strike(Hand& hand) const;
+  void strike(FaultContext& context) const;
   friend bool operator==(const BadLinkFault&, const BadLinkFault&) = default;
 };
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/cluster/faults/fault_hand.hpp"
+#include "sim/cluster/faults/fault_context.hpp"
 
 namespace kraftsim::cluster {
 namespace {
@@ -18,7 +18,7 @@ namespace {
 /// A role becomes the nodes that hold it. Fixed sets keep their name, and so does a role that nobody holds.
 class SettlesTargets final : public Keys {
  public:
-  SettlesTargets(Hand& hand, TargetLabels& labels) : hand_(hand), labels_(labels) {}
+  SettlesTargets(FaultContext& context, TargetLabels& labels) : hand_(context), labels_(labels) {}
 
   void targets(const Key&, std::vector<Target>& targets) override {
     const auto keeps_name = [](const Target& target) {
@@ -51,7 +51,7 @@ class SettlesTargets final : public Keys {
   }
 
  private:
-  Hand& hand_;
+  FaultContext& hand_;
   TargetLabels& labels_;
 };
 
@@ -71,8 +71,8 @@ class SettlesLength final : public Keys {
   kraft::Rng& rng_;
 };
 
-void settle(Hand& hand, TargetLabels& labels, FaultAction& action, Duration most) {
-  SettlesTargets targets(hand, labels);
+void settle(FaultContext& context, TargetLabels& labels, FaultAction& action, Duration most) {
+  SettlesTargets targets(context, labels);
   if (auto* partition = get_if<PartitionFault>(&action); partition != nullptr && !partition->links.empty()) {
     targets.links(partition->links);
   } else {
@@ -80,10 +80,10 @@ void settle(Hand& hand, TargetLabels& labels, FaultAction& action, Duration most
   }
   visit(
       [&](auto& fault) {
-        if constexpr (requires { fault.settle(hand); }) fault.settle(hand);
+        if constexpr (requires { fault.settle(context); }) fault.settle(context);
       },
       action);
-  SettlesLength length(most, hand.rng());
+  SettlesLength length(most, context.rng());
   go_over(action, length);
 }
 
@@ -126,18 +126,19 @@ Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng,
   Injected injected;
   injected.action = action;
   map_targets(injected.action, [&](const Target& target) { return by_position(target, ids); });
-  Hand hand(plane, rng, injected);
-  settle(hand, labels, injected.action, most);
+  FaultContext context(plane, rng, injected);
+  settle(context, labels, injected.action, most);
   if (is_possible(plane, injected.action)) {
     visit(
         [&]<class AFault>(AFault& fault) {
-          static_assert(requires { &AFault::set; } || requires { fault.strike(hand); }, "a fault needs an effect");
+          static_assert(requires { &AFault::set; } || requires { fault.strike(context); }, "a fault needs an effect");
           if constexpr (requires { &AFault::set; }) {
             const auto set = [&](NodeId node) { AFault::set(plane, node, &fault); };
             const bool is_of_process = fault.traits().scope == FaultScope::kProcess;
-            if (sets(fault)) return is_of_process ? hand.each_process(fault.node, set) : hand.each(fault.node, set);
+            if (sets(fault))
+              return is_of_process ? context.each_process(fault.node, set) : context.each(fault.node, set);
           }
-          if constexpr (requires { fault.strike(hand); }) fault.strike(hand);
+          if constexpr (requires { fault.strike(context); }) fault.strike(context);
         },
         injected.action);
   }

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "sim/cluster/faults/fault_hand.hpp"
+#include "sim/cluster/faults/fault_context.hpp"
 #include "sim/cluster/process_control.hpp"
 
 namespace kraftsim::cluster {
@@ -42,16 +42,16 @@ Time pending_start(const world::World& world, NodeId node) {
 }
 
 /// The machine loses its page cache and stays down, whether or not its processes run.
-void cut_power(Hand& hand, const CrashFault& fault, const std::vector<NodeId>& nodes) {
-  world::World& world = hand.world();
+void cut_power(FaultContext& context, const CrashFault& fault, const std::vector<NodeId>& nodes) {
+  world::World& world = context.world();
   const Time ends = end_of(world, fault.restart_after);
   world.set_power_return(nodes.front(), std::max(ends, world.power_returns(nodes.front())));
   for (const NodeId each : nodes) {
-    if (!is_data_client(each) && is_installed(world, each)) hand.plane().before_crash(each, fault);
+    if (!is_data_client(each) && is_installed(world, each)) context.plane().before_crash(each, fault);
   }
   world.crash(nodes.front(), /*machine=*/true);
   for (const NodeId each : nodes) {
-    hand.stroke().absences.emplace_back(each, world.boot(each));
+    context.applied().absences.emplace_back(each, world.boot(each));
     world.hold(each);
     if (ends != kraft::kNever && is_installed(world, each))
       world.plan_start(each, std::max(ends, pending_start(world, each)));
@@ -59,20 +59,20 @@ void cut_power(Hand& hand, const CrashFault& fault, const std::vector<NodeId>& n
 }
 
 /// Of a process that is down, SIGTERM cancels or postpones the start that is planned.
-void stop_processes(Hand& hand, const Whom& whom, const Span& restart_after) {
-  world::World& world = hand.world();
-  for (std::vector<NodeId>& nodes : hand.sharing(whom)) {
+void stop_processes(FaultContext& context, const Targets& whom, const Span& restart_after) {
+  world::World& world = context.world();
+  for (std::vector<NodeId>& nodes : context.sharing(whom)) {
     const Time pending = pending_start(world, nodes.front());
     std::erase_if(nodes, [&](NodeId each) {
       return !world.exists(each) && !world.awaits_restart(each) && !world.lacks_disk(each) && pending == Time{};
     });
     if (nodes.empty()) continue;
     for (const NodeId each : nodes) {
-      hand.stroke().absences.emplace_back(each, world.boot(each) + (world.exists(each) ? 1 : 0));
+      context.applied().absences.emplace_back(each, world.boot(each) + (world.exists(each) ? 1 : 0));
     }
-    shut_down(hand.plane(), nodes.front());
+    shut_down(context.plane(), nodes.front());
     world.plan_start(nodes.front(), std::max(pending, end_of(world, restart_after)));
-    hand.struck(nodes);
+    context.struck(nodes);
   }
 }
 
@@ -85,16 +85,16 @@ std::string RestartFault::told(const Telling& of) const {
   return of.they("receives SIGTERM, is", "receive SIGTERM, are") + " reconfigured" + with(change);
 }
 
-void RestartFault::strike(Hand& hand) const {
+void RestartFault::strike(FaultContext& context) const {
   if (change.changes_installation()) {
     // Such a change is also how an operator repairs a node that refuses to start.
-    world::World& world = hand.world();
-    for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
+    world::World& world = context.world();
+    for (const std::vector<NodeId>& nodes : context.sharing(node)) {
       world.plan_start(nodes.front(), std::max(pending_start(world, nodes.front()), end_of(world, restart_after)));
     }
   }
-  stop_processes(hand, node, restart_after);
-  for (const NodeId each : hand.stroke().nodes) change.apply(hand.plane(), each);
+  stop_processes(context, node, restart_after);
+  for (const NodeId each : context.applied().nodes) change.apply(context.plane(), each);
 }
 
 std::string RestartFault::over(const Telling& of) const {
@@ -140,86 +140,87 @@ const std::vector<GcPauses>& gc_pauses() {
   return kPauses;
 }
 
-void PauseFault::strike(Hand& hand) const {
-  hand.each_running(node, [&](const std::vector<NodeId>& nodes) { hand.world().pause(nodes.front(), length.fixed()); });
+void PauseFault::strike(FaultContext& context) const {
+  context.each_running(node,
+                       [&](const std::vector<NodeId>& nodes) { context.world().pause(nodes.front(), length.fixed()); });
 }
 
-void CrashFault::settle(Hand& hand) {
-  if (unsynced == Unsynced::kSubset && !subset) subset = static_cast<std::uint32_t>(hand.rng().next());
-  if (unsynced == Unsynced::kTorn && !torn_at) torn_at = static_cast<std::uint32_t>(hand.rng().below(kLongWrite));
+void CrashFault::settle(FaultContext& context) {
+  if (unsynced == Unsynced::kSubset && !subset) subset = static_cast<std::uint32_t>(context.rng().next());
+  if (unsynced == Unsynced::kTorn && !torn_at) torn_at = static_cast<std::uint32_t>(context.rng().below(kLongWrite));
 }
 
-void CrashFault::strike(Hand& hand) const {
-  world::World& world = hand.world();
+void CrashFault::strike(FaultContext& context) const {
+  world::World& world = context.world();
   if (machine) {
-    for (std::vector<NodeId>& nodes : hand.sharing(node, machine)) {
-      std::erase_if(nodes, [&](NodeId each) { return !is_installed(world, each) && !hand.plane().is_member(each); });
+    for (std::vector<NodeId>& nodes : context.sharing(node, machine)) {
+      std::erase_if(nodes, [&](NodeId each) { return !is_installed(world, each) && !context.plane().is_member(each); });
       if (nodes.empty()) continue;
-      cut_power(hand, *this, nodes);
-      hand.struck(nodes);
+      cut_power(context, *this, nodes);
+      context.struck(nodes);
     }
-    for (const NodeId client : hand.clients_in_racks(node)) {
-      cut_power(hand, *this, {client});
-      hand.stroke().clients.push_back(client);
+    for (const NodeId client : context.clients_in_racks(node)) {
+      cut_power(context, *this, {client});
+      context.applied().clients.push_back(client);
     }
     return;
   }
   const bool restarts = restart_after != Span();
   const auto kill = [&](const std::vector<NodeId>& nodes) {
-    for (const NodeId each : nodes) hand.plane().before_crash(each, *this);
+    for (const NodeId each : nodes) context.plane().before_crash(each, *this);
     world.crash(nodes.front());
-    for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, world.boot(each));
+    for (const NodeId each : nodes) context.applied().absences.emplace_back(each, world.boot(each));
     if (!restarts) return;
     world.hold(nodes.front());
     world.plan_start(nodes.front(), std::max(pending_start(world, nodes.front()), end_of(world, restart_after)));
   };
-  if (!wipe) return hand.each_running(node, kill, /*or_awaited=*/restarts);
+  if (!wipe) return context.each_running(node, kill, /*or_awaited=*/restarts);
   // A disk is erased whether or not its process runs.
-  for (std::vector<NodeId>& nodes : hand.sharing(node)) {
+  for (std::vector<NodeId>& nodes : context.sharing(node)) {
     std::erase_if(nodes, [&](NodeId each) { return !is_installed(world, each); });
     if (nodes.empty()) continue;
     kill(nodes);
-    hand.struck(nodes);
+    context.struck(nodes);
   }
 }
 
-void CrashFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+void CrashFault::end(ControlPlane& plane, const AppliedFault& applied) const { end_absence(plane, applied); }
 
-void StopFault::strike(Hand& hand) const { stop_processes(hand, node, restart_after); }
+void StopFault::strike(FaultContext& context) const { stop_processes(context, node, restart_after); }
 
-void StopFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+void StopFault::end(ControlPlane& plane, const AppliedFault& applied) const { end_absence(plane, applied); }
 
-void RestartFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+void RestartFault::end(ControlPlane& plane, const AppliedFault& applied) const { end_absence(plane, applied); }
 
-void StartFault::strike(Hand& hand) const {
-  const auto is_down = [&](NodeId each) { return !hand.world().exists(each); };
-  for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
+void StartFault::strike(FaultContext& context) const {
+  const auto is_down = [&](NodeId each) { return !context.world().exists(each); };
+  for (const std::vector<NodeId>& nodes : context.sharing(node)) {
     if (!std::ranges::all_of(nodes, is_down)) continue;
-    hand.world().start(nodes.front());
-    hand.struck(nodes);
+    context.world().start(nodes.front());
+    context.struck(nodes);
   }
-  for (const NodeId client : hand.clients_in_racks(node)) {
-    if (is_down(client)) hand.world().start(client);
+  for (const NodeId client : context.clients_in_racks(node)) {
+    if (is_down(client)) context.world().start(client);
   }
 }
 
-void ReplaceFault::strike(Hand& hand) const {
-  world::World& world = hand.world();
-  for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
-    for (const NodeId each : nodes) hand.plane().before_crash(each, {.wipe = true});
+void ReplaceFault::strike(FaultContext& context) const {
+  world::World& world = context.world();
+  for (const std::vector<NodeId>& nodes : context.sharing(node)) {
+    for (const NodeId each : nodes) context.plane().before_crash(each, {.wipe = true});
     const auto running = std::ranges::find_if(nodes, [&](NodeId each) { return world.exists(each); });
     if (running != nodes.end()) world.crash(*running);
     world.plan_start(nodes.front(), end_of(world, restart_after));
     world.set_power_return(nodes.front(), end_of(world, restart_after));  // it is another machine
     for (const NodeId each : nodes) {
-      hand.stroke().absences.emplace_back(each, world.boot(each));
+      context.applied().absences.emplace_back(each, world.boot(each));
       world.hold(each);
     }
-    hand.struck(nodes);
+    context.struck(nodes);
   }
 }
 
-void ReplaceFault::end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
+void ReplaceFault::end(ControlPlane& plane, const AppliedFault& applied) const { end_absence(plane, applied); }
 
 void SlowCpuFault::set(ControlPlane& plane, NodeId node, const SlowCpuFault* to) {
   plane.world().slow_cpu(node, to == nullptr ? 100 : to->percent);
@@ -229,13 +230,13 @@ void ClockFault::set(ControlPlane& plane, NodeId node, const ClockFault* to) {
   plane.world().disturb_clock(node, to == nullptr ? std::nullopt : std::optional(to->drift_ppm));
 }
 
-void ClockFault::strike(Hand& hand) const {
-  if (!hand.plane().reads_wall_clock()) return;
-  hand.each_process(node, [&](NodeId each) { hand.world().jump_clock(each, forward - back); });
+void ClockFault::strike(FaultContext& context) const {
+  if (!context.plane().reads_wall_clock()) return;
+  context.each_process(node, [&](NodeId each) { context.world().jump_clock(each, forward - back); });
 }
 
-void ClockFault::end(ControlPlane& plane, const Stroke& stroke) const {
-  for (const NodeId each : stroke.nodes) {
+void ClockFault::end(ControlPlane& plane, const AppliedFault& applied) const {
+  for (const NodeId each : applied.nodes) {
     if (plane.world().sharing(each).front() == each) plane.world().jump_clock(each, back - forward);
   }
 }

@@ -10,7 +10,7 @@
 
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
-#include "sim/cluster/faults/stroke.hpp"
+#include "sim/cluster/faults/applied_fault.hpp"
 #include "sim/cluster/node_change.hpp"
 
 namespace kraftsim::cluster {
@@ -23,10 +23,10 @@ struct GcPauses {
 [[nodiscard]] const std::vector<GcPauses>& gc_pauses();
 
 struct PauseFault {
-  Whom node{};
+  Targets node{};
   Span length{};
 
-  static constexpr FaultCard kCard{.name = "pause",
+  static constexpr FaultInfo kInfo{.name = "pause",
                                    .what = "Pauses a process, as a long GC pause does.",
                                    .example = R"({"node": "active_controller", "for": "8s"})"};
   static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*position=*/3, /*frequency=*/3, OnBrokers::kAlways};
@@ -54,7 +54,7 @@ struct PauseFault {
   [[nodiscard]] std::string text() const { return "pause " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("pauses", "pause"); }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("resumes", "resume"); }
-  void strike(Hand& hand) const;
+  void strike(FaultContext& context) const;
   friend bool operator==(const PauseFault&, const PauseFault&) = default;
 };
 
@@ -71,7 +71,7 @@ inline constexpr std::uint64_t kLongWrite = 4096;
 
 /// kill -9. With `machine`, the power plug: nobody gets a reset.
 struct CrashFault {
-  Whom node{};
+  Targets node{};
   Span restart_after{};
   bool machine = false;
   bool wipe = false;
@@ -79,7 +79,7 @@ struct CrashFault {
   std::optional<std::uint32_t> subset{};   // none: drawn
   std::optional<std::uint32_t> torn_at{};  // none: drawn
 
-  static constexpr FaultCard kCard{.name = "crash",
+  static constexpr FaultInfo kInfo{.name = "crash",
                                    .what = "Kills a process (kill -9).",
                                    .example = R"({"node": "active_controller", "restart_after": "30s"})"};
   static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*position=*/1, /*frequency=*/5, OnBrokers::kAlways};
@@ -124,8 +124,8 @@ struct CrashFault {
                 byte);
     if (byte) torn_at = static_cast<std::uint32_t>(*byte);
   }
-  [[nodiscard]] std::vector<Mistake> mistakes() const {
-    std::vector<Mistake> found;
+  [[nodiscard]] std::vector<ValidationError> mistakes() const {
+    std::vector<ValidationError> found;
     if (subset && unsynced != Unsynced::kSubset) {
       found.push_back({"subset", "\"subset\" requires \"unsynced\": \"random\""});
     }
@@ -144,18 +144,18 @@ struct CrashFault {
            (wipe ? (of.one() ? ", loses its disk" : ", lose their disks") : "");
   }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("restarts", "restart"); }
-  void settle(Hand& hand);
-  void strike(Hand& hand) const;
-  void end(ControlPlane& plane, const Stroke& stroke) const;
+  void settle(FaultContext& context);
+  void strike(FaultContext& context) const;
+  void end(ControlPlane& plane, const AppliedFault& applied) const;
   friend bool operator==(const CrashFault&, const CrashFault&) = default;
 };
 
 /// SIGTERM.
 struct StopFault {
-  Whom node{};
+  Targets node{};
   Span restart_after{};
 
-  static constexpr FaultCard kCard{.name = "stop",
+  static constexpr FaultInfo kInfo{.name = "stop",
                                    .what = "Shuts a process down cleanly (SIGTERM). A supervised process is killed if "
                                            "it outlasts `supervision.grace`. If the process is down, a restart that "
                                            "is planned waits for the end of this fault.",
@@ -176,18 +176,18 @@ struct StopFault {
   [[nodiscard]] std::string text() const { return "stop " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("receives SIGTERM", "receive SIGTERM"); }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("restarts", "restart"); }
-  void strike(Hand& hand) const;
-  void end(ControlPlane& plane, const Stroke& stroke) const;
+  void strike(FaultContext& context) const;
+  void end(ControlPlane& plane, const AppliedFault& applied) const;
   friend bool operator==(const StopFault&, const StopFault&) = default;
 };
 
 /// A stop and a start, between which somebody has edited the configuration.
 struct RestartFault {
-  Whom node{};
+  Targets node{};
   NodeChange change{};
   Span restart_after{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "restart",
       .what = "Shuts a process down cleanly and restarts it, optionally with a different configuration or release.",
       .example = R"({"node": "controller:1", "config": {"controller.quorum.fetch.timeout.ms": 4000}})"};
@@ -209,16 +209,16 @@ struct RestartFault {
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling& of) const;
-  void strike(Hand& hand) const;
-  void end(ControlPlane& plane, const Stroke& stroke) const;
+  void strike(FaultContext& context) const;
+  void end(ControlPlane& plane, const AppliedFault& applied) const;
   friend bool operator==(const RestartFault&, const RestartFault&) = default;
 };
 
 /// Starts what a crash or stop left down.
 struct StartFault {
-  Whom node{};
+  Targets node{};
 
-  static constexpr FaultCard kCard{.name = "start",
+  static constexpr FaultInfo kInfo{.name = "start",
                                    .what = "Starts a process that is down.",
                                    .example = R"({"node": "broker:1"})"};
   static constexpr FaultUse kUse = kOnlyInScenarios;
@@ -229,16 +229,16 @@ struct StartFault {
   void keys(Keys& keys) { keys.targets(kNode, node.targets); }
   [[nodiscard]] std::string text() const { return "start " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("is started", "are started"); }
-  void strike(Hand& hand) const;
+  void strike(FaultContext& context) const;
   friend bool operator==(const StartFault&, const StartFault&) = default;
 };
 
 /// Unlike a crash with `wipe`, it also applies to a node that is down.
 struct ReplaceFault {
-  Whom node{};
+  Targets node{};
   Span restart_after{};
 
-  static constexpr FaultCard kCard{.name = "replace",
+  static constexpr FaultInfo kInfo{.name = "replace",
                                    .what = "Replaces a broker, controller or ZooKeeper server, running or not, with "
                                            "one that has the same id and an empty disk (not in a migration).",
                                    .example = R"({"node": "broker:1", "restart_after": "1m"})"};
@@ -259,17 +259,17 @@ struct ReplaceFault {
   [[nodiscard]] std::string over(const Telling& of) const {
     return of.they("starts with an empty disk", "start with empty disks");
   }
-  void strike(Hand& hand) const;
-  void end(ControlPlane& plane, const Stroke& stroke) const;
+  void strike(FaultContext& context) const;
+  void end(ControlPlane& plane, const AppliedFault& applied) const;
   friend bool operator==(const ReplaceFault&, const ReplaceFault&) = default;
 };
 
 struct SlowCpuFault {
-  Whom node{};
+  Targets node{};
   std::int32_t percent = 100;
   Span length{};
 
-  static constexpr FaultCard kCard{.name = "slow_cpu",
+  static constexpr FaultInfo kInfo{.name = "slow_cpu",
                                    .what = "Slows down all processing on a node.",
                                    .example = R"({"node": "active_controller", "percent": 300, "for": "1m"})"};
   static constexpr FaultUse kUse{UseLevel::kSwarmDefault, /*position=*/11, /*frequency=*/1, OnBrokers::kAlways};
@@ -303,13 +303,13 @@ struct SlowCpuFault {
 
 /// A clock is set, and set back when the length is over; or it drifts as long as that lasts.
 struct ClockFault {
-  Whom node{};
+  Targets node{};
   Duration forward{};
   Duration back{};
   std::int32_t drift_ppm = 0;
   Span length{};
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "clock",
       .what = "Steps a machine's clock or makes it drift. Raft's timers use the wall clock: they all fire at once "
               "after a forward step, and wait for the clock to catch up after a backward step. Broker sessions, "
@@ -332,7 +332,7 @@ struct ClockFault {
     keys.span(kForOrToTheEnd, length);
     keys.one_of({"forward", "back", "drift_ppm"});
   }
-  [[nodiscard]] std::vector<Mistake> mistakes() const {
+  [[nodiscard]] std::vector<ValidationError> mistakes() const {
     if (drift_ppm != 0) return {};
     return {{"drift_ppm", "expected a non-zero drift, got 0"}};
   }
@@ -343,8 +343,8 @@ struct ClockFault {
   }
   [[nodiscard]] bool sets_machine() const { return drift_ppm != 0; }
   static void set(ControlPlane& plane, NodeId node, const ClockFault* to);
-  void strike(Hand& hand) const;
-  void end(ControlPlane& plane, const Stroke& stroke) const;
+  void strike(FaultContext& context) const;
+  void end(ControlPlane& plane, const AppliedFault& applied) const;
   friend bool operator==(const ClockFault&, const ClockFault&) = default;
 };
 

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/faults/fault_hand.hpp"
+#include "sim/cluster/faults/fault_context.hpp"
 
 namespace kraftsim::cluster {
 namespace {
@@ -95,8 +95,8 @@ std::string RollingRestartFault::over(const Telling& of) const {
          with_change(change);
 }
 
-void RollingRestartFault::strike(Hand& hand) const {
-  for (const std::vector<NodeId>& process : hand.sharing(node)) hand.struck(process);
+void RollingRestartFault::strike(FaultContext& context) const {
+  for (const std::vector<NodeId>& process : context.sharing(node)) context.struck(process);
 }
 
 }  // namespace kraftsim::cluster

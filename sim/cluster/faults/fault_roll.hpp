@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/faults/applied_fault.hpp"
 #include "sim/cluster/faults/fault_keys.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
-#include "sim/cluster/faults/stroke.hpp"
 #include "sim/cluster/node_change.hpp"
 
 namespace kraftsim::cluster {
@@ -22,7 +22,7 @@ enum class DownNodes : std::uint8_t { kWait, kRestart, kIgnore };
 enum class BlockedNodes : std::uint8_t { kWait, kRetry };
 
 struct RollingRestartFault {
-  Whom node{};
+  Targets node{};
   RollOrder order = RollOrder::kActiveControllerLast;
   RollGate gate = RollGate::kInSync;
   DownNodes down_nodes = DownNodes::kWait;
@@ -40,7 +40,7 @@ struct RollingRestartFault {
   std::int32_t step = 0;
   std::int32_t steps = 0;
 
-  static constexpr FaultCard kCard{
+  static constexpr FaultInfo kInfo{
       .name = "rolling_restart",
       .what = "Restarts nodes one at a time, and waits for the cluster to recover after each.",
       .example = R"({"node": "brokers", "grace": "30s", "timeout": "5m"})"};
@@ -57,14 +57,14 @@ struct RollingRestartFault {
             .metadata_version = release_version.empty() ? metadata_version : release_version,
             .raises_all_features = !release_version.empty()};
   }
-  [[nodiscard]] std::vector<Mistake> mistakes() const {
+  [[nodiscard]] std::vector<ValidationError> mistakes() const {
     if (metadata_version.empty() || release_version.empty()) return {};
     return {{"release_version", "expected at most one of metadata_version and release_version, got both"}};
   }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling& of) const;
-  void strike(Hand& hand) const;
+  void strike(FaultContext& context) const;
   friend bool operator==(const RollingRestartFault&, const RollingRestartFault&) = default;
 };
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 
 namespace kraftsim::check {
 namespace {

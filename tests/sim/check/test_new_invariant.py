@@ -11,7 +11,7 @@ import pytest
 from scenario_cli import BIN, ROOT
 
 BUILD = Path(BIN).parents[2]
-SOURCES = ["check/card", "check/checker", "check/ensemble/checker", "check/migration/checker", "cli/main"]
+SOURCES = ["check/invariant_info", "check/checker", "check/ensemble/checker", "check/migration/checker", "cli/main"]
 LIBRARIES = ["fmt", "mbedcrypto", "yaml-cpp", "archive", "z", "boost_program_options"]
 
 

@@ -21,7 +21,7 @@ TEST_CASE("the example of each fault is one of its kind, and survives the way to
   };
   std::set<std::string_view> names;
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
-    const cluster::FaultCard& card = cluster::card(kind);
+    const cluster::FaultInfo& card = cluster::info_of(kind);
     CAPTURE(card.name);
     names.insert(card.name);
     const cluster::Fault fault = read(fmt::format(R"({{"at": "10s", "{}": {}}})", card.name, card.example));

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/run/runner.hpp"
 #include "sim/scenario/reader.hpp"
 
@@ -14,7 +14,7 @@ TEST_CASE("an exempt violation does not hide an earlier or a later one") {
   const Scenario scenario = read_file("scenarios/election_leader_killed.json");
   const Run started(scenario, Coordination::kKraft, 1, {});
   for (const bool stall_is_exempt : {false, true}) {
-    check::Violation stall{.invariant = "Stall", .detail = "stalled", .kind = check::PromiseKind::kLiveness};
+    check::Violation stall{.invariant = "Stall", .detail = "stalled", .kind = check::InvariantKind::kLiveness};
     check::Violation loss{.invariant = "Loss", .detail = "lost"};
     check::Violation& exempt = stall_is_exempt ? stall : loss;
     exempt.assumptions = check::assumes::kConsensus;

@@ -96,7 +96,7 @@ TEST_CASE("a shipped scenario is read as it stands") {
   CHECK(on_kraft.workload.create_topics.at(0).every == 5s);
   REQUIRE(scenario.faults.size() == 3);
   const auto& pause = get<cluster::PauseFault>(scenario.faults[0].action);
-  CHECK(pause.node == cluster::Whom(cluster::Target{cluster::Target::Kind::kLeader}));
+  CHECK(pause.node == cluster::Targets(cluster::Target{cluster::Target::Kind::kLeader}));
   CHECK(pause.length.fixed() == 8s);
   const auto& partition = get<cluster::PartitionFault>(scenario.faults[1].action);
   REQUIRE(partition.groups.size() == 2);

@@ -15,7 +15,7 @@ namespace kraftsim::check {
 using Broken = std::optional<std::string>;
 
 /// What an invariant can be judged on.
-enum class PromiseKind : std::uint8_t {
+enum class InvariantKind : std::uint8_t {
   kBasic,     // the cluster as it is, with what was committed until then
   kDelta,     // a step: what changed, was heard or said, and what went before
   kHistory,   // all that clients were told in a run
@@ -27,11 +27,11 @@ struct InvariantInfo {
   const char* name;
   const char* statement;  // one sentence
   const char* source;
-  PromiseKind kind;
+  InvariantKind kind;
   Assumptions assumptions;  // a violation is exempt only if one of these is broken
 };
-inline constexpr PromiseKind kBasic = PromiseKind::kBasic;
-inline constexpr PromiseKind kDelta = PromiseKind::kDelta;
+inline constexpr InvariantKind kBasic = InvariantKind::kBasic;
+inline constexpr InvariantKind kDelta = InvariantKind::kDelta;
 
 inline constexpr InvariantInfo kAssertion{"Assertion", "No assertion (ENSURE) in the code fails.",
                                           "core/base/check.hpp", kDelta,
@@ -40,7 +40,7 @@ inline constexpr InvariantInfo kAssertion{"Assertion", "No assertion (ENSURE) in
 struct Violation {
   std::string invariant;  // its name
   std::string detail;
-  PromiseKind kind = kBasic;
+  InvariantKind kind = kBasic;
   Assumptions assumptions = assumes::kNothing;
   /// Assumptions that are broken for the partition or the nodes concerned, though not for the whole cluster.
   std::vector<BrokenAssumption> broken_locally{};

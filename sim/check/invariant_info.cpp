@@ -1,10 +1,10 @@
 // Knows every checker, so that the code that lists invariants need not.
-#include "sim/check/card.hpp"
+#include "sim/check/invariant_info.hpp"
 
 #include <utility>
 
 #include "sim/check/checker.hpp"
-#include "sim/check/data/data_promises.hpp"
+#include "sim/check/data/data_invariants.hpp"
 #include "sim/check/ensemble/checker.hpp"
 #include "sim/check/liveness/liveness.hpp"
 #include "sim/check/metadata/linearizability.hpp"
@@ -25,7 +25,7 @@ std::vector<InvariantInfo> all_invariants() {
   add(ensemble_invariants());
   add(migration_invariants());
   add(ClientHistory::kInvariants);
-  add(DataPromises::kInvariants);
+  add(DataInvariants::kInvariants);
   add(engine_invariants());
   add(replication_invariants());
   add(liveness_demands());

@@ -11,25 +11,25 @@
 #include <optional>
 #include <utility>
 
-#include "sim/check/card.hpp"
 #include "sim/check/data/unclean_elections.hpp"
+#include "sim/check/invariant_info.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/model/cluster.hpp"
 
 namespace kraftsim::check {
 
-class DataPromises {
+class DataInvariants {
  public:
   static constexpr InvariantInfo kAcknowledged{
       "AcknowledgedRecordsDurable",
       "A record acknowledged with acks=all is in the log of every later partition leader.",
-      "Apache Kafka documentation, Replication; KIP-497", PromiseKind::kHistory, assumes::kCompleteLeaders};
+      "Apache Kafka documentation, Replication; KIP-497", InvariantKind::kHistory, assumes::kCompleteLeaders};
   static constexpr InvariantInfo kRead{
       "ConsumedRecordsDurable", "A record that a consumer has read is in the log of every later partition leader.",
-      "Apache Kafka documentation, Replication", PromiseKind::kHistory, assumes::kCompleteLeaders};
+      "Apache Kafka documentation, Replication", InvariantKind::kHistory, assumes::kCompleteLeaders};
   static constexpr InvariantInfo kOneLeader{"OneLeaderPerEpoch",
                                             "A partition has at most one leader in each leader epoch.", "KIP-101",
-                                            PromiseKind::kHistory, assumes::kContinuousMetadata};
+                                            InvariantKind::kHistory, assumes::kContinuousMetadata};
   static constexpr std::array kInvariants{kOneLeader, kAcknowledged, kRead};
 
   [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact, const model::Cluster& cluster,

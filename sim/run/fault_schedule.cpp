@@ -1,5 +1,5 @@
 // Each stroke schedules its own end and the next stroke of its fault.
-#include "sim/run/strokes.hpp"
+#include "sim/run/fault_schedule.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -8,19 +8,19 @@
 
 namespace kraftsim::scenario {
 
-Strokes::Strokes(std::vector<cluster::Fault> faults, const cluster::ClusterSpec& spec, std::uint64_t seed)
+FaultSchedule::FaultSchedule(std::vector<cluster::Fault> faults, const cluster::ClusterSpec& spec, std::uint64_t seed)
     : ids_(&spec.ids), rng_(kraft::Rng::stream(seed, 0, "faults")), watchers_(spec), left_(faults.size()) {
   for (cluster::Fault& fault : faults) planned_.push_back({.fault = std::move(fault)});
 }
 
-void Strokes::begin(world::World& world, Time start) { plan_all(world, start, world.last_scheduled()); }
+void FaultSchedule::begin(world::World& world, Time start) { plan_all(world, start, world.last_scheduled()); }
 
-void Strokes::begin_in_place_of(Strokes& other, world::World& world) {
+void FaultSchedule::begin_in_place_of(FaultSchedule& other, world::World& world) {
   for (Planned& planned : other.planned_) world.cancel(planned.event);
   plan_all(world, other.start_, other.planned_after_);
 }
 
-void Strokes::plan_all(world::World& world, Time start, engine::EventId after) {
+void FaultSchedule::plan_all(world::World& world, Time start, engine::EventId after) {
   start_ = start;
   last_end_ = start;  // what is demanded after the last fault is demanded from the start if there is none
   planned_after_ = after;
@@ -33,7 +33,7 @@ void Strokes::plan_all(world::World& world, Time start, engine::EventId after) {
   }
 }
 
-void Strokes::reached(world::World& world, const std::string& moment) {
+void FaultSchedule::reached(world::World& world, const std::string& moment) {
   if (!last_end_ || moment.empty()) return;  // before time 0, or nothing to wait for
   for (std::size_t i = 0; i < planned_.size(); ++i) {
     Planned& planned = planned_[i];
@@ -44,7 +44,7 @@ void Strokes::reached(world::World& world, const std::string& moment) {
   }
 }
 
-void Strokes::add(world::World& world, cluster::Fault fault) {
+void FaultSchedule::add(world::World& world, cluster::Fault fault) {
   const auto behind = std::ranges::upper_bound(planned_, fault.at, {}, [](const Planned& p) { return p.fault.at; });
   const auto index = static_cast<std::size_t>(behind - planned_.begin());
   const Time first = start_ + fault.at.time_since_epoch();
@@ -59,23 +59,23 @@ void Strokes::add(world::World& world, cluster::Fault fault) {
 }
 
 /// Faults come before whatever else was scheduled since time 0, in their own order.
-void Strokes::plan(world::World& world, std::size_t index) {
+void FaultSchedule::plan(world::World& world, std::size_t index) {
   planned_[index].event = schedule(world, planned_[index].first, Due::kFault, index,
                                    engine::Place{planned_after_, static_cast<std::uint32_t>(index + 1)});
 }
 
-bool Strokes::may_cut_power_by(Time time) const {
+bool FaultSchedule::may_cut_power_by(Time time) const {
   return std::ranges::any_of(planned_, [&](const Planned& planned) {
     const bool is_ahead = planned.struck == 0 || planned.fault.every != engine::Quantiles();
     return is_ahead && planned.first <= time && traits(planned.fault.action).scope == cluster::FaultScope::kMachine;
   });
 }
 
-Time Strokes::until(const cluster::Fault& fault) const {
+Time FaultSchedule::until(const cluster::Fault& fault) const {
   return fault.until == kraft::kNever ? kraft::kNever : start_ + fault.until.time_since_epoch();
 }
 
-const cluster::Injected* Strokes::strike(std::size_t index, cluster::ControlPlane& plane,
+const cluster::Injected* FaultSchedule::strike(std::size_t index, cluster::ControlPlane& plane,
                                          measure::Recorder& recorder) {
   world::World& world = plane.world();
   Planned& planned = planned_[index];
@@ -87,28 +87,28 @@ const cluster::Injected* Strokes::strike(std::size_t index, cluster::ControlPlan
   }
   if (const auto wait = std::exchange(planned.released_by, std::nullopt)) watchers_.injected(*wait);
   const Duration most = fault.until != kraft::kNever ? until(fault) - world.now() : Duration::max();
-  strokes_.push_back({0, cluster::inject(plane, fault.action, rng_, labels_, most, *ids_)});
-  Stroke& stroke = strokes_.back();
-  const cluster::Injected& injected = stroke.injected;
-  if (cluster::sets_machine(injected.action)) setting_.push_back(strokes_.size() - 1);
+  fault_schedule_.push_back({0, cluster::inject(plane, fault.action, rng_, labels_, most, *ids_)});
+  AppliedFault& applied = fault_schedule_.back();
+  const cluster::Injected& injected = applied.injected;
+  if (cluster::sets_machine(injected.action)) setting_.push_back(fault_schedule_.size() - 1);
   if (world.trace().enabled()) world.note(cluster::NodeId(-1), injected.text);
   if (traits(injected.action).is_roll() && !injected.nodes.empty()) {
     ++left_;
     watchers_.begin_roll(injected, index, world);
   } else {
-    stroke.fault = recorder.fault_started(injected, world.now(), index);
+    applied.fault = recorder.fault_started(injected, world.now(), index);
   }
   if (!injected.nodes.empty()) note_executed(planned, injected, world.now());
-  schedule_toggle(world, strokes_.size() - 1);
+  schedule_toggle(world, fault_schedule_.size() - 1);
   if (const Duration length = cluster::length(injected.action); length > Duration{}) {
     ++left_;
-    schedule(world, world.now() + length, Due::kFaultEnd, strokes_.size() - 1);
+    schedule(world, world.now() + length, Due::kFaultEnd, fault_schedule_.size() - 1);
   }
   plan_next(world, index);
   return &injected;
 }
 
-void Strokes::note_executed(const Planned& planned, const cluster::Injected& injected, Time now) {
+void FaultSchedule::note_executed(const Planned& planned, const cluster::Injected& injected, Time now) {
   const Time at(now - start_);
   executed_.push_back({.at = at, .action = injected.action, .latest = at});
   if (!planned.fault.condition && armed_.empty()) return;
@@ -118,7 +118,7 @@ void Strokes::note_executed(const Planned& planned, const cluster::Injected& inj
   armed_.back().condition = planned.fault.condition;
 }
 
-void Strokes::plan_next(world::World& world, std::size_t index) {
+void FaultSchedule::plan_next(world::World& world, std::size_t index) {
   const cluster::Fault& fault = planned_[index].fault;
   const std::int32_t struck = ++planned_[index].struck;
   if (fault.every != engine::Quantiles() && (fault.times == 0 || struck < fault.times)) {
@@ -131,7 +131,7 @@ void Strokes::plan_next(world::World& world, std::size_t index) {
   one_less(world.now());
 }
 
-void Strokes::watch(cluster::ControlPlane& plane, measure::Recorder& recorder, const SubmitChange& submit) {
+void FaultSchedule::watch(cluster::ControlPlane& plane, measure::Recorder& recorder, const SubmitChange& submit) {
   world::World& world = plane.world();
   const FaultWatchers::Progress progress = watchers_.check(plane, recorder, submit);
   for (const FaultWatchers::Release& release : progress.releases) {
@@ -148,31 +148,31 @@ void Strokes::watch(cluster::ControlPlane& plane, measure::Recorder& recorder, c
   for (std::size_t i = 0; i < progress.rolls_ended; ++i) one_less(world.now());
 }
 
-void Strokes::end(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
-  Stroke& stroke = strokes_[index];
-  stroke.over = true;
+void FaultSchedule::end(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
+  AppliedFault& applied = fault_schedule_[index];
+  applied.over = true;
   std::erase(setting_, index);
   std::vector<const cluster::Injected*> standing;
-  for (const std::size_t other : setting_) standing.push_back(&strokes_[other].injected);
-  cluster::revert(plane, stroke.injected, standing);
-  recorder.fault_ended(stroke.fault, plane.world().now());
+  for (const std::size_t other : setting_) standing.push_back(&fault_schedule_[other].injected);
+  cluster::revert(plane, applied.injected, standing);
+  recorder.fault_ended(applied.fault, plane.world().now());
   one_less(plane.world().now());
 }
 
-void Strokes::toggle(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
-  Stroke& stroke = strokes_[index];
-  if (stroke.over) return;
-  cluster::toggle(plane, stroke.injected);
-  recorder.fault_toggled(stroke.fault, !stroke.injected.whole);
+void FaultSchedule::toggle(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
+  AppliedFault& applied = fault_schedule_[index];
+  if (applied.over) return;
+  cluster::toggle(plane, applied.injected);
+  recorder.fault_toggled(applied.fault, !applied.injected.whole);
   schedule_toggle(plane.world(), index);
 }
 
-void Strokes::schedule_toggle(world::World& world, std::size_t index) {
-  const Duration stays = cluster::stays(strokes_[index].injected);
+void FaultSchedule::schedule_toggle(world::World& world, std::size_t index) {
+  const Duration stays = cluster::stays(fault_schedule_[index].injected);
   if (stays > Duration{}) schedule(world, world.now() + stays, Due::kFaultToggle, index);
 }
 
-void Strokes::one_less(Time now) {
+void FaultSchedule::one_less(Time now) {
   --left_;
   last_end_ = now;
 }

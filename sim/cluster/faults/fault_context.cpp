@@ -1,5 +1,5 @@
 // Whom a fault means, at the moment at which it strikes.
-#include "sim/cluster/faults/fault_hand.hpp"
+#include "sim/cluster/faults/fault_context.hpp"
 
 #include <algorithm>
 #include <set>
@@ -9,7 +9,7 @@
 
 namespace kraftsim::cluster {
 
-std::vector<NodeId> Hand::nodes(const std::vector<Target>& targets) {
+std::vector<NodeId> FaultContext::nodes(const std::vector<Target>& targets) {
   std::vector<NodeId> all;
   for (const Target& target : targets) {
     if (!target.label.empty()) continue;  // no process remained for the label
@@ -20,7 +20,7 @@ std::vector<NodeId> Hand::nodes(const std::vector<Target>& targets) {
   return all;
 }
 
-std::vector<NodeId> Hand::clients_in_racks(const Whom& whom) {
+std::vector<NodeId> FaultContext::clients_in_racks(const Targets& whom) {
   std::vector<NodeId> hosts;
   for (const Target& target : whom.targets) {
     if (target.kind != Target::Kind::kRack) continue;
@@ -29,14 +29,14 @@ std::vector<NodeId> Hand::clients_in_racks(const Whom& whom) {
   return hosts;
 }
 
-std::vector<NodeId> Hand::ascending(const Whom& whom) {
+std::vector<NodeId> FaultContext::ascending(const Targets& whom) {
   std::vector<NodeId> all = nodes(whom.targets);
   std::erase_if(all, [&](NodeId node) { return !plane_.is_member(node); });
   std::ranges::sort(all);
   return all;
 }
 
-std::vector<std::vector<NodeId>> Hand::sharing(const Whom& whom, bool machine) {
+std::vector<std::vector<NodeId>> FaultContext::sharing(const Targets& whom, bool machine) {
   std::vector<std::vector<NodeId>> groups;
   std::set<NodeId> known;
   for (const NodeId node : ascending(whom)) {
@@ -46,13 +46,13 @@ std::vector<std::vector<NodeId>> Hand::sharing(const Whom& whom, bool machine) {
   return groups;
 }
 
-void Hand::struck(const std::vector<NodeId>& nodes) {
-  std::vector<NodeId>& all = stroke_.nodes;
+void FaultContext::struck(const std::vector<NodeId>& nodes) {
+  std::vector<NodeId>& all = applied_.nodes;
   const auto middle = all.insert(all.end(), nodes.begin(), nodes.end());
   std::inplace_merge(all.begin(), middle, all.end());
 }
 
-std::vector<Target> Hand::by_number(const std::vector<NodeId>& nodes) {
+std::vector<Target> FaultContext::by_number(const std::vector<NodeId>& nodes) {
   std::vector<Target> targets;
   for (const NodeId node : nodes) {
     if (is_broker(node)) {
@@ -68,9 +68,9 @@ std::vector<Target> Hand::by_number(const std::vector<NodeId>& nodes) {
   return targets;
 }
 
-void end_absence(ControlPlane& plane, const Stroke& stroke) {
+void end_absence(ControlPlane& plane, const AppliedFault& applied) {
   world::World& world = plane.world();
-  for (const auto& [node, boot] : stroke.absences) {
+  for (const auto& [node, boot] : applied.absences) {
     world.restore_power(node);
     // As a service manager does it: what was told to stop and has not ended by now is killed, then started.
     if (world.boot(node) < boot) world.crash(node);

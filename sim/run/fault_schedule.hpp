@@ -1,4 +1,4 @@
-// Strokes: the faults of a run as they strike, last and end. What a fault does to a world is sim/cluster/fault_plan's;
+// FaultSchedule: the faults of a run as they strike, last and end. What a fault does to a world is sim/cluster/fault_plan's;
 // here is when.
 #pragma once
 
@@ -18,15 +18,15 @@ namespace kraftsim::scenario {
 using kraft::Duration;
 using kraft::Time;
 
-class Strokes {
+class FaultSchedule {
  public:
   /// `faults` in order of time.
-  Strokes(std::vector<cluster::Fault> faults, const cluster::ClusterSpec& spec, std::uint64_t seed);
+  FaultSchedule(std::vector<cluster::Fault> faults, const cluster::ClusterSpec& spec, std::uint64_t seed);
 
   /// `start` is the scenario's time 0.
   void begin(world::World& world, Time start);
   /// Cancels the faults of `other`, of which none has been due, and schedules its own as if it had begun instead.
-  void begin_in_place_of(Strokes& other, world::World& world);
+  void begin_in_place_of(FaultSchedule& other, world::World& world);
   /// One more fault, with a time that is still to come and not drawn. Everything is then as if it had been in the
   /// scenario from the start, behind those of the same time.
   void add(world::World& world, cluster::Fault fault);
@@ -40,8 +40,8 @@ class Strokes {
   [[nodiscard]] FaultWatchers& watchers() { return watchers_; }
   [[nodiscard]] const FaultWatchers& watchers() const { return watchers_; }
   /// A stroke's time is over; its cuts come or go. By the number that was scheduled with them.
-  void end(std::size_t stroke, cluster::ControlPlane& plane, measure::Recorder& recorder);
-  void toggle(std::size_t stroke, cluster::ControlPlane& plane, measure::Recorder& recorder);
+  void end(std::size_t applied, cluster::ControlPlane& plane, measure::Recorder& recorder);
+  void toggle(std::size_t applied, cluster::ControlPlane& plane, measure::Recorder& recorder);
 
   /// Nothing will strike any more, and nothing that has an end lasts. Not before time 0.
   [[nodiscard]] bool over() const { return last_end_ && left_ == 0; }
@@ -50,7 +50,9 @@ class Strokes {
   /// When the last fault struck or ended; time 0 if there was none. None before that.
   [[nodiscard]] const std::optional<Time>& last_end() const { return last_end_; }
   /// What the last fault to strike did; nullptr: none has.
-  [[nodiscard]] const cluster::Injected* last() const { return strokes_.empty() ? nullptr : &strokes_.back().injected; }
+  [[nodiscard]] const cluster::Injected* last() const {
+    return fault_schedule_.empty() ? nullptr : &fault_schedule_.back().injected;
+  }
   /// What was carried out, with what was settled by role and chance written out; strokes that hit nobody left out.
   [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return executed_; }
   /// See RunResult::armed_faults.
@@ -58,7 +60,7 @@ class Strokes {
   void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
-  struct Stroke {
+  struct AppliedFault {
     std::size_t fault;  // as the recorder knows it
     cluster::Injected injected;
     bool over = false;
@@ -75,7 +77,7 @@ class Strokes {
   };
   void plan_all(world::World& world, Time start, engine::EventId after);
   void plan(world::World& world, std::size_t index);
-  void schedule_toggle(world::World& world, std::size_t stroke);
+  void schedule_toggle(world::World& world, std::size_t applied);
   [[nodiscard]] Time until(const cluster::Fault& fault) const;
   void note_executed(const Planned& planned, const cluster::Injected& injected, Time now);
   /// After an occurrence was injected or skipped.
@@ -88,7 +90,7 @@ class Strokes {
   kraft::Rng rng_;
   cluster::TargetLabels labels_;
   Time start_{};
-  std::vector<Stroke> strokes_;
+  std::vector<AppliedFault> fault_schedule_;
   std::vector<std::size_t> setting_;  // those among them that set a machine to something and are not over
   std::vector<cluster::Fault> executed_;
   std::vector<cluster::Fault> armed_;

@@ -14,14 +14,14 @@ namespace kraftsim::cluster {
 using kraft::NodeId;
 
 class ControlPlane;
-class Hand;
+class FaultContext;
 
 /// One direction of a link.
 using DirectedLink = std::pair<NodeId, NodeId>;
 
-/// What one stroke did, as far as it must be known to end it.
-struct Stroke {
-  std::vector<NodeId> nodes;       // whom it struck, in ascending order; none: nobody
+/// What one occurrence of a fault has changed, which is needed to end it.
+struct AppliedFault {
+  std::vector<NodeId> nodes;       // that it affected, in ascending order
   std::vector<DirectedLink> cuts;  // to heal
   std::vector<DirectedLink> blocks;  // from a host to the node whose port it cannot reach
   bool whole = false;              // of a flaky link: its cuts are healed at present
