@@ -83,18 +83,21 @@ Field search() {
 Field candidates() {
   const auto all = [](const Explanation& explanation) {
     std::vector<std::pair<bool, const Tried*>> list;
+    list.reserve(explanation.tried.size());
     for (const Tried& each : explanation.tried) list.emplace_back(false, &each);
     for (const Tried& each : explanation.defaults) list.emplace_back(true, &each);
     return list;
   };
   const auto faults = [](const Explanation& explanation, const Tried& its) {
     std::vector<scenario::Document> list;
+    list.reserve(its.faults.size());
     for (const std::size_t i : its.faults)
       list.push_back(scenario::parse_document(scenario::to_json(explanation.faults[i].fault)));
     return list;
   };
   const auto pointers = [](const Tried& its) {
     std::vector<std::string> list;
+    list.reserve(its.changes.size());
     for (const scenario::Change& change : its.changes) list.push_back(change.pointer);
     return its.what == Tried::What::kFault ? std::vector<std::string>() : list;
   };
@@ -246,6 +249,7 @@ Layout in_common_layout() {
                      field("worst_seeds", "the seeds of the worst runs",
                            [](const InCommon& its) {
                              std::vector<SeedValue> seeds;
+                             seeds.reserve(its.worst.size());
                              for (const std::uint64_t seed : its.worst) seeds.push_back({seed});
                              return seeds;
                            }),

@@ -14,9 +14,8 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import jsonschema
-import pytest
-
 import kraftsim
+import pytest
 
 BIN = os.environ["KRAFTSIM_BIN"]
 SCHEMA = jsonschema.Draft202012Validator(json.loads(subprocess.check_output([BIN, "schema", "result"])))

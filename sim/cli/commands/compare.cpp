@@ -24,6 +24,7 @@ using scenario::Override;
 std::string name_of(std::vector<Override> settings) {
   std::erase_if(settings, [](const Override& set) { return set.repeats_previous; });
   std::vector<std::string> pointers;
+  pointers.reserve(settings.size());
   for (const Override& set : settings) pointers.push_back(set.pointer);
   const std::vector<std::string> names = report::names_of(pointers);
   std::string name;

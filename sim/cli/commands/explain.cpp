@@ -52,20 +52,20 @@ void explain_options(Options& options) {
 
 scenario::Question question(const Arguments& arguments) {
   scenario::Question question;
-  if (arguments.count("event") > 0) {
+  if (arguments.contains("event")) {
     try {
       question.kind = measure::kind_named(arguments["event"].as<std::string>());
     } catch (const std::invalid_argument& error) {
       throw UsageError(fmt::format("--event: {}", error.what()));
     }
   }
-  if (arguments.count("at") > 0) {
+  if (arguments.contains("at")) {
     const std::string text = arguments["at"].as<std::string>();
     const auto at = scenario::parse_duration(text);
     if (!at.value) throw UsageError(fmt::format("--at: {}", at.error));
     question.at = kraft::Time(*at.value);
   }
-  if (arguments.count("metric") > 0) {
+  if (arguments.contains("metric")) {
     question.metric = arguments["metric"].as<std::string>();
     if (measure::find_metric(*question.metric) == nullptr) {
       throw UsageError(fmt::format("--metric: unknown metric '{}'; see kraftsim list metrics", *question.metric));
@@ -75,7 +75,7 @@ scenario::Question question(const Arguments& arguments) {
 }
 
 std::optional<std::uint64_t> count_of(const Arguments& arguments, const char* option) {
-  if (arguments.count(option) == 0) return std::nullopt;
+  if (!arguments.contains(option)) return std::nullopt;
   const auto count = arguments[option].as<std::uint64_t>();
   if (count > scenario::kMostReruns) {
     throw UsageError(fmt::format("--{}: expected a number from 0 to {}, got {}", option, scenario::kMostReruns,
@@ -86,7 +86,7 @@ std::optional<std::uint64_t> count_of(const Arguments& arguments, const char* op
 
 /// The seeds of --seeds without that of the run, which was chosen for its symptom and would bias the comparison.
 scenario::SeedList rerun_seeds(const Arguments& arguments, std::uint64_t explained) {
-  if (arguments.count("reruns") > 0) throw UsageError("expected either --seeds or --reruns, got both");
+  if (arguments.contains("reruns")) throw UsageError("expected either --seeds or --reruns, got both");
   const scenario::SeedList given = seed_list(arguments, scenario::kMostReruns);
   if (given.count() - (given.contains(explained) ? 1 : 0) < scenario::kFewestRecurrences) {
     throw UsageError(
@@ -103,7 +103,7 @@ scenario::SeedList rerun_seeds(const Arguments& arguments, std::uint64_t explain
 }
 
 void expect_metric_of_mode(const Arguments& arguments, const scenario::Scenario& scenario) {
-  if (arguments.count("metric") == 0) return;
+  if (!arguments.contains("metric")) return;
   const measure::Metric& metric = metric_named("metric", arguments["metric"].as<std::string>());
   if (!report::is_of_other_mode(metric, scenario.coordination.front())) return;
   throw UsageError("--metric: " + report::missing_text(metric, report::Missing::kOtherMode, {}));
@@ -141,9 +141,10 @@ int explain_sweep(const Arguments& arguments, const std::string& path) {
     sweep = sweep_all(scenario, seed_list(arguments), arguments, tally);
   }
   std::vector<const scenario::RunResult*> runs;
+  runs.reserve(sweep.runs.size());
   for (const scenario::RunResult& run : sweep.runs) runs.push_back(&run);
   if (!runs.empty()) {
-    const auto named = arguments.count("metric") > 0 ? question(arguments).metric : std::nullopt;
+    const auto named = arguments.contains("metric") ? question(arguments).metric : std::nullopt;
     const auto found = report::explain_sweep(runs, named ? measure::find_metric(*named) : nullptr);
     report::Result result = report::in_common_result(scenario, found, request);
     result.heading.interrupted = sweep.interrupted;
@@ -169,7 +170,7 @@ int explain_main(const Arguments& arguments) {
     }
     return explain_sweep(arguments, given.back());
   }
-  const std::string path = given.front();
+  const std::string& path = given.front();
   const scenario::Question asked = question(arguments);
   expect_no_settings(path);
   const std::string text = scenario::scenario_text(path);  // a pipe can be read only once

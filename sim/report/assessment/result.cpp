@@ -208,6 +208,7 @@ Layout assessment_layout() {
                      field("warnings", "warnings about the cluster's configuration",
                            [](const Assessment& all) {
                              std::vector<std::string> texts;
+                             texts.reserve(all.warnings.size());
                              for (const scenario::Diagnostic& warning : all.warnings) texts.push_back(line(warning));
                              return texts;
                            }),
@@ -218,6 +219,7 @@ Layout assessment_layout() {
 Result assessment_result(const AssessmentReport& report) {
   const assess::Assessment& found = report.result;
   std::vector<scenario::SeedRange> seeds;
+  seeds.reserve(found.seeds.size());
   for (const std::uint64_t seed : found.seeds) seeds.push_back({seed, seed});
   Heading heading{.command = report.request,
                   .scenario = ScenarioIdentity{found.name},

@@ -129,6 +129,7 @@ std::vector<const RunResult*> failures(const Side& side) {
 
 std::optional<std::vector<SeedValue>> sample_seeds(const Side& side, const SweepFacts& facts) {
   std::vector<SeedValue> seeds;
+  seeds.reserve(side.runs.size());
   for (const RunResult* run : side.runs) seeds.push_back({run->seed});
   return only_if(facts.samples, std::move(seeds));
 }
