@@ -53,6 +53,14 @@ Named<std::int64_t> run_metrics(const Measures& measures) {
   return values;
 }
 
+std::vector<std::string_view> run_metric_names() {
+  std::vector<std::string_view> names;
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (metric.per == "run") names.push_back(metric.name);
+  }
+  return names;
+}
+
 Named<std::int64_t> lower_bounds(const Measures& measures) {
   Named<std::int64_t> bounds;
   for (const measure::Metric& metric : measure::metrics()) {
@@ -203,7 +211,8 @@ Fields one_run_fields() {
       record("operations", "the metadata operations of the workload", &Measures::operations,
              {field("errors", "by error, how many failed", &measure::Operations::errors),
               field("unanswered", "how many had no response", &measure::Operations::unanswered)}),
-      field("metrics", "the metrics that have one value for each run", &run_metrics),
+      field("metrics", "the metrics that have one value for each run", &run_metrics)
+          .where("propertyNames", {{"enum", run_metric_names()}}),
       latencies(),
       field("lower_bounds", "the metrics that are only lower bounds, each with its largest", &lower_bounds),
       rows("not_modelled", "behaviour that the run depends on and lacks", &Measures::not_modelled,
