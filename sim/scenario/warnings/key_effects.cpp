@@ -116,7 +116,7 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
       !spec.topics.empty() || !spec.workload.create_topics.empty() || spec.workload.has<cluster::OperatorAction>();
   if ((spec.recovery || has_partitions) &&
       is_any_key(key, {keys::kReplicaLagTimeMax.name, keys::kReplicaFetchWaitMax.name, keys::kReplicaFetchBackoff.name,
-                       keys::kReplicaSocketTimeout.name})) {
+                       keys::kReplicaSocketTimeout.name, keys::kRequestTimeout.name})) {
     return {};
   }
   if (spec.coordination != Coordination::kKraft && key == keys::kRequestTimeout.name) return {};
