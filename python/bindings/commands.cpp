@@ -14,6 +14,7 @@
 #include "sim/ops/migration/render.hpp"
 #include "sim/ops/quorum/quorum_report.hpp"
 #include "sim/output/output_file.hpp"
+#include "sim/output/side_files.hpp"
 #include "sim/report/data/file_results.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/report/saved_digest.hpp"
@@ -142,7 +143,7 @@ py::tuple import_files(const std::vector<std::string>& paths, bool anonymise, co
   if (out) {
     scenario::OutputFiles files;
     tools::add_imported_files(files, imported, *out, {});
-    files.back_up();
+    files.back_up(scenario::with_checkpoint_suffix);
     files.write();
   }
   std::vector<std::string> problems;

@@ -4,6 +4,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
+#include "sim/report/search/reports.hpp"
 #include "sim/search/exploration_search.hpp"
 
 namespace kraftsim::python {
@@ -55,7 +56,7 @@ class DrivenExploration final : public DrivenSearch {
   }
 
   py::tuple report(std::int64_t wall_ns) {
-    report::exploration::Report summed = placements_.report(rule());
+    report::exploration::Report summed = search::report_of(placements_, rule());
     summed.wall_ns = wall_ns;
     return rendered(result_of(summed), wall_ns);
   }

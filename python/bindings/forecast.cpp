@@ -7,6 +7,7 @@
 #include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
 #include "sim/ops/import/read_input.hpp"
+#include "sim/report/search/reports.hpp"
 #include "sim/search/forecast_search.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -51,7 +52,7 @@ class DrivenForecast final : public DrivenSearch {
   search::ForecastSearch& search() override { return episodes_; }
 
   py::tuple report(std::int64_t wall_ns) {
-    const report::year::Report summed = episodes_.report(rule());
+    const report::year::Report summed = search::report_of(episodes_, rule());
     return rendered(result_of(summed), wall_ns);
   }
 

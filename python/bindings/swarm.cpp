@@ -8,6 +8,7 @@
 #include "python/bindings/search.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/report/build.hpp"
+#include "sim/report/search/reports.hpp"
 #include "sim/search/swarm_search.hpp"
 #include "sim/swarm/draw.hpp"
 
@@ -62,7 +63,7 @@ class DrivenSwarm final : public DrivenSearch {
 
   py::tuple report(std::int64_t wall_ns) {
     const scenario::SwarmResult result = search().parts().sum();
-    report::SwarmFacts facts = search().facts(rule());
+    report::SwarmFacts facts = search::facts_of(search(), rule());
     facts.wall_ns = wall_ns;
     std::map<std::uint64_t, std::string> scenarios;
     for (const scenario::SwarmFailure& failure : result.failures) scenarios[failure.seed] = failure.scenario;

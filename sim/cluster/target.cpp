@@ -64,6 +64,12 @@ std::optional<std::int32_t> parse_number(std::string_view digits) {
 
 }  // namespace
 
+std::string line(const std::vector<Target>& targets) {
+  std::string text;
+  for (const Target& target : targets) text += (text.empty() ? "" : ",") + line(target);
+  return text;
+}
+
 std::string line(const Target& target) {
   for (const Form& form : kForms) {
     if (form.kind != target.kind) continue;

@@ -69,6 +69,8 @@ struct Target {
   friend bool operator==(const Target&, const Target&) = default;
 };
 [[nodiscard]] std::string line(const Target& target);
+/// "controller:1,broker:2".
+[[nodiscard]] std::string line(const std::vector<Target>& targets);
 /// A broker, controller or ZooKeeper server by its position.
 [[nodiscard]] Target target_of(NodeId node, Coordination coordination);
 /// The same node by its position, which is 0 if no node has that id. Any other target is unchanged.

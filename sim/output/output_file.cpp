@@ -15,9 +15,8 @@
 #include <utility>
 
 #include "sim/output/file_kinds.hpp"
-#include "sim/output/side_files.hpp"
-#include "sim/scenario/reader.hpp"
 #include "sim/support/machine/input_registry.hpp"
+#include "sim/support/text_file.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -328,7 +327,7 @@ void OutputFiles::add(fs::path path, std::string content, std::string option, Ou
   contents_.push_back(std::move(content));
 }
 
-void OutputFiles::back_up() {
+void OutputFiles::back_up(Redirect redirect) {
   std::vector<fs::path> paths;
   for (const OutputFile& file : files_) paths.push_back(file.path());
   const std::string suffix = free_backup_suffix(paths);
@@ -338,7 +337,7 @@ void OutputFiles::back_up() {
     file.is_backed_up_ = true;
     const std::string text = open_to_inspect(file.path()).take(kInspectedBytes);
     for (const fs::path& other : paths) {
-      const std::string adjusted = with_checkpoint_suffix(text, file.path(), other, suffix);
+      const std::string adjusted = redirect(text, file.path(), other, suffix);
       if (adjusted == text) continue;
       const fs::path copy = file.path().string() + suffix;
       replace_atomically(fs::absolute(copy), copy, OldContent::kDiscard,

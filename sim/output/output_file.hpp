@@ -1,6 +1,6 @@
 // The only way to write a file. A command reserves each output before it starts long work, and writes it afterwards.
 // An output is refused if it is a file that this process has read (text_file.hpp), another output, read-only, or
-// the data of a Kafka node. Other files that cannot be generated again are backed up (machine/file_kinds.hpp).
+// the data of a Kafka node. Other files that cannot be generated again are backed up (file_kinds.hpp).
 //
 // Implemented in machine/; the WebAssembly build writes no files.
 #pragma once
@@ -81,9 +81,12 @@ class OutputFiles {
  public:
   void add(std::filesystem::path path, std::string content, std::string option = {},
            OutputFile::Mode mode = OutputFile::Mode::kInNewTree);
+  /// Returns the text of the file at `path`, with `suffix` appended to any reference to `other`.
+  using Redirect = std::string (*)(std::string text, const std::filesystem::path& path,
+                                   const std::filesystem::path& other, const std::string& suffix);
   /// Copies each file that would be replaced to NAME.N.bak, with the lowest N that is free for all of them.
-  /// The backup of a scenario refers to the backup of its checkpoint.
-  void back_up();
+  /// Through `redirect`, the backup of a scenario refers to the backup of its checkpoint.
+  void back_up(Redirect redirect);
   void write() const;
 
  private:

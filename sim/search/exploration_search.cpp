@@ -37,15 +37,6 @@ ExplorationSearch::ExplorationSearch(const Header& header, const explore::Explor
 ExplorationSearch::ExplorationSearch(Header header, explore::Plan plan, const explore::Exploration* exploration)
     : PartSearch(explore::Parts(plan)), header_(std::move(header)), plan_(std::move(plan)), exploration_(exploration) {}
 
-report::exploration::Report ExplorationSearch::report(const scenario::PassRule& rule) const {
-  explore::Result result = parts().sum();
-  result.append(unfinished_);
-  report::exploration::Report summed = report::exploration::report_of(plan_, std::move(result), rule);
-  summed.command = header_.command;
-  header_.with_json([&](const Document& json) { json.at("kafka_home_argument").get_to(summed.kafka_home_argument); });
-  return summed;
-}
-
 std::string ExplorationSearch::unit() const { return plan_.depth > 1 ? "placements and recoveries" : "placements"; }
 
 std::optional<kraft::Duration> ExplorationSearch::default_budget() const {

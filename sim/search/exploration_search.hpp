@@ -7,7 +7,6 @@
 
 #include "sim/explore/exploration.hpp"
 #include "sim/explore/saved.hpp"
-#include "sim/report/exploration/report.hpp"
 #include "sim/search/part_search.hpp"
 
 namespace kraftsim::search {
@@ -24,7 +23,8 @@ class ExplorationSearch final : public PartSearch<explore::Parts, &explore::pars
   explicit ExplorationSearch(const Header& header, const explore::Exploration* exploration = nullptr);
 
   [[nodiscard]] const explore::Plan& plan() const { return plan_; }
-  [[nodiscard]] report::exploration::Report report(const scenario::PassRule& rule) const;
+  /// The runs of a part that was interrupted.
+  [[nodiscard]] const explore::Result& unfinished() const { return unfinished_; }
 
   [[nodiscard]] Header header() const override { return header_; }
   [[nodiscard]] std::string unit() const override;

@@ -24,17 +24,6 @@ ForecastSearch::ForecastSearch(Header header, const forecast::Model* model)
   header_.with_json([&](const Document& json) { plan_ = forecast::parse_plan(json.at("plan")); });
 }
 
-report::year::Report ForecastSearch::report(const scenario::PassRule& rule) const {
-  report::year::Report summed;
-  header_.with_json([&](const Document& json) {
-    const auto limits = json.at("limits").get<std::vector<std::string>>();
-    summed = report::year::report_of(plan_, outcomes_, forecast::estimate(plan_, outcomes_, limits, rule));
-  });
-  summed.command = header_.command;
-  summed.rule = rule;
-  return summed;
-}
-
 Document ForecastSearch::saved_episode(std::uint64_t episode) const {
   return {{"episode", episode}, {"outcomes", saved_outcomes(outcomes_.at(episode))}};
 }

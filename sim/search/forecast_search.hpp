@@ -2,8 +2,8 @@
 // Its header has the whole plan, so merging does not need the scenario.
 #pragma once
 
+#include "sim/forecast/estimates.hpp"
 #include "sim/forecast/model.hpp"
-#include "sim/report/forecast/report.hpp"
 #include "sim/search/search.hpp"
 
 namespace kraftsim::search {
@@ -19,8 +19,8 @@ class ForecastSearch final : public Search {
   /// To run, it needs the model that the header was planned for, which must outlive it. Throws ResultsError.
   explicit ForecastSearch(Header header, const forecast::Model* model = nullptr);
 
-  /// It refers to this object.
-  [[nodiscard]] report::year::Report report(const scenario::PassRule& rule) const;
+  [[nodiscard]] const forecast::Plan& plan() const { return plan_; }
+  [[nodiscard]] const forecast::Outcomes& outcomes() const { return outcomes_; }
 
   [[nodiscard]] Header header() const override { return header_; }
   [[nodiscard]] std::string unit() const override { return "episodes"; }

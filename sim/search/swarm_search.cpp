@@ -92,29 +92,7 @@ SwarmSearch::SwarmSearch(const SwarmSeeds& seeds, const scenario::SwarmOptions& 
   is_open_ended_ = seeds.is_open_ended;
 }
 
-SwarmSearch::SwarmSearch(const Header& saved) : PartSearch(empty_parts(saved)), header_(saved) {
-  facts_.seeds = parts().seeds();
-  facts_.command = saved.command;
-  facts_.path = saved.scenario_path().value_or("");
-  saved.with_json([&](const Document& json) {
-    const Document& plan = json.at("plan");
-    plan.at("engine_release").get_to(facts_.engine_release);
-    plan.at("engine_program").get_to(facts_.engine_program);
-    plan.at("upgrade_from").get_to(facts_.upgrade_from);
-    json.at("kafka_home_argument").get_to(facts_.kafka_home_argument);
-    json.at("file_arguments").get_to(facts_.file_arguments);
-    json.at("notes").get_to(facts_.notes);
-  });
-}
-
-report::SwarmFacts SwarmSearch::facts(const scenario::PassRule& rule) const {
-  report::SwarmFacts all = facts_;
-  all.rule = rule;
-  all.is_merged = !options_;
-  const bool is_timed = is_open_ended_ || (rule.ending == scenario::Ending::kBudget && all.seeds.gaps.empty());
-  if (is_timed) all.seeds.last = std::max(all.seeds.first, parts().sum().last);
-  return all;
-}
+SwarmSearch::SwarmSearch(const Header& saved) : PartSearch(empty_parts(saved)), header_(saved) {}
 
 std::optional<external::EngineError> SwarmSearch::run(const Pieces& pieces, const Execution& execution) {
   ENSURE(options_.has_value(), "a saved swarm cannot run");

@@ -5,11 +5,11 @@
 #include <optional>
 #include <string>
 
-#include "sim/report/swarm.hpp"
 #include "sim/search/part_search.hpp"
 #include "sim/support/options.hpp"
 #include "sim/swarm/fault_search.hpp"
 #include "sim/swarm/saved_part.hpp"
+#include "sim/swarm/swarm.hpp"
 
 namespace kraftsim::search {
 
@@ -32,8 +32,8 @@ class SwarmSearch final : public PartSearch<scenario::SwarmParts, &scenario::par
   explicit SwarmSearch(const Header& saved);
 
   [[nodiscard]] static scenario::SeedList seeds_of(const SwarmSeeds& seeds, bool has_scenario);
-  /// What a report states beside the sum of the parts.
-  [[nodiscard]] report::SwarmFacts facts(const scenario::PassRule& rule) const;
+  /// Whether it was made from a saved header, and so can only be merged.
+  [[nodiscard]] bool is_saved() const { return !options_; }
 
   [[nodiscard]] Header header() const override { return header_; }
   [[nodiscard]] std::string unit() const override { return "runs"; }
@@ -42,7 +42,6 @@ class SwarmSearch final : public PartSearch<scenario::SwarmParts, &scenario::par
 
  private:
   Header header_;
-  report::SwarmFacts facts_;
   std::optional<scenario::SwarmOptions> options_;  // none: it was made from a saved header
   bool is_open_ended_ = false;
 };

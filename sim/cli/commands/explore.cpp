@@ -10,6 +10,7 @@
 #include "sim/cli/outputs.hpp"
 #include "sim/cli/search_reports.hpp"
 #include "sim/cli/searching.hpp"
+#include "sim/report/search/reports.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/search/exploration_search.hpp"
 
@@ -68,7 +69,7 @@ int run(const Arguments& arguments) {
   command.start(placements);
   command.run();
 
-  report::exploration::Report report = placements.report(command.rule());
+  report::exploration::Report report = search::report_of(placements, command.rule());
   report.wall_ns = std::chrono::duration_cast<kraft::Duration>(std::chrono::steady_clock::now() - began).count();
   const std::optional<OutputError> lost = try_saving([&] { save_scenarios(report, folder); });
   outputs.write(result_of(report));

@@ -14,6 +14,7 @@
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/import/read_input.hpp"
 #include "sim/ops/log_file.hpp"
+#include "sim/report/search/reports.hpp"
 #include "sim/search/forecast_search.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -61,7 +62,7 @@ int forecast_and_report(const Arguments& arguments) {
   command.start(episodes);
   command.run();
 
-  report::year::Report report = episodes.report(command.rule());
+  report::year::Report report = search::report_of(episodes, command.rule());
   const std::optional<OutputError> lost = try_saving([&] { save_scenarios(report, folder); });
   outputs.write(result_of(report));
   if (lost) throw OutputError(*lost);

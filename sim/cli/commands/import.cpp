@@ -10,6 +10,7 @@
 #include "sim/ops/import/import_files.hpp"
 #include "sim/ops/quorum/cluster_files.hpp"
 #include "sim/ops/storage/cluster_state.hpp"
+#include "sim/output/side_files.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
@@ -68,7 +69,7 @@ int import_main(const Arguments& arguments) {
     print(imported.scenario);
     return kHeld;
   }
-  files.back_up();
+  files.back_up(scenario::with_checkpoint_suffix);
   files.write();
   print_diagnostic("\nNext:\n  kraftsim run {}\n", scenario::shell_word(path.string()));
   return kHeld;

@@ -11,6 +11,7 @@
 #include "sim/cli/searching.hpp"
 #include "sim/cli/sweep_options.hpp"
 #include "sim/report/data/sweep_result.hpp"
+#include "sim/report/search/reports.hpp"
 #include "sim/search/exploration_search.hpp"
 #include "sim/search/forecast_search.hpp"
 #include "sim/search/swarm_search.hpp"
@@ -63,7 +64,7 @@ void expect_no_sweep_options(const Arguments& arguments, std::string_view found)
 int merge_exploration(const search::Header& header, const Arguments& arguments) {
   expect_no_sweep_options(arguments, "an exploration's");
   search::ExplorationSearch exploration(header);
-  report::exploration::Report merged = exploration.report(merge_files(exploration, arguments).rule());
+  report::exploration::Report merged = search::report_of(exploration, merge_files(exploration, arguments).rule());
   const std::optional<OutputError> lost = try_saving([&] {
     if (arguments.contains("out")) save_scenarios(merged, {arguments["out"].as<std::string>(), header.scenario_path()});
   });
@@ -75,7 +76,7 @@ int merge_exploration(const search::Header& header, const Arguments& arguments) 
 int merge_forecast(const search::Header& header, const Arguments& arguments) {
   expect_no_sweep_options(arguments, "a forecast's");
   search::ForecastSearch episodes(header);
-  report::year::Report merged = episodes.report(merge_files(episodes, arguments).rule());
+  report::year::Report merged = search::report_of(episodes, merge_files(episodes, arguments).rule());
   const std::optional<OutputError> lost = try_saving([&] {
     if (arguments.contains("out")) save_scenarios(merged, {arguments["out"].as<std::string>(), header.scenario_path()});
   });
@@ -93,7 +94,7 @@ int merge_swarm(const search::Header& header, const Arguments& arguments) {
                                     "version, so rerunning a seed may give a different result",
                                     header.other_build()));
   }
-  report::SwarmFacts facts = swarm.facts(driver.rule());
+  report::SwarmFacts facts = search::facts_of(swarm, driver.rule());
   const scenario::SwarmResult result = swarm.parts().sum();
   const bool has_folder = arguments.contains("out");
   const ScenarioFolder folder{has_folder ? arguments["out"].as<std::string>() : kSwarmFolder, header.scenario_path()};

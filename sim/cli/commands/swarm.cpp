@@ -20,6 +20,7 @@
 #include "sim/cli/swarm_file.hpp"
 #include "sim/external/machine/coverage.hpp"
 #include "sim/external/machine/installation.hpp"
+#include "sim/report/search/reports.hpp"
 #include "sim/search/swarm_search.hpp"
 
 namespace kraftsim::cli {
@@ -170,7 +171,7 @@ int swarm_main(const Arguments& arguments) {
   const Clock::time_point began = Clock::now();
   command.run();
 
-  report::SwarmFacts facts = swarm.facts(command.rule());
+  report::SwarmFacts facts = search::facts_of(swarm, command.rule());
   facts.saved_runs = saved_runs;
   facts.wall_ns = std::chrono::duration_cast<Duration>(Clock::now() - began).count();
   scenario::SwarmResult result = swarm.parts().sum();

@@ -3,8 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/faults/fault_keys.hpp"
-
 namespace kraftsim::cluster {
 
 std::string line(const Condition& condition) {

@@ -28,12 +28,6 @@ std::vector<FaultAction> one_of_each(std::type_identity<kraft::Variant<Faults...
 
 }  // namespace
 
-std::string line(const std::vector<Target>& targets) {
-  std::string text;
-  for (const Target& target : targets) text += (text.empty() ? "" : ",") + line(target);
-  return text;
-}
-
 Duration Span::fixed() const {
   ENSURE(length.is_constant(), "a length that is left to chance has not been drawn");
   return length.quantile(0);

@@ -37,8 +37,6 @@ struct Targets {
   Targets(std::vector<Target> several) : targets(std::move(several)) {}
   friend bool operator==(const Targets&, const Targets&) = default;
 };
-/// "controller:1,broker:2".
-[[nodiscard]] std::string line(const std::vector<Target>& targets);
 [[nodiscard]] inline std::string line(const Targets& whom) { return line(whom.targets); }
 
 /// A length, fixed or drawn when the fault strikes.

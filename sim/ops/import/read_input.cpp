@@ -10,6 +10,7 @@
 #include "sim/ops/config/detect_format.hpp"
 #include "sim/ops/import/import_files.hpp"
 #include "sim/ops/log_file.hpp"
+#include "sim/output/side_files.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/support/control_characters.hpp"
 #include "sim/support/shell_word.hpp"
@@ -81,7 +82,7 @@ scenario::ScenarioInput import_input(const std::vector<std::string>& paths, cons
   if (saves) {
     scenario::OutputFiles files;
     add_imported_files(files, imported, options.save_as, options.save_option);
-    files.back_up();
+    files.back_up(scenario::with_checkpoint_suffix);
     files.write();
     input.operands = {input.path};
     input.text = scenario::scenario_text(input.path);  // reading it protects it from other outputs

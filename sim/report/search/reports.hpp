@@ -1,0 +1,20 @@
+// What a swarm, an exploration or a forecast has found so far, in the form that its renderers take.
+// These functions throw ResultsError if a saved header lacks a part of the report.
+#pragma once
+
+#include "sim/report/exploration/report.hpp"
+#include "sim/report/forecast/report.hpp"
+#include "sim/report/swarm.hpp"
+#include "sim/search/exploration_search.hpp"
+#include "sim/search/forecast_search.hpp"
+#include "sim/search/swarm_search.hpp"
+
+namespace kraftsim::search {
+
+/// What a report states beside the sum of the parts.
+[[nodiscard]] report::SwarmFacts facts_of(const SwarmSearch& swarm, const scenario::PassRule& rule);
+[[nodiscard]] report::exploration::Report report_of(const ExplorationSearch& search, const scenario::PassRule& rule);
+/// It refers to the search.
+[[nodiscard]] report::year::Report report_of(const ForecastSearch& search, const scenario::PassRule& rule);
+
+}  // namespace kraftsim::search

@@ -1,0 +1,116 @@
+"""A fault type and a scenario key that are added as docs/extending.md says reach every command that should have them.
+
+Either changes a type that most of the program includes, so the nightly tests build the command from an edited copy.
+"""
+
+import json
+import shutil
+import subprocess
+
+import pytest
+from scenario_cli import ROOT
+
+FAULT_HEADER = """
+#pragma once
+#include "sim/cluster/faults/applied_fault.hpp"
+#include "sim/cluster/faults/fault_keys.hpp"
+#include "sim/cluster/faults/fault_words.hpp"
+namespace kraftsim::cluster {
+struct LostNameFault {
+  Targets node{};
+  Span length{};
+  static constexpr FaultInfo kInfo{"lost_name", "Loses a name.", R"({"node": "broker:1", "for": "8s"})"};
+  static constexpr FaultUse kUse{UseLevel::kOnRequest, 99, 1, OnBrokers::kAlways};
+  static FaultTraits traits() {
+    return {FaultScope::kProcess, Mechanism::kDnsFailure, Termination::kNone,
+            LostData::kNone, Persistence::kDegradation, FaultModes::kAll};
+  }
+  static void randomize(kraft::Rng&) {}
+  void keys(Keys& keys) {
+    keys.targets(kNode, node.targets);
+    keys.span(kForOrToTheEnd, length);
+  }
+  std::string text() const { return "lost name of " + line(node); }
+  static std::string told(const Telling& of) { return "the name of " + of.names() + " is lost"; }
+  static void set(ControlPlane& plane, NodeId node, const LostNameFault* to);
+  friend bool operator==(const LostNameFault&, const LostNameFault&) = default;
+};
+}
+"""
+FAULT_SOURCE = """
+#include "sim/cluster/faults/fault_name.hpp"
+#include "sim/cluster/faults/fault_context.hpp"
+void kraftsim::cluster::LostNameFault::set(ControlPlane& plane, NodeId node, const LostNameFault* to) {
+  plane.world().fail_name(node, to != nullptr);
+}
+"""
+NEW_FILES = {"sim/cluster/faults/fault_name.hpp": FAULT_HEADER, "sim/cluster/faults/fault_name.cpp": FAULT_SOURCE}
+# By file, the text to insert after each anchor. The key has a member, a declaration and one use.
+INSERTIONS = {
+    "sim/cluster/faults/fault.hpp": {
+        "#pragma once\n": '#include "sim/cluster/faults/fault_name.hpp"\n',
+        "ReplaceFault, BlockPortFault": ", LostNameFault",
+    },
+    "sim/scenario/scenario.hpp": {"  bool skip_settled = false;\n": "Duration overtime{};\n"},
+    "sim/scenario/scenario_keys.cpp": {
+        '"Version of the scenario format.");\n': 'keys.duration({.name = "overtime"}, scenario.overtime, "Added.");\n'
+    },
+    "sim/run/run.cpp": {"ends_at_ = start + scenario_->duration": " + scenario_->overtime"},
+}
+CLUSTER = {"version": 1, "description": "d", "duration": "2s", "cluster": {"brokers": {"count": 1}}}
+FAULT = {"lost_name": {"node": "broker:1", "for": "1s"}}
+INVALID_SCENARIO = 3
+
+
+def edited(name):
+    text = (ROOT / name).read_text()
+    for anchor, insertion in INSERTIONS[name].items():
+        assert text.count(anchor) == 1, anchor
+        text = text.replace(anchor, anchor + insertion)
+    return text
+
+
+@pytest.mark.parametrize("name", INSERTIONS)
+def test_the_additions_apply(name):
+    assert all(insertion in edited(name) for insertion in INSERTIONS[name].values())
+
+
+@pytest.fixture(scope="module")
+def program(tmp_path_factory):
+    tree = tmp_path_factory.mktemp("recipes")
+    for folder in ("cmake", "core", "sim", "engines", "scenarios", "tools"):
+        shutil.copytree(ROOT / folder, tree / folder)
+    shutil.copy(ROOT / "CMakeLists.txt", tree)
+    for name, text in (NEW_FILES | {name: edited(name) for name in INSERTIONS}).items():
+        (tree / name).write_text(text)
+    options = ["-DCMAKE_BUILD_TYPE=None", "-DKRAFTSIM_TESTS=OFF"]
+    subprocess.run(["cmake", "-G", "Ninja", "-B", "build", *options], cwd=tree, check=True)
+    subprocess.run(["ninja", "-C", "build", "kraftsim"], cwd=tree, check=True)
+    return tree / "build/sim/cli/kraftsim"
+
+
+@pytest.mark.nightly
+def test_the_additions_reach_every_command(program, tmp_path):
+    """One test, so that parallel workers do not build the command twice."""
+
+    def output(*arguments, code=0, **members):
+        (tmp_path / "s.json").write_text(json.dumps(CLUSTER | members))
+        done = subprocess.run([program, *arguments], cwd=tmp_path, capture_output=True, text=True, check=False)
+        assert done.returncode == code, done.stdout + done.stderr
+        return done.stdout + done.stderr
+
+    assert "Loses a name." in output("list", "faults", "--format", "json")
+    assert "Loses a name." in output("schema")
+    assert "the name of broker 1 is lost" in output("run", "s.json", faults=[{"at": "1s"} | FAULT])
+    assert "lost_name" in output("swarm", "s.json", "--faults", "lost_name", "--seeds", "1", "--print")
+    assert "lost_name" in output("explore", "s.json", "--faults", "lost_name", duration="100ms")
+    assert "lost name" in output("forecast", "s.json", "--episodes", "20", failure_rates=[{"rate": "1/year"} | FAULT])
+
+    assert '"overtime"' in output("schema")
+    run = json.loads(output("run", "s.json", "--format", "json", "--quiet", overtime="3s"))["runs"][0]
+    assert run["ended_ns"] == 5_000_000_000
+    assert "'overtime'" in output("run", "s.json", code=INVALID_SCENARIO, overtim="3s")
+    assert "/overtime" in output("run", "s.json", code=INVALID_SCENARIO, overtime=True)
+    crash = {"at": "1900ms", "crash": {"node": "coordinator:leader", "restart_after": "10s"}}
+    output("shrink", "s.json", "--out", "small.json", overtime="1ms", faults=[crash], liveness={"bound": "1ms"})
+    assert "overtime" not in json.loads((tmp_path / "small.json").read_text())
