@@ -15,9 +15,9 @@
 
 #include "core/base/digest.hpp"
 #include "core/base/rng.hpp"
-#include "sim/engine/queue.hpp"
-#include "sim/world/event.hpp"
-#include "sim/world/world.hpp"
+#include "sim/model/world/queue.hpp"
+#include "sim/model/world/event.hpp"
+#include "sim/model/world/world.hpp"
 
 namespace {
 

@@ -21,7 +21,7 @@ import tempfile
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-ARCHIVE = Path(__file__).resolve().parents[1] / "tests/sim/incident/incidents.tar.xz"
+ARCHIVE = Path(__file__).resolve().parents[1] / "tests/sim/ops/incident/incidents.tar.xz"
 INCIDENT = "4.1.1-combined-roll"
 STAMP = re.compile(r"^\[2026-12-27 00:(?=1)", re.MULTILINE)
 EPOCH = re.compile(r"(epoch[= ])(1[56])\b")

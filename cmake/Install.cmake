@@ -12,7 +12,7 @@ endif()
 set(headers ${CMAKE_INSTALL_INCLUDEDIR}/kraftsim)
 install(TARGETS kraftsim_headers kraftsim_core kraftsim_sim EXPORT kraftsim INCLUDES DESTINATION ${headers})
 install(DIRECTORY core sim ${PROJECT_BINARY_DIR}/generated/core DESTINATION ${headers}
-        FILES_MATCHING PATTERN *.hpp REGEX "/sim/(cli|incident|ops|output|search|web)$|/(messages|__pycache__)$" EXCLUDE)
+        FILES_MATCHING PATTERN *.hpp REGEX "/sim/(cli|ops|web)$|/(search|messages|__pycache__)$" EXCLUDE)
 
 set(package ${CMAKE_INSTALL_LIBDIR}/cmake/kraftsim)
 install(EXPORT kraftsim NAMESPACE kraftsim:: FILE kraftsim-targets.cmake DESTINATION ${package})

@@ -1,4 +1,4 @@
-# Embeds the sources of the Kafka engine's host (sim/external/machine/host_sources.hpp), so that the command and the
+# Embeds the sources of the Kafka engine's host (sim/model/kafka_engine/machine/host_sources.hpp), so that the command and the
 # Python module can build it without any file beside them.
 set(host_root ${PROJECT_SOURCE_DIR}/engines/kafka)
 file(GLOB_RECURSE host_files CONFIGURE_DEPENDS ${host_root}/*)

@@ -21,10 +21,10 @@ function(kraftsim_together target files)
   endif()
 endfunction()
 
-# Every .cpp below the folder, except main.cpp and the files that an earlier call returned.
-function(kraftsim_sources out folder)
+# Every .cpp below the folder, except main.cpp, those below `except` and those that an earlier call returned.
+function(kraftsim_sources out folder except)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "/main\\.cpp$|^${except}/")
   get_property(taken GLOBAL PROPERTY kraftsim_taken_sources)
   list(REMOVE_ITEM sources ${taken})
   set_property(GLOBAL APPEND PROPERTY kraftsim_taken_sources ${sources})
@@ -57,18 +57,18 @@ function(kraftsim_objects objects library files)
   target_link_libraries(${objects} PRIVATE ${dependencies})
 endfunction()
 
-# kraftsim_modules(<group> IN <library> [HOT | WARM | COLD] MODULES <module>...)
+# kraftsim_modules(<group> IN <library> [HOT | WARM | COLD] MODULES <module>... [EXCEPT <nested module>])
 #
 # Compiles these modules together into the library, and makes each module's target an alias of it. Release builds
 # optimise by how often the code runs: HOT for every event, COLD once per command, and otherwise once per run. WARM code
 # has a small share of each event: it is compiled as HOT only with profile-guided optimisation.
 function(kraftsim_modules group)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT;WARM;COLD" "IN" "MODULES")
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT;WARM;COLD" "IN;EXCEPT" "MODULES")
   set(objects kraftsim_group_${group})
   set(library kraftsim_${ARG_IN})
   set(sources)
   foreach(module IN LISTS ARG_MODULES)
-    kraftsim_sources(module_sources ${module})
+    kraftsim_sources(module_sources ${module} "${ARG_EXCEPT}")
     list(APPEND sources ${module_sources})
     kraftsim_target_names(alias ${module})
     add_library(${alias} ALIAS ${library})

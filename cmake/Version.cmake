@@ -1,5 +1,5 @@
 # generated/kraftsim_version.hpp: what `kraftsim version` and every result object say about the build. Only
-# sim/report/build.cpp includes it, so that a new commit recompiles one file and no more.
+# sim/support/build.cpp includes it, so that a new commit recompiles one file and no more.
 include(${CMAKE_CURRENT_LIST_DIR}/Source.cmake)
 set(KRAFTSIM_COMMIT unknown)
 set(KRAFTSIM_SOURCE "")

@@ -18,28 +18,24 @@ from pathlib import Path
 from typing import Callable, Iterable, Iterator, NamedTuple
 
 # ---- The architecture: module -> the modules it may include, besides itself ------------------------------------------
-# sim/zookeeper is the control group of every comparison: it shares the world with KRaft and none of its code.
+# sim/model/zookeeper is the control group of every comparison: it shares the world with KRaft and none of its code.
 MODULE_TABLE = "cmake/modules.json"
 MAY_INCLUDE: dict[str, list[str]] = json.loads((Path(__file__).resolve().parent.parent / MODULE_TABLE).read_text())
 _ALL = tuple(MAY_INCLUDE)
 VERSION_HEADER = "kraftsim_version.hpp"
-MAY_INCLUDE_VERSION = ("sim/report",)
+MAY_INCLUDE_VERSION = ("sim/support",)
 
 # An edit of these headers recompiles every unit that reaches them, so only the code that simulates or steps a run may.
-WORLD_HEADERS = ("sim/world/world.hpp", "sim/engine/queue.hpp")
-MAY_REACH_WORLD = ("sim/engine/", "sim/world/", "sim/cluster/", "sim/data/", "sim/kraft/", "sim/zookeeper/",
-                   "sim/migration/", "sim/model/",
-                   "sim/check/", "sim/run/", "sim/explore/", "sim/explain/", "sim/assess/",
-                   "sim/forecast/",
-                   "sim/web/", "sim/report/html/series.cpp")
+WORLD_HEADERS = ("sim/model/world/world.hpp", "sim/model/world/queue.hpp")
+MAY_REACH_WORLD = ("sim/model/", "sim/observe/check/", "sim/run/", "sim/analysis/explore/", "sim/analysis/explain/",
+                   "sim/analysis/assess/", "sim/analysis/forecast/", "sim/web/", "sim/report/detail/html/series.cpp")
 
 # ---- The determinism bans --------------------------------------------------------------------------------------------
 CORE = tuple(room for room in _ALL if room.startswith("core/"))
-DECIDES_TIMES = CORE + ("sim/engine", "sim/world", "sim/cluster", "sim/data", "sim/kraft", "sim/zookeeper",
-                        "sim/migration")
+DECIDES_TIMES = CORE + tuple(room for room in _ALL if room.startswith("sim/model") and "kafka_engine" not in room)
 
 # ---- The fault types, and their base classes -------------------------------------------------------------------------
-FAULT_FOLDER = "sim/cluster/faults/"
+FAULT_FOLDER = "sim/model/faults/"
 FAULT_TYPES = sorted(name for path in (Path(__file__).resolve().parent.parent / FAULT_FOLDER).glob("*.hpp")
                      for name in re.findall(r"^struct (\w+Fault)\b", path.read_text(encoding="utf-8"), re.M))
 
@@ -88,24 +84,24 @@ BANS: tuple[Ban, ...] = (
                      "sim/cli/commands/forecast.cpp": "reports its running time",
                      "sim/cli/commands/swarm.cpp": "enforces a time limit",
                      "sim/cli/commands/storage.cpp": "dates the files of a real node",
-                     "sim/external/machine/child_process.cpp": "waits for a process to exit",
-                     "sim/external/machine/environment.cpp": "limits the wait for an engine",
-                     "sim/external/machine/environment.hpp": "limits the wait for an engine",
+                     "sim/model/kafka_engine/detail/machine/child_process.cpp": "waits for a process to exit",
+                     "sim/model/kafka_engine/machine/environment.cpp": "limits the wait for an engine",
+                     "sim/model/kafka_engine/machine/environment.hpp": "limits the wait for an engine",
                      "sim/run/run.cpp": "reports wall_ns",
                      "sim/run/simulation.cpp": "reports wall_ns"}),
     _ban("getenv", r"\b(?:secure_)?getenv\b", "the environment is not part of a run", "a flag or a scenario key",
          exceptions={"sim/cli/common.cpp": "decides about colour and annotations",
-                     "sim/external/machine/environment.cpp": "finds Java and the engine's cache",
-                     "sim/incident/logs/time_zone.cpp": "restores TZ"}),
+                     "sim/model/kafka_engine/machine/environment.cpp": "finds Java and the engine's cache",
+                     "sim/ops/incident/logs/time_zone.cpp": "restores TZ"}),
     _ban("threads",
          r"\bstd::(?:jthread|thread|async|this_thread|(?:\w+_)?mutex|condition_variable\w*|future|promise)\b",
          "one run is one thread", "sim/support/threads.hpp",
          exceptions={"sim/support/machine/threads.cpp": "runs seeds in parallel",
-                     "sim/external/machine/child_process.cpp": "is called from parallel runs",
-                     "sim/external/machine/launch.cpp": "is called from parallel runs",
-                     "sim/external/machine/pool.cpp": "is called from parallel runs",
+                     "sim/model/kafka_engine/detail/machine/child_process.cpp": "is called from parallel runs",
+                     "sim/model/kafka_engine/detail/machine/launch.cpp": "is called from parallel runs",
+                     "sim/model/kafka_engine/machine/pool.cpp": "is called from parallel runs",
                      "sim/support/machine/input_registry.cpp": "is called from parallel runs",
-                     "sim/output/output_file.cpp": "is called from parallel runs",
+                     "sim/support/machine/output_file.cpp": "is called from parallel runs",
                      "sim/cli/progress.hpp": "is updated by parallel runs",
                      "sim/cli/many.cpp": "counts the progress of parallel runs"}),
     _ban("thread-local", r"\bthread_local\b", "state outside the copyable simulation", "a member"),
@@ -140,19 +136,20 @@ FILE_ACCESS: tuple[FileAccess, ...] = (
                           r"|\b(?:fs|filesystem)::(?:rename|remove|remove_all|resize_file|copy|copy_file)\s*\("),
                re.compile(r"\.(?:write_text|write_bytes|unlink|rename|touch|savefig|to_csv)\(|\bshutil\b"
                           r"|\bos\.(?:open|remove|replace|truncate)\(|\bopen\(.*[\"'][rbt]*[wax+][bt+]*[\"']"),
-               ("sim/output/output_file.cpp", "sim/external/machine/cache.cpp"),
+               ("sim/support/machine/output_file.cpp", "sim/model/kafka_engine/machine/cache.cpp"),
                "OutputFile, or _core.write_files in Python"),
     FileAccess("file-read", re.compile(r"\b(?:basic_|w)?ifstream\b"), re.compile(r"\.read_bytes\("),
                ("sim/support/machine/text_file.cpp",), "sim/support/text_file.hpp, or _core.text_of in Python"),
 )
 
-KEY_FOLDER = "sim/cluster/keys"
+KEY_FOLDER = "sim/model/spec/keys"
 KAFKA_KEY_TABLE = "sim/ops/config/kafka_keys.cpp"  # a copy of Kafka's own definitions, simulated or not
 
 OTHER_RULES: dict[str, str] = {
     "file-write": "only OutputFile refuses to replace an input, and writes atomically",
     "file-read": "only a file that is read through text_file.hpp is protected from being overwritten",
     "layers": f"a file may include its own module and those that {MODULE_TABLE} lists for it",
+    "detail": "the headers in a module's detail/ are included only by that module and by tests",
     "world-include": "descriptions of scenarios and results include neither the world nor the event queue",
     "static": "a variable outside the copyable simulation survives a fork and leaks between runs; constexpr may stay",
     "config-key": f"a configuration key is declared once, in {KEY_FOLDER}, and listed in its catalog",
@@ -270,8 +267,8 @@ class Excuses:
 
 # ---- The checks ------------------------------------------------------------------------------------------------------
 def room_of(path: str) -> str:
-    nested = "/".join(path.split("/")[:3])
-    return nested if nested in MAY_INCLUDE else "/".join(path.split("/")[:2])
+    """The innermost module that holds the path, or else its first two folders."""
+    return max((room for room in _ALL if path.startswith(f"{room}/")), key=len, default="/".join(path.split("/")[:2]))
 
 
 def _line_of(text: str, offset: int) -> int:
@@ -307,6 +304,13 @@ def check_bans(file: str, text: str) -> Iterator[Finding]:
                 yield Finding(file, line, ban.rule, f"{ban.reason}; use {ban.instead}")
     for line in sorted({_line_of(code, offset) for offset in static_variables(code)}):
         yield Finding(file, line, "static", "a variable that every run shares; make it constexpr or a member")
+
+
+def check_no_detail(file: str, text: str) -> Iterator[Finding]:
+    for match in _INCLUDE.finditer(strip_comments(text)):
+        owner = room_of(match[2])
+        if match[2].startswith(f"{owner}/detail/") and owner in MAY_INCLUDE and owner != room_of(file):
+            yield Finding(file, _line_of(text, match.start()), "detail", f"{match[2]} is private to {owner}")
 
 
 def check_file_access(file: str, text: str) -> Iterator[Finding]:
@@ -401,9 +405,10 @@ def check_tests(root: Path) -> Iterator[Finding]:
 
 
 Check = Callable[[str, str], Iterator[Finding]]
-ROOM_CHECKS: tuple[Check, ...] = (check_layers, check_bans, check_file_access, check_form, check_lines)
+ROOM_CHECKS: tuple[Check, ...] = (check_layers, check_no_detail, check_bans, check_file_access, check_form, check_lines)
 CHECKS: dict[str, tuple[Check, ...]] = {"core": ROOM_CHECKS, "sim": ROOM_CHECKS, "tests": (check_lines,),
-                                        "bench": (check_lines,), "python": (check_file_access, check_lines)}
+                                        "bench": (check_no_detail, check_lines),
+                                        "python": (check_no_detail, check_file_access, check_lines)}
 
 
 def check_tree(root: Path) -> list[Finding]:

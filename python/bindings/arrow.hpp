@@ -7,7 +7,7 @@
 #include <memory>
 #include <vector>
 
-#include "sim/experiment/frame.hpp"
+#include "sim/analysis/experiment/frame.hpp"
 
 namespace kraftsim::python {
 

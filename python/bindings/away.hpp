@@ -15,7 +15,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "sim/external/error.hpp"
+#include "sim/model/kafka_engine/error.hpp"
 
 namespace kraftsim::python {
 

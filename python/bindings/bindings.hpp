@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "python/bindings/arrow.hpp"
-#include "sim/experiment/frame.hpp"
+#include "sim/analysis/experiment/frame.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/seed_list.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/stats/quantile_interval.hpp"
+#include "sim/support/stats/quantile_interval.hpp"
 
 namespace kraftsim::python {
 

@@ -13,8 +13,6 @@
 #include "sim/ops/migration/plan_simulation.hpp"
 #include "sim/ops/migration/render.hpp"
 #include "sim/ops/quorum/quorum_report.hpp"
-#include "sim/output/output_file.hpp"
-#include "sim/output/side_files.hpp"
 #include "sim/report/data/file_results.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/report/saved_digest.hpp"
@@ -22,7 +20,9 @@
 #include "sim/report/trace/openmetrics.hpp"
 #include "sim/report/trace/perfetto.hpp"
 #include "sim/report/tuning.hpp"
+#include "sim/scenario/side_files.hpp"
 #include "sim/support/machine/input_registry.hpp"
+#include "sim/support/output_file.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::python {

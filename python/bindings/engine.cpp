@@ -9,9 +9,9 @@
 #include <cctype>
 
 #include "python/bindings/away.hpp"
-#include "sim/external/machine/environment.hpp"
-#include "sim/external/machine/installation.hpp"
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/machine/environment.hpp"
+#include "sim/model/kafka_engine/machine/installation.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_document.hpp"
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/external/error.hpp"
+#include "sim/model/kafka_engine/error.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/document.hpp"

@@ -1,5 +1,5 @@
 // Why something happened in a run, for Python: the text that the command prints, and its JSON.
-#include "sim/explain/explain.hpp"
+#include "sim/analysis/explain/explain.hpp"
 
 #include <fmt/format.h>
 #include <pybind11/stl.h>
@@ -11,8 +11,8 @@
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
 #include "python/bindings/result.hpp"
-#include "sim/external/machine/environment.hpp"
-#include "sim/measure/catalogue/events.hpp"
+#include "sim/model/kafka_engine/machine/environment.hpp"
+#include "sim/observe/measure/catalogue/events.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/shell_word.hpp"

@@ -4,8 +4,8 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
+#include "sim/analysis/search/exploration_search.hpp"
 #include "sim/report/search/reports.hpp"
-#include "sim/search/exploration_search.hpp"
 
 namespace kraftsim::python {
 namespace {

@@ -2,7 +2,7 @@
 #include <pybind11/stl.h>
 
 #include "python/bindings/bindings.hpp"
-#include "sim/output/output_file.hpp"
+#include "sim/support/output_file.hpp"
 
 namespace kraftsim::python {
 

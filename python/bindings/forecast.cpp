@@ -6,9 +6,9 @@
 #include "python/bindings/engine.hpp"
 #include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
+#include "sim/analysis/search/forecast_search.hpp"
 #include "sim/ops/import/read_input.hpp"
 #include "sim/report/search/reports.hpp"
-#include "sim/search/forecast_search.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::python {

@@ -4,8 +4,8 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/result.hpp"
-#include "sim/incident/output/render.hpp"
-#include "sim/incident/request.hpp"
+#include "sim/ops/incident/output/render.hpp"
+#include "sim/ops/incident/request.hpp"
 #include "sim/support/machine/input_registry.hpp"
 
 namespace kraftsim::python {

@@ -7,7 +7,7 @@
 #include "python/bindings/engine.hpp"
 #include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
-#include "sim/report/build.hpp"
+#include "sim/support/build.hpp"
 
 namespace {
 

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "python/bindings/bindings.hpp"
+#include "sim/analysis/swarm/user_property.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/swarm/user_property.hpp"
 
 namespace kraftsim::python {
 

@@ -4,8 +4,8 @@
 #include <pybind11/stl.h>
 
 #include "python/bindings/bindings.hpp"
+#include "sim/cli/results/layouts.hpp"
 #include "sim/report/data/csv.hpp"
-#include "sim/results/layouts.hpp"
 
 namespace kraftsim::python {
 namespace result_binding {

@@ -8,7 +8,7 @@
 #include "python/bindings/engine.hpp"
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/output/output_file.hpp"
+#include "sim/support/output_file.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"

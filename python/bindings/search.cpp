@@ -8,12 +8,12 @@
 #include "core/base/overloaded.hpp"
 #include "python/bindings/away.hpp"
 #include "python/bindings/engine.hpp"
-#include "sim/explore/settings.hpp"
-#include "sim/forecast/settings.hpp"
-#include "sim/search/comparison_search.hpp"
-#include "sim/search/packing.hpp"
-#include "sim/search/swarm_search.hpp"
-#include "sim/search/sweep_search.hpp"
+#include "sim/analysis/explore/settings.hpp"
+#include "sim/analysis/forecast/settings.hpp"
+#include "sim/analysis/search/comparison_search.hpp"
+#include "sim/analysis/search/packing.hpp"
+#include "sim/analysis/search/swarm_search.hpp"
+#include "sim/analysis/search/sweep_search.hpp"
 #include "sim/support/machine/input_registry.hpp"
 
 namespace kraftsim::python {

@@ -1,4 +1,4 @@
-// The search driver (sim/search/driver.hpp) in Python. Each kind of search adds a subclass.
+// The search driver (sim/analysis/search/driver.hpp) in Python. Each kind of search adds a subclass.
 // Headers and results pass as the text that a results file has, so they can be pickled and sent to workers.
 #pragma once
 
@@ -14,7 +14,7 @@
 
 #include "python/bindings/property.hpp"
 #include "python/bindings/result.hpp"
-#include "sim/search/driver.hpp"
+#include "sim/analysis/search/driver.hpp"
 #include "sim/support/options.hpp"
 
 namespace kraftsim::python {

@@ -1,5 +1,5 @@
 // Scenarios made of runs, in Python: a smaller one that fails in the same way, and one with all chances written out.
-#include "sim/swarm/shrink.hpp"
+#include "sim/analysis/swarm/shrink.hpp"
 
 #include <pybind11/stl.h>
 
@@ -12,7 +12,7 @@
 #include "python/bindings/property.hpp"
 #include "sim/scenario/edit.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/swarm/materialise.hpp"
+#include "sim/analysis/swarm/materialise.hpp"
 
 namespace kraftsim::python {
 namespace {

@@ -10,7 +10,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
-#include "sim/report/build.hpp"
+#include "sim/support/build.hpp"
 #include "sim/report/data/run_result.hpp"
 #include "sim/support/duration_text.hpp"
 

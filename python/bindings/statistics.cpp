@@ -1,14 +1,14 @@
-// The functions of sim/stats, on plain numbers.
+// The functions of sim/support/stats, on plain numbers.
 // Comparisons of sweeps are in sweep_search.cpp.
-#include "sim/stats/statistics.hpp"
+#include "sim/support/stats/statistics.hpp"
 
 #include <fmt/format.h>
 #include <pybind11/stl.h>
 
 #include "python/bindings/bindings.hpp"
-#include "sim/stats/looks.hpp"
-#include "sim/stats/paired.hpp"
-#include "sim/stats/quantile_interval.hpp"
+#include "sim/support/stats/looks.hpp"
+#include "sim/support/stats/paired.hpp"
+#include "sim/support/stats/quantile_interval.hpp"
 
 namespace kraftsim::python {
 namespace {

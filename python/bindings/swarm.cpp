@@ -6,11 +6,11 @@
 
 #include "python/bindings/result.hpp"
 #include "python/bindings/search.hpp"
-#include "sim/external/releases.hpp"
-#include "sim/report/build.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
+#include "sim/support/build.hpp"
 #include "sim/report/search/reports.hpp"
-#include "sim/search/swarm_search.hpp"
-#include "sim/swarm/draw.hpp"
+#include "sim/analysis/search/swarm_search.hpp"
+#include "sim/analysis/swarm/draw.hpp"
 
 namespace kraftsim::python {
 namespace {

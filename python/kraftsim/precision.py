@@ -1,4 +1,4 @@
-"""How well a quantile is known after so many runs (sim/stats)."""
+"""How well a quantile is known after so many runs (sim/support/stats)."""
 from __future__ import annotations
 
 from collections.abc import Sequence

@@ -689,7 +689,7 @@ class Liveness(SpecObject):
       than necessary; all: every node; running: every node except the controllers that are down, unless the others
       need them. Default: "auto".
     - bound: Time allowed for recovery. By default it is computed from the timeouts
-      (sim/check/liveness/liveness.hpp).
+      (sim/observe/check/liveness/liveness.hpp).
     """
 
     after: Literal["duration", "last_fault"] | None = None

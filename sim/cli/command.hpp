@@ -12,7 +12,7 @@
 
 #include <boost/program_options.hpp>
 
-#include "sim/output/output_file.hpp"
+#include "sim/support/output_file.hpp"
 #include "sim/support/request.hpp"
 
 namespace kraftsim::cli {

@@ -17,7 +17,7 @@
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/outputs.hpp"
-#include "sim/experiment/frame.hpp"
+#include "sim/analysis/experiment/frame.hpp"
 #include "sim/ops/config/detect_format.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/report/data/csv.hpp"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/cli/command.hpp"
-#include "sim/experiment/summary.hpp"
+#include "sim/analysis/experiment/summary.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"

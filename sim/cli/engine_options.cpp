@@ -8,14 +8,14 @@
 #include <cstdio>
 #include <set>
 
-#include "sim/check/known_bugs.hpp"
 #include "sim/cli/common.hpp"
 #include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
-#include "sim/cluster/versions.hpp"
-#include "sim/external/machine/installation.hpp"
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/machine/installation.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
+#include "sim/model/spec/versions.hpp"
+#include "sim/observe/check/known_bugs.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_support.hpp"
 #include "sim/support/shell_word.hpp"

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "sim/cli/command.hpp"
-#include "sim/cluster/engine_kind.hpp"
-#include "sim/external/error.hpp"
+#include "sim/model/kafka_engine/error.hpp"
+#include "sim/model/spec/engine_kind.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::cli {

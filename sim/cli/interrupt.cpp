@@ -5,7 +5,7 @@
 #include <atomic>
 #include <csignal>
 
-#include "sim/external/machine/environment.hpp"
+#include "sim/model/kafka_engine/machine/environment.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -1,5 +1,5 @@
 // Many runs from the command line: seeds, jobs, progress and Ctrl-C, for `sweep`, `compare` and `swarm`. The runs are
-// made by sim/experiment/sweep_runner.hpp.
+// made by sim/analysis/experiment/sweep_runner.hpp.
 #pragma once
 
 #include <atomic>
@@ -9,8 +9,8 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
-#include "sim/experiment/summary.hpp"
-#include "sim/experiment/sweep_runner.hpp"
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/analysis/experiment/sweep_runner.hpp"
 
 namespace kraftsim::cli {
 

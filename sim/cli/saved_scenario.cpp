@@ -2,7 +2,7 @@
 #include "sim/cli/saved_scenario.hpp"
 
 #include "sim/cli/command.hpp"
-#include "sim/output/side_files.hpp"
+#include "sim/scenario/side_files.hpp"
 
 namespace kraftsim::cli {
 

@@ -1,13 +1,13 @@
 // A search on the command line: the options, progress, Ctrl-C and exit code that `sweep`, `swarm`, `explore` and
-// `merge` have in common. sim/search/driver.hpp has its course.
+// `merge` have in common. sim/analysis/search/driver.hpp has its course.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "sim/analysis/search/driver.hpp"
 #include "sim/cli/command.hpp"
-#include "sim/search/driver.hpp"
 
 namespace kraftsim::cli {
 

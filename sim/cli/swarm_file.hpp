@@ -4,8 +4,8 @@
 
 #include <optional>
 
+#include "sim/analysis/swarm/fault_search.hpp"
 #include "sim/cli/command.hpp"
-#include "sim/swarm/fault_search.hpp"
 
 namespace kraftsim::cli {
 

@@ -6,20 +6,20 @@
 
 #include <fmt/format.h>
 
+#include "sim/analysis/experiment/frame.hpp"
+#include "sim/analysis/experiment/missing_metrics.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/searching.hpp"
-#include "sim/experiment/frame.hpp"
-#include "sim/experiment/missing_metrics.hpp"
-#include "sim/report/build.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/data/sweep_result.hpp"
 #include "sim/report/html/page.hpp"
+#include "sim/report/search/sweep_report.hpp"
 #include "sim/report/sweep_junit.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/names.hpp"
-#include "sim/search/sweep_report.hpp"
+#include "sim/support/build.hpp"
 
 namespace kraftsim::cli {
 namespace {

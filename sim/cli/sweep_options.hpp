@@ -1,4 +1,5 @@
-// The command-line options of a sweep: they make its plan (sim/experiment/sweep_plan.hpp) and select its report.
+// The command-line options of a sweep: they make its plan (sim/analysis/experiment/sweep_plan.hpp) and select its
+// report.
 // `sweep`, `compare` and `merge` share them.
 #pragma once
 
@@ -9,13 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/analysis/experiment/sweep_plan.hpp"
+#include "sim/analysis/search/sweep_search.hpp"
 #include "sim/cli/common.hpp"
 #include "sim/cli/outputs.hpp"
-#include "sim/experiment/summary.hpp"
-#include "sim/experiment/sweep_plan.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/variant_text.hpp"
-#include "sim/search/sweep_search.hpp"
 
 namespace kraftsim::cli {
 

@@ -5,9 +5,9 @@
 #include <span>
 
 #include "core/base/check.hpp"
-#include "sim/cluster/connections.hpp"
-#include "sim/cluster/machines.hpp"
-#include "sim/migration/cluster.hpp"
+#include "sim/model/host/connections.hpp"
+#include "sim/model/host/machines.hpp"
+#include "sim/model/migration/cluster.hpp"
 
 namespace kraftsim::model {
 namespace {

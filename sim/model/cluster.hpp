@@ -7,8 +7,8 @@
 #include <memory>
 #include <vector>
 
-#include "sim/cluster/control_plane.hpp"
-#include "sim/external/log_line.hpp"
+#include "sim/model/host/control_plane.hpp"
+#include "sim/model/kafka_engine/log_line.hpp"
 
 namespace kraftsim::data {
 class DataPlane;

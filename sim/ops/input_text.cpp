@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/ops/detail/shell_prompt.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/ops/shell_prompt.hpp"
 #include "sim/support/text_file.hpp"
 
 namespace kraftsim::tools {

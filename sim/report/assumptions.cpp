@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
-#include "sim/cluster/faults/fault_words.hpp"
-#include "sim/cluster/recovery_spec.hpp"
-#include "sim/cluster/write_size.hpp"
+#include "sim/model/spec/fault_words.hpp"
+#include "sim/model/spec/recovery_spec.hpp"
+#include "sim/model/spec/write_size.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/experiment/comparison.hpp"
+#include "sim/analysis/experiment/comparison.hpp"
 
 namespace kraftsim::report {
 

@@ -7,8 +7,8 @@
 #include <cctype>
 #include <map>
 
-#include "sim/check/known_bugs.hpp"
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
+#include "sim/observe/check/known_bugs.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/support/layout.hpp"
 

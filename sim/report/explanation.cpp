@@ -11,11 +11,11 @@
 #include <fmt/format.h>
 
 #include "core/base/digest.hpp"
-#include "sim/cluster/faults/fault_words.hpp"
-#include "sim/experiment/compared_metrics.hpp"
+#include "sim/model/spec/fault_words.hpp"
+#include "sim/analysis/experiment/compared_metrics.hpp"
 #include "sim/report/engine_notes.hpp"
-#include "sim/report/explanation_words.hpp"
-#include "sim/report/repair_report.hpp"
+#include "sim/report/detail/explanation_words.hpp"
+#include "sim/report/detail/repair_report.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/document.hpp"

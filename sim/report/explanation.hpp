@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "sim/explain/explain.hpp"
-#include "sim/explain/in_common.hpp"
-#include "sim/report/build.hpp"
+#include "sim/analysis/explain/explain.hpp"
+#include "sim/analysis/explain/in_common.hpp"
+#include "sim/support/build.hpp"
 #include "sim/report/data/result.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/support/request.hpp"

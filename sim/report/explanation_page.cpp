@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <cmath>
 
-#include "sim/narrative/timeline.hpp"
+#include "sim/observe/narrative/timeline.hpp"
+#include "sim/report/detail/explanation_words.hpp"
+#include "sim/report/detail/repair_report.hpp"
 #include "sim/report/explanation.hpp"
-#include "sim/report/explanation_words.hpp"
 #include "sim/report/html/static_page.hpp"
 #include "sim/report/markup.hpp"
-#include "sim/report/repair_report.hpp"
 
 namespace kraftsim::report {
 namespace explanation_html {

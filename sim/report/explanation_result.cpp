@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include "sim/report/data/run_fields.hpp"
+#include "sim/report/detail/explanation_words.hpp"
+#include "sim/report/detail/repair_report.hpp"
 #include "sim/report/explanation.hpp"
-#include "sim/report/explanation_words.hpp"
-#include "sim/report/repair_report.hpp"
 #include "sim/scenario/fault_text.hpp"
 
 namespace kraftsim::report {

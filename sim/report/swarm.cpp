@@ -9,9 +9,9 @@
 #include <map>
 
 #include "core/base/digest.hpp"
-#include "sim/check/known_bugs.hpp"
-#include "sim/experiment/summary.hpp"
-#include "sim/report/conclusion.hpp"
+#include "sim/observe/check/known_bugs.hpp"
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/report/detail/conclusion.hpp"
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/junit.hpp"
@@ -20,7 +20,7 @@
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
-#include "sim/report/schema_inputs.hpp"
+#include "sim/report/detail/schema_inputs.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/experiment/summary.hpp"
-#include "sim/report/build.hpp"
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/support/build.hpp"
 #include "sim/report/data/result.hpp"
 #include "sim/report/text/text.hpp"
-#include "sim/swarm/shrink.hpp"
-#include "sim/swarm/swarm.hpp"
+#include "sim/analysis/swarm/shrink.hpp"
+#include "sim/analysis/swarm/swarm.hpp"
 
 namespace kraftsim::report {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/run/pass_rule.hpp"
 #include "sim/run/seed_list.hpp"
 

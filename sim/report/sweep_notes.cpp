@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/experiment/label_list.hpp"
-#include "sim/experiment/missing_metrics.hpp"
+#include "sim/analysis/experiment/label_list.hpp"
+#include "sim/analysis/experiment/missing_metrics.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/run/sweep_expect.hpp"
 #include "sim/support/layout.hpp"

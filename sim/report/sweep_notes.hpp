@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/experiment/summary.hpp"
+#include "sim/analysis/experiment/summary.hpp"
 
 namespace kraftsim::report {
 

@@ -1,10 +1,10 @@
 // Tuning: what `kraftsim tune` found, for people and for programs. It must not know how that was found: this is
-// sim/experiment/tune.hpp's.
+// sim/analysis/experiment/tune.hpp's.
 #pragma once
 
 #include <string>
 
-#include "sim/experiment/tune.hpp"
+#include "sim/analysis/experiment/tune.hpp"
 #include "sim/report/data/result.hpp"
 #include "sim/report/text/text.hpp"
 

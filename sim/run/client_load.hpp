@@ -9,15 +9,16 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
-#include "sim/cluster/admin_callers.hpp"
-#include "sim/cluster/control_plane.hpp"
-#include "sim/cluster/timer_phases.hpp"
-#include "sim/engine/reseed.hpp"
+#include "sim/model/host/admin_callers.hpp"
+#include "sim/model/host/control_plane.hpp"
+#include "sim/model/host/timer_phases.hpp"
+#include "sim/model/world/reseed.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
 
-/// The event of a request is numbered among those of its `Due` kind, and so the first action follows this many requests.
+/// The event of a request is numbered among those of its `Due` kind, and so the first action follows this many
+/// requests.
 [[nodiscard]] std::size_t count_quorum_changes(const cluster::Workload& workload);
 
 class ClientLoad {

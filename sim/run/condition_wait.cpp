@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/measure/jmx_reading.hpp"
+#include "sim/observe/measure/jmx_reading.hpp"
 
 namespace kraftsim::scenario {
 namespace condition_check {

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "sim/cluster/faults/condition.hpp"
-#include "sim/cluster/health.hpp"
-#include "sim/measure/recorder.hpp"
+#include "sim/model/faults/health.hpp"
+#include "sim/model/spec/condition.hpp"
+#include "sim/observe/measure/recorder.hpp"
 
 namespace kraftsim::scenario {
 

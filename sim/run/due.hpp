@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "sim/world/world.hpp"
+#include "sim/model/world/world.hpp"
 
 namespace kraftsim::scenario {
 

@@ -4,9 +4,9 @@
 
 #include <map>
 
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/data/config.hpp"
-#include "sim/kraft/installation.hpp"
+#include "sim/model/data/config.hpp"
+#include "sim/model/kraft/installation.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 
 namespace kraftsim::scenario {
 namespace {

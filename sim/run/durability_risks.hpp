@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "sim/cluster/remedy.hpp"
-#include "sim/cluster/spec.hpp"
+#include "sim/model/spec/remedy.hpp"
+#include "sim/model/spec/spec.hpp"
 
 namespace kraftsim::scenario {
 

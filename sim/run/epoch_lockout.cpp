@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/model/zookeeper/cluster.hpp"
 #include "sim/run/run.hpp"
-#include "sim/zookeeper/cluster.hpp"
 
 namespace kraftsim::scenario {
 

@@ -5,13 +5,13 @@
 #include <chrono>
 #include <utility>
 
-#include "sim/measure/catalogue/lower_bounds.hpp"
-#include "sim/measure/catalogue/metrics.hpp"
-#include "sim/measure/catalogue/tables.hpp"
-#include "sim/measure/catalogue/unknown.hpp"
-#include "sim/measure/watched_faults.hpp"
-#include "sim/measure/waves.hpp"
-#include "sim/narrative/final_state_text.hpp"
+#include "sim/observe/measure/catalogue/lower_bounds.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/catalogue/tables.hpp"
+#include "sim/observe/measure/catalogue/unknown.hpp"
+#include "sim/observe/measure/watched_faults.hpp"
+#include "sim/observe/measure/waves.hpp"
+#include "sim/observe/narrative/final_state_text.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::scenario {

@@ -9,7 +9,7 @@
 #include "core/base/time.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/stats/censored.hpp"
+#include "sim/support/stats/censored.hpp"
 
 namespace kraftsim::scenario {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "sim/measure/catalogue/tables.hpp"
+#include "sim/observe/measure/catalogue/tables.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/reaction_time.hpp"
 #include "sim/run/runner.hpp"

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
 

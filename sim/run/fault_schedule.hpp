@@ -1,5 +1,5 @@
-// FaultSchedule: the faults of a run as they strike, last and end. What a fault does to a world is sim/cluster/fault_plan's;
-// here is when.
+// FaultSchedule: the faults of a run as they strike, last and end. What a fault does to a world is
+// sim/model/host/fault_plan's; here is when.
 #pragma once
 
 #include <cstdint>
@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
-#include "sim/cluster/faults/fault_plan.hpp"
-#include "sim/engine/reseed.hpp"
-#include "sim/measure/recorder.hpp"
+#include "sim/model/faults/fault_plan.hpp"
+#include "sim/model/world/reseed.hpp"
+#include "sim/observe/measure/recorder.hpp"
 #include "sim/run/fault_watchers.hpp"
-#include "sim/world/world.hpp"
+#include "sim/model/world/world.hpp"
 
 namespace kraftsim::scenario {
 

@@ -6,8 +6,8 @@
 #include <map>
 #include <vector>
 
-#include "sim/cluster/faults/fault.hpp"
-#include "sim/measure/watched_faults.hpp"
+#include "sim/model/faults/fault.hpp"
+#include "sim/observe/measure/watched_faults.hpp"
 #include "sim/run/condition_wait.hpp"
 #include "sim/run/due.hpp"
 #include "sim/run/roll_driver.hpp"

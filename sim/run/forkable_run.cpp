@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/digest.hpp"
-#include "sim/external/error.hpp"
+#include "sim/model/kafka_engine/error.hpp"
 
 namespace kraftsim::scenario {
 

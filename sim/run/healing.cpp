@@ -4,14 +4,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/check/liveness/core_choice.hpp"
-#include "sim/check/liveness/liveness.hpp"
-#include "sim/cluster/faults/heal.hpp"
-#include "sim/cluster/recovery_spec.hpp"
-#include "sim/kraft/kraft_cluster.hpp"
-#include "sim/kraft/metadata_disk.hpp"
+#include "sim/observe/check/liveness/core_choice.hpp"
+#include "sim/observe/check/liveness/liveness.hpp"
+#include "sim/model/faults/heal.hpp"
+#include "sim/model/spec/recovery_spec.hpp"
+#include "sim/model/kraft/kraft_cluster.hpp"
+#include "sim/model/kraft/metadata_disk.hpp"
 #include "sim/run/due.hpp"
-#include "sim/check/replication/replication_checker.hpp"
+#include "sim/observe/check/replication/replication_checker.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -1,5 +1,5 @@
 // Healing: the second part of a run that asks for liveness. The faults have done what they could; a core of nodes that
-// could serve is healed for good, and must come back. Who they are and what is demanded is sim/check's.
+// could serve is healed for good, and must come back. Who they are and what is demanded is sim/observe/check's.
 #pragma once
 
 #include <map>

@@ -5,8 +5,8 @@
 
 #include <map>
 
-#include "sim/cluster/timer_phases.hpp"
 #include "sim/model/cluster.hpp"
+#include "sim/model/host/timer_phases.hpp"
 
 namespace kraftsim::scenario {
 

@@ -4,16 +4,16 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/broken_assumptions.hpp"
-#include "sim/check/checker.hpp"
-#include "sim/check/data/data_invariants.hpp"
-#include "sim/check/engine_findings.hpp"
-#include "sim/check/ensemble/checker.hpp"
-#include "sim/check/metadata/linearizability.hpp"
-#include "sim/check/migration/checker.hpp"
-#include "sim/check/replication/replication_checker.hpp"
-#include "sim/kraft/kraft_cluster.hpp"
-#include "sim/migration/cluster.hpp"
+#include "sim/model/kraft/kraft_cluster.hpp"
+#include "sim/model/migration/cluster.hpp"
+#include "sim/observe/check/broken_assumptions.hpp"
+#include "sim/observe/check/checker.hpp"
+#include "sim/observe/check/data/data_invariants.hpp"
+#include "sim/observe/check/engine_findings.hpp"
+#include "sim/observe/check/ensemble/checker.hpp"
+#include "sim/observe/check/metadata/linearizability.hpp"
+#include "sim/observe/check/migration/checker.hpp"
+#include "sim/observe/check/replication/replication_checker.hpp"
 
 namespace kraftsim::scenario {
 

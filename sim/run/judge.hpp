@@ -8,7 +8,7 @@
 #include "core/base/boxed.hpp"
 #include "sim/model/cluster.hpp"
 #include "sim/run/run.hpp"
-#include "sim/check/finding.hpp"
+#include "sim/observe/check/finding.hpp"
 
 namespace kraftsim::check {
 class CommittedHistory;
@@ -58,7 +58,7 @@ class Judge {
  private:
   [[nodiscard]] bool judges() const { return spec_->coordination == Coordination::kKraft; }
 
-  struct Checkers;  // what sim/check remembers of the run, to judge it by
+  struct Checkers;  // what sim/observe/check remembers of the run, to judge it by
 
   const cluster::ClusterSpec* spec_;
   kraft::Boxed<Checkers> checkers_;

@@ -6,10 +6,10 @@
 #include <set>
 
 #include "core/base/error.hpp"
-#include "sim/cluster/health.hpp"
-#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/model/faults/health.hpp"
+#include "sim/model/kraft/kraft_cluster.hpp"
+#include "sim/run/detail/replica_plan.hpp"
 #include "sim/run/due.hpp"
-#include "sim/run/replica_plan.hpp"
 
 namespace kraftsim::scenario {
 namespace {

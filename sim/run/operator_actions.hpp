@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/measure/action_result.hpp"
 #include "sim/model/cluster.hpp"
+#include "sim/observe/measure/action_result.hpp"
 
 namespace kraftsim::scenario {
 

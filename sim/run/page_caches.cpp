@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/base/rng.hpp"
-#include "sim/cluster/recovery_spec.hpp"
-#include "sim/data/data_plane.hpp"
+#include "sim/model/data/data_plane.hpp"
+#include "sim/model/spec/recovery_spec.hpp"
 #include "sim/run/due.hpp"
 
 namespace kraftsim::scenario {

@@ -10,7 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/cluster/control_plane.hpp"
+#include "sim/model/host/control_plane.hpp"
 
 namespace kraftsim::scenario {
 

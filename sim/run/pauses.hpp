@@ -8,8 +8,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/cluster/spec.hpp"
-#include "sim/world/world.hpp"
+#include "sim/model/spec/spec.hpp"
+#include "sim/model/world/world.hpp"
 
 namespace kraftsim::scenario {
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/cluster/health.hpp"
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/narrative/final_state_text.hpp"
-#include "sim/run/pending_measured.hpp"
+#include "sim/model/faults/health.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/observe/narrative/final_state_text.hpp"
+#include "sim/run/detail/pending_measured.hpp"
 #include "sim/run/runner.hpp"
 
 namespace kraftsim::scenario {

@@ -1,12 +1,12 @@
 // The scopes in which a run lists what its cluster has not finished (Run::pending).
-// sim/measure/pending.hpp defines the items.
+// sim/observe/measure/pending.hpp defines the items.
 #pragma once
 
 #include <cstdint>
 #include <span>
 #include <string>
 
-#include "sim/measure/measures.hpp"
+#include "sim/observe/measure/measures.hpp"
 
 namespace kraftsim::scenario {
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <chrono>
 
-#include "sim/cluster/keys/catalog.hpp"
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/data/config.hpp"
+#include "sim/model/data/config.hpp"
+#include "sim/model/spec/keys/catalog.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/run/failure_end.hpp"
 
 namespace kraftsim::scenario {

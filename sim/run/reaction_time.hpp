@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/time.hpp"
-#include "sim/cluster/spec.hpp"
+#include "sim/model/spec/spec.hpp"
 
 namespace kraftsim::scenario {
 

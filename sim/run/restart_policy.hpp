@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "core/base/time.hpp"
-#include "sim/cluster/supervision_spec.hpp"
+#include "sim/model/spec/supervision_spec.hpp"
 
 namespace kraftsim::scenario {
 

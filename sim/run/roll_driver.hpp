@@ -8,10 +8,10 @@
 #include <functional>
 #include <optional>
 
-#include "sim/cluster/faults/fault_plan.hpp"
-#include "sim/cluster/faults/roll.hpp"
-#include "sim/measure/recorder.hpp"
-#include "sim/measure/roll_result.hpp"
+#include "sim/model/faults/fault_plan.hpp"
+#include "sim/model/faults/roll.hpp"
+#include "sim/observe/measure/recorder.hpp"
+#include "sim/observe/measure/roll_result.hpp"
 
 namespace kraftsim::scenario {
 

@@ -2,7 +2,7 @@
 //
 // A run's time 0 is when the cluster is ready (every broker serves, the initial topics exist) plus the warm-up; studies
 // of the Raft papers begin at the very start, with fresh timers. Faults and workload are events like any other.
-#include "sim/measure/client_latencies.hpp"
+#include "sim/observe/measure/client_latencies.hpp"
 #include "sim/run/runner.hpp"
 
 #include <algorithm>
@@ -12,24 +12,24 @@
 #include <fmt/ranges.h>
 
 #include "core/base/check.hpp"
-#include "sim/check/invariant_info.hpp"
-#include "sim/cluster/quorum_mistakes.hpp"
-#include "sim/cluster/recovery_spec.hpp"
-#include "sim/kraft/kraft_cluster.hpp"
-#include "sim/measure/jmx.hpp"
-#include "sim/measure/pending_propagations.hpp"
-#include "sim/measure/gaps/stopped_load.hpp"
-#include "sim/migration/cluster.hpp"
-#include "sim/narrative/narrate.hpp"
+#include "sim/observe/check/invariant_info.hpp"
+#include "sim/model/spec/quorum_mistakes.hpp"
+#include "sim/model/spec/recovery_spec.hpp"
+#include "sim/model/kraft/kraft_cluster.hpp"
+#include "sim/observe/measure/jmx.hpp"
+#include "sim/observe/measure/pending_propagations.hpp"
+#include "sim/observe/measure/gaps/stopped_load.hpp"
+#include "sim/model/migration/cluster.hpp"
+#include "sim/observe/narrative/narrate.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/skip_rules.hpp"
-#include "sim/run/state_gaps.hpp"
+#include "sim/run/detail/state_gaps.hpp"
 #include "sim/run/timeline_check.hpp"
 #include "sim/run/variants.hpp"
-#include "sim/run/warm_up.hpp"
+#include "sim/run/detail/warm_up.hpp"
 #include "sim/run/warm_up_cache.hpp"
-#include "sim/zookeeper/cluster.hpp"
+#include "sim/model/zookeeper/cluster.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -9,13 +9,13 @@
 #include <vector>
 #include <map>
 
-#include "sim/check/known_bug_hit.hpp"
-#include "sim/check/marker.hpp"
-#include "sim/cluster/file.hpp"
-#include "sim/engine/trace.hpp"
-#include "sim/external/engine_build.hpp"
-#include "sim/external/log_line.hpp"
-#include "sim/measure/measures.hpp"
+#include "sim/observe/check/known_bug_hit.hpp"
+#include "sim/observe/check/marker.hpp"
+#include "sim/model/host/file.hpp"
+#include "sim/model/world/trace.hpp"
+#include "sim/model/kafka_engine/engine_build.hpp"
+#include "sim/model/kafka_engine/log_line.hpp"
+#include "sim/observe/measure/measures.hpp"
 #include "sim/run/verdict.hpp"
 #include "sim/scenario/scenario.hpp"
 

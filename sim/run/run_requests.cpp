@@ -1,7 +1,7 @@
 // The part of Run that carries out an operator's actions and changes of the quorum.
 // Either can wait for a condition, as a fault does.
-#include "sim/cluster/faults/fault_plan.hpp"
-#include "sim/kraft/installation.hpp"
+#include "sim/model/faults/fault_plan.hpp"
+#include "sim/model/kraft/installation.hpp"
 #include "sim/run/runner.hpp"
 
 namespace kraftsim::scenario {

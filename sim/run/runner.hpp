@@ -1,9 +1,9 @@
 // A run in progress: a value that can be stepped, stopped, copied and taken up again. Only who wants that includes
 // this; everyone else is served by run.hpp, which knows nothing of how a cluster is simulated.
 //
-// Each of its parts can be read alone: the faults (FaultSchedule), what clients ask (ClientLoad), what must come back after
-// the faults (Healing), whether promises were kept (Judge), what it was like (Recorder). The run takes one event at a
-// time from the cluster and tells those whom it concerns.
+// Each of its parts can be read alone: the faults (FaultSchedule), what clients ask (ClientLoad), what must come back
+// after the faults (Healing), whether promises were kept (Judge), what it was like (Recorder). The run takes one event
+// at a time from the cluster and tells those whom it concerns.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/broken_assumptions.hpp"
-#include "sim/cluster/control_plane.hpp"
-#include "sim/measure/recorder.hpp"
+#include "sim/observe/check/broken_assumptions.hpp"
+#include "sim/model/host/control_plane.hpp"
+#include "sim/observe/measure/recorder.hpp"
 #include "sim/model/cluster.hpp"
 #include "sim/run/client_load.hpp"
 #include "sim/run/due.hpp"

@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "sim/measure/jmx_reading.hpp"
+#include "sim/observe/measure/jmx_reading.hpp"
 #include "sim/run/condition_wait.hpp"
 #include "sim/run/simulation.hpp"
 #include "sim/support/document.hpp"

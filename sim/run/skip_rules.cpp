@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/data/client_effects.hpp"
-#include "sim/data/config.hpp"
+#include "sim/model/data/client_effects.hpp"
+#include "sim/model/data/config.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/run/reaction_time.hpp"
 
 namespace kraftsim::scenario {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/base/rng.hpp"
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/process_control.hpp"
+#include "sim/model/faults/process_control.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/run/due.hpp"
 
 namespace kraftsim::scenario {

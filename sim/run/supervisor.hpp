@@ -8,11 +8,11 @@
 #include <optional>
 #include <vector>
 
-#include "sim/cluster/control_plane.hpp"
-#include "sim/cluster/faults/fault_plan.hpp"
-#include "sim/cluster/supervision_spec.hpp"
-#include "sim/measure/recorder.hpp"
-#include "sim/measure/supervisor_event.hpp"
+#include "sim/model/faults/fault_plan.hpp"
+#include "sim/model/host/control_plane.hpp"
+#include "sim/model/spec/supervision_spec.hpp"
+#include "sim/observe/measure/recorder.hpp"
+#include "sim/observe/measure/supervisor_event.hpp"
 #include "sim/run/restart_policy.hpp"
 
 namespace kraftsim::scenario {

@@ -10,7 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/external/error.hpp"
+#include "sim/model/kafka_engine/error.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/seed_list.hpp"
 #include "sim/scenario/scenario.hpp"

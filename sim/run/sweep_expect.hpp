@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/run/run.hpp"
-#include "sim/stats/censored.hpp"
+#include "sim/support/stats/censored.hpp"
 
 namespace kraftsim::scenario {
 

@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <numeric>
 
-#include "sim/cluster/timer_phases.hpp"
-#include "sim/data/config.hpp"
-#include "sim/data/page_cache.hpp"
-#include "sim/data/recovery_step.hpp"
-#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/model/data/config.hpp"
+#include "sim/model/data/page_cache.hpp"
+#include "sim/model/data/recovery_step.hpp"
+#include "sim/model/host/timer_phases.hpp"
+#include "sim/model/kraft/kraft_cluster.hpp"
+#include "sim/model/zookeeper/cluster.hpp"
+#include "sim/run/detail/unsampled_tails.hpp"
 #include "sim/run/due.hpp"
 #include "sim/run/reaction_time.hpp"
 #include "sim/run/skip_rules.hpp"
-#include "sim/run/unsampled_tails.hpp"
-#include "sim/zookeeper/cluster.hpp"
 
 namespace kraftsim::scenario {
 namespace time_skipping {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
-#include "sim/engine/reseed.hpp"
-#include "sim/measure/measures.hpp"
 #include "sim/model/cluster.hpp"
+#include "sim/model/world/reseed.hpp"
+#include "sim/observe/measure/measures.hpp"
 #include "sim/run/heartbeat_pace.hpp"
 #include "sim/scenario/scenario.hpp"
 

@@ -12,7 +12,7 @@
 #include <map>
 #include <memory>
 
-#include "sim/cluster/observation.hpp"
+#include "sim/model/host/observation.hpp"
 #include "sim/run/run.hpp"
 #include "sim/support/threads.hpp"
 

@@ -13,7 +13,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/metadata/settings.hpp"
 #include "core/records/bytes.hpp"
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/scenario/newer_format.hpp"
 #include "sim/support/text_file.hpp"
 

@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/cluster/keys/client_libraries.hpp"
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/versions.hpp"
-#include "sim/measure/catalogue/metrics.hpp"
-#include "sim/scenario/keys.hpp"
+#include "sim/model/spec/keys/client_libraries.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/versions.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
+#include "sim/scenario/detail/keys.hpp"
 
 namespace kraftsim::scenario {
 namespace {

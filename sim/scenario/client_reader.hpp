@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/spec.hpp"
-#include "sim/cluster/target.hpp"
+#include "sim/model/spec/spec.hpp"
+#include "sim/model/spec/target.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/problems.hpp"
 #include "sim/scenario/scenario.hpp"

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "core/base/digest.hpp"
+#include "sim/scenario/detail/scenario_keys.hpp"
 #include "sim/scenario/fault_text.hpp"
-#include "sim/scenario/scenario_keys.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
 #include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {

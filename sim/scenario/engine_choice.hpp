@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/engine_kind.hpp"
+#include "sim/model/spec/engine_kind.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::scenario {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
 #include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {

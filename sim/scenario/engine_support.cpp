@@ -10,10 +10,10 @@
 #include <concepts>
 #include <vector>
 
-#include "sim/cluster/keys/catalog.hpp"
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/versions.hpp"
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
+#include "sim/model/spec/keys/catalog.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "sim/scenario/failure_rate.hpp"
 
 namespace kraftsim::scenario {

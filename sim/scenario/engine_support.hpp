@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "sim/cluster/faults/fault.hpp"
-#include "sim/cluster/spec.hpp"
+#include "sim/model/faults/fault.hpp"
+#include "sim/model/spec/spec.hpp"
 
 namespace kraftsim::scenario {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/faults/fault.hpp"
+#include "sim/model/faults/fault.hpp"
 
 namespace kraftsim::scenario {
 

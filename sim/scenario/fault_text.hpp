@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sim/cluster/faults/fault.hpp"
+#include "sim/model/faults/fault.hpp"
 
 namespace kraftsim::scenario {
 

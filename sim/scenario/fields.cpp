@@ -4,15 +4,15 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
-#include "sim/scenario/action_reader.hpp"
-#include "sim/scenario/alert_rules.hpp"
 #include "sim/scenario/client_reader.hpp"
-#include "sim/scenario/cluster_keys.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
-#include "sim/scenario/fault_fields.hpp"
-#include "sim/scenario/recovery_reader.hpp"
-#include "sim/scenario/scenario_keys.hpp"
-#include "sim/scenario/supervision_reader.hpp"
+#include "sim/scenario/detail/action_reader.hpp"
+#include "sim/scenario/detail/alert_rules.hpp"
+#include "sim/scenario/detail/cluster_keys.hpp"
+#include "sim/scenario/detail/fault_fields.hpp"
+#include "sim/scenario/detail/recovery_reader.hpp"
+#include "sim/scenario/detail/scenario_keys.hpp"
+#include "sim/scenario/detail/supervision_reader.hpp"
 
 namespace kraftsim::scenario {
 namespace {

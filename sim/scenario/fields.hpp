@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/spec.hpp"
+#include "sim/model/spec/spec.hpp"
 
 namespace kraftsim::scenario {
 

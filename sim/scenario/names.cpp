@@ -4,13 +4,13 @@
 
 #include <fmt/format.h>
 
-#include "sim/kraft/config_keys.hpp"
+#include "sim/model/kraft/config_keys.hpp"
 #include "sim/support/suggest.hpp"
-#include "sim/zookeeper/service_costs.hpp"
+#include "sim/model/zookeeper/service_costs.hpp"
 #include <fmt/ranges.h>
 #include <set>
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/json_text.hpp"

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/keys/catalog.hpp"
-#include "sim/cluster/spec.hpp"
-#include "sim/cluster/target.hpp"
+#include "sim/model/spec/keys/catalog.hpp"
+#include "sim/model/spec/spec.hpp"
+#include "sim/model/spec/target.hpp"
 
 namespace kraftsim::scenario {
 

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 
 namespace kraftsim::scenario {

@@ -9,9 +9,9 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "sim/cluster/engine_kind.hpp"
-#include "sim/measure/catalogue/metrics.hpp"
-#include "sim/scenario/fault_fields.hpp"
+#include "sim/model/spec/engine_kind.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
+#include "sim/scenario/detail/fault_fields.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/support/document.hpp"

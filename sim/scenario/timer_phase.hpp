@@ -1,5 +1,5 @@
 // TimerPhase: whether the seed determines the phases of a run's periodic timers (the scenario key "timer_phase").
-// sim/run/warm_up.hpp applies it.
+// sim/run/detail/warm_up.hpp applies it.
 #pragma once
 
 #include <cstdint>

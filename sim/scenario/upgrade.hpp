@@ -1,5 +1,5 @@
 // Upgrades scenarios, profiles and replay files of earlier releases. The rest of the reader knows only today's names.
-// sim/search/upgrade.hpp does the same for saved results.
+// sim/analysis/search/detail/upgrade.hpp does the same for saved results.
 #pragma once
 
 #include <string>

@@ -10,8 +10,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/cluster/faults/fault_words.hpp"
-#include "sim/cluster/versions.hpp"
+#include "sim/model/spec/fault_words.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/support/duration_text.hpp"
 

@@ -9,10 +9,10 @@
 #include <string_view>
 
 #include "core/base/time.hpp"
-#include "sim/cluster/keys/catalog.hpp"
-#include "sim/cluster/spec.hpp"
-#include "sim/cluster/target.hpp"
-#include "sim/engine/quantiles.hpp"
+#include "sim/model/spec/keys/catalog.hpp"
+#include "sim/model/spec/spec.hpp"
+#include "sim/model/spec/target.hpp"
+#include "sim/model/world/quantiles.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/problems.hpp"
 #include "sim/support/json_text.hpp"

@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "sim/external/error.hpp"
-#include "sim/external/transport.hpp"
+#include "sim/model/kafka_engine/error.hpp"
+#include "sim/model/kafka_engine/transport.hpp"
 #include "sim/support/text_file.hpp"
 #include "sim/support/threads.hpp"
 #include "sim/web/playground.hpp"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/digest.hpp"
-#include "sim/cluster/faults/fault.hpp"
+#include "sim/model/faults/fault.hpp"
 #include "sim/report/data/run_result.hpp"
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"

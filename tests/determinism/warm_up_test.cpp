@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/experiment/sweep_plan.hpp"
+#include "sim/analysis/experiment/sweep_plan.hpp"
 #include "sim/report/data/run_result.hpp"
 #include "sim/run/runner.hpp"
 #include "sim/run/sweep.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/differential/step.hpp"
+#include "sim/model/kafka_engine/differential/step.hpp"
 
 namespace kraft::differential {
 

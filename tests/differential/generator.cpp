@@ -1,8 +1,8 @@
 // Chooses the kind of each step, and adds the steps that keep the two controllers comparable.
 #include "tests/differential/generator.hpp"
 
-#include "sim/differential/normalise.hpp"
-#include "sim/differential/requests.hpp"
+#include "sim/model/kafka_engine/detail/differential/normalise.hpp"
+#include "sim/model/kafka_engine/differential/requests.hpp"
 
 namespace kraft::differential {
 namespace {

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "core/base/rng.hpp"
-#include "sim/differential/choices.hpp"
+#include "sim/model/kafka_engine/differential/choices.hpp"
 
 namespace kraft::differential {
 

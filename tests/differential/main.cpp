@@ -8,9 +8,9 @@
 #include <stdexcept>
 #include <string>
 
-#include "sim/differential/known_differences.hpp"
-#include "sim/external/error.hpp"
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/differential/known_differences.hpp"
+#include "sim/model/kafka_engine/error.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
 #include "tests/differential/sequence.hpp"
 
 namespace kraft::differential {

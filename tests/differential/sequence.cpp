@@ -3,11 +3,11 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/versions.hpp"
-#include "sim/differential/compare.hpp"
-#include "sim/differential/id_map.hpp"
-#include "sim/differential/normalise.hpp"
-#include "sim/kraft/config_keys.hpp"
+#include "sim/model/kafka_engine/detail/differential/compare.hpp"
+#include "sim/model/kafka_engine/detail/differential/id_map.hpp"
+#include "sim/model/kafka_engine/detail/differential/normalise.hpp"
+#include "sim/model/kraft/config_keys.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "tests/differential/generator.hpp"
 #include "tests/differential/single_voter.hpp"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/cluster/spec.hpp"
+#include "sim/model/spec/spec.hpp"
 #include "tests/differential/coverage.hpp"
 
 namespace kraft::differential {

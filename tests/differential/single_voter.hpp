@@ -9,8 +9,8 @@
 #include <stdexcept>
 
 #include "core/node/controller.hpp"
-#include "sim/differential/step.hpp"
-#include "sim/external/node.hpp"
+#include "sim/model/kafka_engine/differential/step.hpp"
+#include "sim/model/kafka_engine/node.hpp"
 
 namespace kraft::differential {
 

@@ -100,14 +100,16 @@ def test_the_pages_build_without_a_warning(tmp_path):
 
 
 def test_every_invariant_is_in_the_manual():
-    cards = {name for path in (ROOT / "sim/check").rglob("*.hpp")
+    cards = {name for path in (ROOT / "sim/observe/check").rglob("*.hpp")
              for name in re.findall(r'kInfo\{\s*"(\w+)"', path.read_text())}
     assert cards and all(card in (ROOT / "docs/invariants.md").read_text() for card in cards)
 
 
 def test_the_rooms_are_those_of_the_linter():
-    listed = re.findall(r"^\| `((?:core|sim)/[\w/]+)` \|", (ROOT / "ARCHITECTURE.md").read_text(), re.M)
-    assert listed == list(json.loads((ROOT / "cmake/modules.json").read_text()))
+    rows = dict(re.findall(r"^\| `((?:core|sim/\w+))` \|(.*)", (ROOT / "ARCHITECTURE.md").read_text(), re.M))
+    for module in json.loads((ROOT / "cmake/modules.json").read_text()):
+        [folder] = [name for name in rows if f"{module}/".startswith(f"{name}/")]
+        assert module == folder or f"`{module.removeprefix(folder + '/')}`" in rows[folder], module
 
 
 def prose(path: Path) -> str:

@@ -1,7 +1,7 @@
 // What each clock fault does to what processes read, and to their timers.
-#include "sim/world/clock.hpp"
+#include "sim/model/world/clock.hpp"
 #include "tests/fault/story.hpp"
-#include "tests/sim/world/lab.hpp"
+#include "tests/sim/model/world/lab.hpp"
 
 using namespace kraftsim::scenario;
 using kraft::Time;

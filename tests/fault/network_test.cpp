@@ -1,6 +1,6 @@
 // What each network fault does to links, and what TCP makes of it for the processes.
 #include "tests/fault/story.hpp"
-#include "tests/sim/world/lab.hpp"
+#include "tests/sim/model/world/lab.hpp"
 
 #include <algorithm>
 

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/model/kraft/kraft_cluster.hpp"
 #include "sim/run/runner.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"

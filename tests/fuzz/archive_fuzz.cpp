@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "sim/incident/logs/log_files.hpp"
+#include "sim/ops/incident/logs/detail/log_files.hpp"
 #include "sim/ops/log_file.hpp"
 #include "tests/fuzz/temporary_file.hpp"
 

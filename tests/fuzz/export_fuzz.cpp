@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/incident/logs/exports.hpp"
+#include "sim/ops/incident/logs/detail/exports.hpp"
 
 namespace {
 

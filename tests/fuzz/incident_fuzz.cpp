@@ -1,8 +1,8 @@
 // Any bytes are either an incident, whose reports can be rendered, or refused with FileError.
 #include <cstdint>
 
-#include "sim/incident/logs/read_logs.hpp"
-#include "sim/incident/output/render.hpp"
+#include "sim/ops/incident/logs/read_logs.hpp"
+#include "sim/ops/incident/output/render.hpp"
 #include "sim/ops/log_file.hpp"
 #include "tests/fuzz/temporary_file.hpp"
 

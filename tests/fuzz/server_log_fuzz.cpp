@@ -2,7 +2,7 @@
 // its simulations limit it to a few inputs per second.
 #include <cstdint>
 
-#include "sim/incident/logs/read_logs.hpp"
+#include "sim/ops/incident/logs/read_logs.hpp"
 #include "sim/ops/log_file.hpp"
 #include "tests/fuzz/temporary_file.hpp"
 

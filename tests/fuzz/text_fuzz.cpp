@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/ops/calibrate/gc_log.hpp"
-#include "sim/ops/calibrate/samples.hpp"
+#include "sim/ops/calibrate/detail/gc_log.hpp"
+#include "sim/ops/calibrate/detail/samples.hpp"
 #include "sim/ops/config/detect_format.hpp"
 #include "sim/ops/import/import.hpp"
 #include "sim/ops/log_file.hpp"

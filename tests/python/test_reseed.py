@@ -91,7 +91,7 @@ def test_an_invalid_seed_is_refused():
 def test_every_stream_that_a_run_keeps_is_reseeded():
     """No behaviour shows a single stream that was left out, so this reads the declarations."""
     checked = 0
-    for module in ("engine", "world", "cluster", "data", "kraft", "zookeeper", "migration", "run"):
+    for module in ("model", "run"):
         sources = {path: path.read_text() for path in (ROOT / "sim" / module).rglob("*.?pp")}
         for header, text in sources.items():
             for name in re.findall(r"^ +(?:std::optional<)?kraft::Rng>? (\w+)(?:\{0\})?;", text, re.MULTILINE):

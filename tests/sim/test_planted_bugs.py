@@ -26,8 +26,8 @@ class Hunt:
     says: str       # where a patch does not expect the name of a promise
 
 
-HUNTS = [Hunt("sim/data", "data", "replication_test.cpp", "trio.lost() == 0"),
-         Hunt("core/metadata", "check", "metadata_promises_test.cpp", "")]
+HUNTS = [Hunt("sim/model/data", "model/data", "replication_test.cpp", "trio.lost() == 0"),
+         Hunt("core/metadata", "observe/check", "metadata_promises_test.cpp", "")]
 # Each needs a compilation, so only the first of each hunt runs for every change.
 BUGS = [pytest.param(hunt, path, id=path.stem, marks=pytest.mark.nightly if index else pytest.mark.long)
         for hunt in HUNTS for index, path in enumerate(sorted((HERE / hunt.folder / "planted").glob("*.patch")))]
@@ -46,14 +46,14 @@ def compiled(tmp_path_factory, libraries):
     folder = tmp_path_factory.mktemp("properties")
 
     def compile_once(hunt: Hunt) -> list[str]:
-        target = folder / f"{hunt.folder}.o"
-        module = folder / f"{hunt.folder}_module.o"
+        target = folder / f"{Path(hunt.folder).name}.o"
+        module = folder / f"{Path(hunt.folder).name}_module.o"
         if not module.exists():
-            source = folder / f"{hunt.folder}.cpp"
+            source = folder / f"{Path(hunt.folder).name}.cpp"
             source.write_text(f'#include "{HERE / hunt.folder / hunt.test}"\n'
                               f'#include "{ROOT / "tests/support/doctest_main.cpp"}"\n')
             run_compiler(libraries, ["-O1", "-c", str(source), "-o", str(target)])
-            source.write_text("".join(f'#include "{path}"\n' for path in sorted((ROOT / hunt.room).glob("*.cpp"))))
+            source.write_text("".join(f'#include "{path}"\n' for path in sorted((ROOT / hunt.room).rglob("*.cpp"))))
             run_compiler(libraries, ["-c", str(source), "-o", str(module)])
         return [str(module), str(target)]
     return compile_once

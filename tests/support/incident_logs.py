@@ -11,10 +11,10 @@ import tarfile
 
 from scenario_cli import BIN, ROOT
 
-ARCHIVE = ROOT / "tests/sim/incident/incidents.tar.xz"
+ARCHIVE = ROOT / "tests/sim/ops/incident/incidents.tar.xz"
 RECORD = re.compile(r"\[(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3})\] ([A-Z]+) (.*?)(?: \(([\w.$]+)\))?")
 OVERLAPPING = "4.4.0-dedicated-overlapping"  # a failover hides one of its faults, so it has a test of its own
-GRAY_ARCHIVE = ROOT / "tests/sim/incident/gray_failures.tar.xz"  # also has repairs
+GRAY_ARCHIVE = ROOT / "tests/sim/ops/incident/gray_failures.tar.xz"  # also has repairs
 
 
 def names_in(path):

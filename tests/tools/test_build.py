@@ -32,13 +32,17 @@ def test_the_number_of_compilers_follows_the_memory(tmp_path):
 @pytest.mark.long
 def test_an_edited_module_has_small_units_and_the_others_stay_as_they_are(tmp_path):
     whole = configure(tmp_path, "ci")
-    units = configure(tmp_path, "module", "-DKRAFTSIM_EDITED_MODULE=sim/measure")
+    units = configure(tmp_path, "module", "-DKRAFTSIM_EDITED_MODULE=sim/observe/measure")
     others = {whole[unit] for unit in whole if "_group_" in unit and "_group_measure." not in unit}
     assert others and others < set(units.values())
-    assert any("/test_sim_measure.dir/" in unit for unit in units)
-    sources = [re.findall(r'/(sim/measure/\S+)"', Path(unit).read_text()) for unit in units if "_group_" in unit]
+    assert any("/test_sim_observe_measure.dir/" in unit for unit in units)
+    sources = [
+        re.findall(r'/(sim/observe/measure/\S+)"', Path(unit).read_text()) for unit in units if "_group_" in unit
+    ]
     assert max(map(len, sources)) <= 2
-    assert sorted(ROOT / name for names in sources for name in names) == sorted((ROOT / "sim/measure").rglob("*.cpp"))
+    assert sorted(ROOT / name for names in sources for name in names) == sorted(
+        (ROOT / "sim/observe/measure").rglob("*.cpp")
+    )
 
 
 @pytest.mark.long

@@ -42,39 +42,39 @@ def named(room: str, code: str) -> object:
 FIRES: dict[str, list[tuple[str, str]]] = {
     "unordered": [("core/raft", "std::unordered_map<int, int> f();"), ("sim/cli", "#include <unordered_set>"),
                   ("sim/report", "absl::flat_hash_map<int, int> f();")],
-    "std-distribution": [("sim/world", "int f() { return std::uniform_int_distribution<int>(1, 6)(g); }"),
-                         ("sim/world", "boost::random::normal_distribution<> f();")],
-    "std-shuffle": [("sim/check", "void f() { std::shuffle(a, b, g); }"),
-                    ("sim/check", "void f() { std::ranges::sample(a, b, 3, g); }"),
-                    ("sim/check", "void f() { std::random_shuffle(a, b); }")],
+    "std-distribution": [("sim/model/world", "int f() { return std::uniform_int_distribution<int>(1, 6)(g); }"),
+                         ("sim/model/world", "boost::random::normal_distribution<> f();")],
+    "std-shuffle": [("sim/observe/check", "void f() { std::shuffle(a, b, g); }"),
+                    ("sim/observe/check", "void f() { std::ranges::sample(a, b, 3, g); }"),
+                    ("sim/observe/check", "void f() { std::random_shuffle(a, b); }")],
     "random-device": [("sim/cli", "auto f() { return std::random_device{}(); }")],
-    "std-engine": [("sim/engine", "std::mt19937_64 f();"), ("sim/engine", "std::default_random_engine f();")],
-    "c-rand": [("core/raft", "int f() { return rand() % 6; }"), ("sim/world", "int f() { return std::rand(); }"),
-               ("sim/world", "void f() { srand(7); }")],
+    "std-engine": [("sim/model/world", "std::mt19937_64 f();"), ("sim/model/world", "std::default_random_engine f();")],
+    "c-rand": [("core/raft", "int f() { return rand() % 6; }"), ("sim/model/world", "int f() { return std::rand(); }"),
+               ("sim/model/world", "void f() { srand(7); }")],
     "std-hash": [("core/base", "auto f() { return std::hash<int>{}(3); }")],
     "wall-clock": [("core/node", "auto f() { return std::chrono::steady_clock::now(); }"),
-                   ("sim/measure", "auto f() { return time(nullptr); }"),
+                   ("sim/observe/measure", "auto f() { return time(nullptr); }"),
                    ("sim/report", "auto f() { return std::chrono::system_clock::now(); }"),
-                   ("sim/world", "void f() { clock_gettime(1, &t); }"),
+                   ("sim/model/world", "void f() { clock_gettime(1, &t); }"),
                    ("core/base", "auto f() { return __DATE__; }")],
     "file-write": [("sim/cli", "void f() { std::ofstream out(path); }"), ("sim/ops", "void f() { fs::rename(a, b); }"),
                    ("sim/report", 'void f() { std::fopen(path, "w"); }'), ("sim/cli", "void f() { ::open(path, 1); }"),
                    ("sim/scenario", "void f() { std::filesystem::remove_all(path); }")],
     "file-read": [("sim/ops", "void f() { std::ifstream in(path); }")],
     "getenv": [("sim/scenario", 'auto f() { return std::getenv("HOME"); }')],
-    "threads": [("core/node", "std::mutex f();"), ("sim/engine", "void f() { std::thread t(g); }"),
+    "threads": [("core/node", "std::mutex f();"), ("sim/model/world", "void f() { std::thread t(g); }"),
                 ("sim/report", "auto f() { return std::async(g); }"), ("sim/run", "std::mutex f();")],
     "thread-local": [("sim/cli", "  thread_local int depth;")],
     "pointer-cast": [("core/records", "auto f(char* p) { return reinterpret_cast<int*>(p); }"),
-                     ("sim/world", "std::uintptr_t f();")],
-    "pointer-key": [("sim/cluster", "std::map<const Node*, int> f();"), ("sim/cluster", "std::set<Node *> f();"),
-                    ("sim/cluster", "boost::container::flat_map<std::shared_ptr<Node>, int> f();")],
-    "floating-point": [("core/raft", "bool f(double x);"), ("sim/world", "float f();"),
-                       ("sim/zookeeper", "std::chrono::duration<double> f();")],
+                     ("sim/model/world", "std::uintptr_t f();")],
+    "pointer-key": [("sim/model/host", "std::map<const Node*, int> f();"), ("sim/model/host", "std::set<Node *> f();"),
+                    ("sim/model/host", "boost::container::flat_map<std::shared_ptr<Node>, int> f();")],
+    "floating-point": [("core/raft", "bool f(double x);"), ("sim/model/world", "float f();"),
+                       ("sim/model/zookeeper", "std::chrono::duration<double> f();")],
     "fault-type": [("sim/run", "bool f() { return holds_alternative<cluster::CrashFault>(a); }"),
-                   ("sim/measure", "auto f() { return get_if<BlockPortFault>(&a); }"),
+                   ("sim/observe/measure", "auto f() { return get_if<BlockPortFault>(&a); }"),
                    ("sim/scenario", "bool f() { return std::derived_from<T, cluster::DamageFault>; }"),
-                   ("sim/cluster", "bool f() { return is_one_of<CutFault, FlakyFault>(a); }")],
+                   ("sim/model/host", "bool f() { return is_one_of<CutFault, FlakyFault>(a); }")],
     "switch-default": [("core/raft", "int f(R r) { switch (r) { default: return 1; } }")],
     "static": [
         ("core/raft", "int f() { static int calls = 0; return ++calls; }"),
@@ -93,18 +93,18 @@ FIRES: dict[str, list[tuple[str, str]]] = {
     "layers": [
         ("core/base", '#include "core/records/varint.hpp"'),
         ("core/raft", '#include "core/metadata/image.hpp"'),
-        ("core/node", '#include "sim/engine/queue.hpp"'),
-        ("sim/engine", '#include "core/raft/replica.hpp"'),
-        ("sim/world", '#include "core/records/batch.hpp"'),
-        ("sim/cluster", '#include "core/metadata/image.hpp"'),
-        ("sim/zookeeper", '#include "core/raft/replica.hpp"'),
-        ("sim/zookeeper", '#include "core/metadata/image.hpp"'),
-        ("sim/zookeeper", '#include "core/node/controller.hpp"'),
-        ("sim/zookeeper", '#include <sim/kraft/host.hpp>'),
-        ("sim/kraft", '#include "sim/zookeeper/session.hpp"'),
-        ("sim/measure", '#include "sim/run/run.hpp"'),
-        ("sim/measure", '#include "sim/kraft/host.hpp"'),
-        ("sim/swarm", '#include "sim/explain/explain.hpp"'),
+        ("core/node", '#include "sim/model/world/queue.hpp"'),
+        ("sim/model/world", '#include "core/raft/replica.hpp"'),
+        ("sim/model/world", '#include "core/records/batch.hpp"'),
+        ("sim/model/host", '#include "core/metadata/image.hpp"'),
+        ("sim/model/zookeeper", '#include "core/raft/replica.hpp"'),
+        ("sim/model/zookeeper", '#include "core/metadata/image.hpp"'),
+        ("sim/model/zookeeper", '#include "core/node/controller.hpp"'),
+        ("sim/model/zookeeper", '#include <sim/model/kraft/host.hpp>'),
+        ("sim/model/kraft", '#include "sim/model/zookeeper/session.hpp"'),
+        ("sim/observe/measure", '#include "sim/run/run.hpp"'),
+        ("sim/observe/measure", '#include "sim/model/kraft/host.hpp"'),
+        ("sim/analysis/swarm", '#include "sim/analysis/explain/explain.hpp"'),
         ("sim/ops/config", '#include "sim/ops/quorum/quorum.hpp"'),
         ("core/raft", '#include "../metadata/image.hpp"'),
         ("core/raft", '#include "log.hpp"'),
@@ -119,8 +119,10 @@ FIRES: dict[str, list[tuple[str, str]]] = {
     "scenario-json": [],
     "scenario-listed": [],
     "test-registered": [], "config-key": [],
-    "world-include": [("sim/measure", '#include "sim/world/world.hpp"'),
-                      ("sim/scenario", '#include "sim/engine/queue.hpp"')],
+    "detail": [("sim/run", '#include "sim/scenario/detail/builder.hpp"'),
+               ("python/bindings", '#include "sim/scenario/detail/builder.hpp"')],
+    "world-include": [("sim/observe/measure", '#include "sim/model/world/world.hpp"'),
+                      ("sim/scenario", '#include "sim/model/world/queue.hpp"')],
     "allow": [
         ("core/raft", "int f();  // tidy: allow(static) because nothing here needs it"),
         ("core/raft", "int f();  // tidy: allow(no-such-rule) because I say so"),
@@ -132,31 +134,31 @@ SILENT: dict[str, list[tuple[str, str]]] = {
     "fmt-ranges": [("sim/cli", '#include <fmt/ranges.h>\nauto f() { return fmt::join(a, ","); }')],
     "unordered": [("core/raft", "std::map<int, int> f();"), ("core/raft", "int f();  // not std::unordered_map"),
                   ("core/raft", 'auto f() { return "std::unordered_map"; }')],
-    "std-distribution": [("sim/world", "Ns f() { return link.latency_distribution.draw(rng); }")],
-    "std-shuffle": [("sim/world", "void f() { shuffle(items, rng); sample(items); }")],
-    "random-device": [("sim/world", "/* random_device */ int f();")],
-    "std-engine": [("sim/engine", "Engine f(kraftsim_sim_engine e);")],
+    "std-distribution": [("sim/model/world", "Ns f() { return link.latency_distribution.draw(rng); }")],
+    "std-shuffle": [("sim/model/world", "void f() { shuffle(items, rng); sample(items); }")],
+    "random-device": [("sim/model/world", "/* random_device */ int f();")],
+    "std-engine": [("sim/model/world", "Engine f(kraftsim_sim_engine e);")],
     "c-rand": [("core/raft", "int f() { return rng.rand() + operand(3); }")],
     "std-hash": [("core/base", "auto f() { return digest.hash(3); }")],
     "wall-clock": [("core/node", "Time time() const;"),
                    ("sim/cli/commands/swarm.cpp", "auto f() { return std::chrono::steady_clock::now(); }"),
                    ("sim/run/run.cpp", "auto f() { return std::chrono::steady_clock::now(); }")],
     "file-write": [("sim/cli", "void f() { page.write(text); store.rename(a); }"),
-                   ("sim/zookeeper", "void Sessions::open(Time now) {}")],
+                   ("sim/model/zookeeper", "void Sessions::open(Time now) {}")],
     "file-read": [("sim/ops", "auto f() { return read_text_file(path); }")],
     "getenv": [("sim/cli/common.cpp", 'auto f() { return std::getenv("KRAFTSIM_JOBS"); }')],
     "threads": [("sim/support/machine/threads.cpp", "void f() { std::thread t(g); }"),
                 ("sim/cli/many.cpp", "std::mutex f();"),
-                ("sim/world", "int thread(int x);")],
+                ("sim/model/world", "int thread(int x);")],
     "thread-local": [("core/raft", "int f();  // no thread_local")],
     "pointer-cast": [("core/records", "auto f(int x) { return std::bit_cast<unsigned>(static_cast<int>(x)); }")],
-    "pointer-key": [("sim/cluster", "std::map<int, Node*> f();"),
-                    ("sim/cluster", "std::set<std::pair<int, int>> f(N* n);")],
-    "floating-point": [("sim/measure", "double f();"), ("sim/report", "float f();"), ("core/raft", "int doubled();")],
-    "fault-type": [("sim/cluster/faults", "bool f() { return holds_alternative<CrashFault>(a); }"),
+    "pointer-key": [("sim/model/host", "std::map<int, Node*> f();"),
+                    ("sim/model/host", "std::set<std::pair<int, int>> f(N* n);")],
+    "floating-point": [("sim/observe/measure", "double f();"), ("sim/report", "float f();"), ("core/raft", "int doubled();")],
+    "fault-type": [("sim/model/faults", "bool f() { return holds_alternative<CrashFault>(a); }"),
                    ("sim/run", "void f() { inject(plane, cluster::StopFault{.node = target}, rng); }"),
-                   ("sim/data", "void f(const cluster::CrashFault& how, std::optional<cluster::CrashFault> next);"),
-                   ("sim/swarm", "std::span<GeneratedFault> f(std::span<cluster::Fault> faults);")],
+                   ("sim/model/data", "void f(const cluster::CrashFault& how, std::optional<cluster::CrashFault> next);"),
+                   ("sim/analysis/swarm", "std::span<GeneratedFault> f(std::span<cluster::Fault> faults);")],
     "switch-default": [("core/raft", "struct S { S() = default; };"),
                        ("sim/cli", "int f(int x) { switch (x) { default: return 1; } }")],
     "static": [
@@ -180,19 +182,21 @@ SILENT: dict[str, list[tuple[str, str]]] = {
     ],
     "layers": [
         ("core/node", '#include <vector>\n#include "core/raft/replica.hpp"\n#include "core/node/x.hpp"'),
-        ("sim/zookeeper", '#include "core/base/time.hpp"\n#include "sim/cluster/port.hpp"'),
-        ("sim/zookeeper", '// #include "core/raft/replica.hpp"'),
-        ("sim/kraft", '#include "core/node/controller.hpp"\n#include "sim/cluster/port.hpp"'),
-        ("sim/check", '#include "sim/kraft/host.hpp"\n#include "sim/zookeeper/session.hpp"'),
-        ("sim/report", '#include "sim/report/text/text.hpp"\n#include "kraftsim_version.hpp"'),
-        ("tests/core/base", '#include "sim/zookeeper/session.hpp"'),
+        ("sim/model/zookeeper", '#include "core/base/time.hpp"\n#include "sim/model/host/port.hpp"'),
+        ("sim/model/zookeeper", '// #include "core/raft/replica.hpp"'),
+        ("sim/model/kraft", '#include "core/node/controller.hpp"\n#include "sim/model/host/port.hpp"'),
+        ("sim/observe/check", '#include "sim/model/kraft/host.hpp"\n#include "sim/model/zookeeper/session.hpp"'),
+        ("sim/support", '#include "sim/support/text.hpp"\n#include "kraftsim_version.hpp"'),
+        ("tests/core/base", '#include "sim/model/zookeeper/session.hpp"'),
     ],
     "header-comment": [], "pragma-once": [],
     "leftover": [("core/raft", "int f();  // mktemp XXXXXX, hacking")],
     "line-length": [("core/raft", "// " + 117 * "x")],
     "scenario-json": [], "scenario-listed": [], "test-registered": [], "config-key": [],
-    "world-include": [("sim/run", '#include "sim/world/world.hpp"'),
-                      ("sim/measure", '#include "sim/world/profile.hpp"')],
+    "detail": [("sim/scenario", '#include "sim/scenario/detail/builder.hpp"'),
+               ("tests/sim/run", '#include "sim/scenario/detail/builder.hpp"')],
+    "world-include": [("sim/run", '#include "sim/model/world/world.hpp"'),
+                      ("sim/observe/measure", '#include "sim/model/world/profile.hpp"')],
     "allow": [
         ("core/raft", "int calls = 0;  // tidy: allow(static) because it belongs to the process"),
         ("core/raft", "// tidy: allow(static) because it belongs to the process,\n// not to any run.\nint calls = 0;"),
@@ -237,9 +241,9 @@ def test_header_comment_is_silent_after_blank_lines(tmp_path: Path) -> None:
 
 
 def test_pragma_once(tmp_path: Path) -> None:
-    assert rules(tmp_path, {"sim/world/x.hpp": HEADER + "int x();\n"}) == ["pragma-once"]
-    assert rules(tmp_path, {"sim/world/x.hpp": HEADER + "#pragma once\nint x();\n"}) == []
-    assert rules(tmp_path, {"sim/world/x.cpp": HEADER + "int x();\n"}) == []
+    assert rules(tmp_path, {"sim/model/world/x.hpp": HEADER + "int x();\n"}) == ["pragma-once"]
+    assert rules(tmp_path, {"sim/model/world/x.hpp": HEADER + "#pragma once\nint x();\n"}) == []
+    assert rules(tmp_path, {"sim/model/world/x.cpp": HEADER + "int x();\n"}) == []
 
 
 def test_scenarios(tmp_path: Path) -> None:
@@ -252,7 +256,7 @@ def test_scenarios(tmp_path: Path) -> None:
 
 
 def test_an_indirect_include_of_the_world_is_reported_once_with_its_chain(tmp_path: Path) -> None:
-    chain = ["sim/report/a.hpp", "sim/scenario/b.hpp", "sim/cluster/c.hpp", "sim/cluster/d.hpp", "sim/world/world.hpp"]
+    chain = ["sim/report/a.hpp", "sim/scenario/b.hpp", "sim/model/host/c.hpp", "sim/model/host/d.hpp", "sim/model/world/world.hpp"]
     files = {file: f'{HEADER}#pragma once\n#include "{target}"\n' for file, target in zip(chain, chain[1:])}
     [finding] = found(tmp_path, files)
     assert finding[:3] == ("sim/scenario/b.hpp", 4, "world-include")
@@ -297,10 +301,17 @@ def test_the_table_goes_one_way() -> None:
         assert all(order.index(other) < order.index(room) for other in allowed)
 
 
+def test_the_folders_of_sim_have_no_cycle() -> None:
+    order = ["support", "model", "observe", "scenario", "run", "analysis", "report", "web", "ops", "cli"]
+    folders = [room.split("/")[1] for room in tidy.MAY_INCLUDE if room.startswith("sim/")]
+    assert folders == sorted(folders, key=order.index)
+    assert {path.name for path in (TIDY.parents[1] / "sim").iterdir() if path.is_dir()} == set(order)
+
+
 def test_the_two_coordinators_share_no_code() -> None:
     """Not even through a third room: a comparison with KRaft's own code in both arms would be worth nothing."""
-    assert not reachable("sim/zookeeper") & {"core/raft", "core/metadata", "core/node", "sim/kraft"}
-    assert not reachable("sim/kraft") & {"sim/zookeeper"}
+    assert not reachable("sim/model/zookeeper") & {"core/raft", "core/metadata", "core/node", "sim/model/kraft"}
+    assert not reachable("sim/model/kraft") & {"sim/model/zookeeper"}
 
 
 def run(*arguments: str) -> subprocess.CompletedProcess[str]:
@@ -327,8 +338,8 @@ def test_list_rules() -> None:
 
 def test_a_declared_key_is_listed_and_not_spelled_elsewhere(tmp_path: Path) -> None:
     declaration = HEADER + '#pragma once\ninline constexpr Declaration kTick{.name = "tickTime"};\n'
-    catalog = "sim/cluster/keys/catalog.cpp"
-    assert rules(tmp_path, {"sim/cluster/keys/x.hpp": declaration} | cpp("", catalog)) == ["config-key"]
+    catalog = "sim/model/spec/keys/catalog.cpp"
+    assert rules(tmp_path, {"sim/model/spec/keys/x.hpp": declaration} | cpp("", catalog)) == ["config-key"]
     assert not rules(tmp_path, cpp("auto f() { return &kTick; }", catalog))
     assert not rules(tmp_path, cpp('auto f() { return "raise tickTime"; }  // "tickTime"', "sim/run"))
     assert rules(tmp_path, cpp('auto f() { return "tickTime"; }', "sim/run")) == ["config-key"]

@@ -1,7 +1,8 @@
 // `compare`: configurations against the first of them, with the same seeds, so that their differences are paired.
-// This file reads them from the options; sim/search/comparison_search.hpp has the course of a comparison.
+// This file reads them from the options; sim/analysis/search/comparison_search.hpp has the course of a comparison.
 #include <fmt/format.h>
 
+#include "sim/analysis/search/comparison_search.hpp"
 #include "sim/cli/common.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/option_table.hpp"
@@ -13,7 +14,6 @@
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/variant_text.hpp"
-#include "sim/search/comparison_search.hpp"
 
 namespace kraftsim::cli {
 namespace {

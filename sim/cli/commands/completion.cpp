@@ -9,8 +9,8 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/help.hpp"
-#include "sim/measure/catalogue/metrics.hpp"
-#include "sim/measure/catalogue/tables.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/catalogue/tables.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/names.hpp"
 

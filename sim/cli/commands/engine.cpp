@@ -12,12 +12,12 @@
 #include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
-#include "sim/external/error.hpp"
-#include "sim/external/machine/cache.hpp"
-#include "sim/external/machine/coverage.hpp"
-#include "sim/external/machine/host_sources.hpp"
-#include "sim/external/machine/installation.hpp"
-#include "sim/external/releases.hpp"
+#include "sim/model/kafka_engine/error.hpp"
+#include "sim/model/kafka_engine/machine/cache.hpp"
+#include "sim/model/kafka_engine/machine/coverage.hpp"
+#include "sim/model/kafka_engine/machine/host_sources.hpp"
+#include "sim/model/kafka_engine/machine/installation.hpp"
+#include "sim/model/kafka_engine/releases.hpp"
 #include "sim/support/suggest.hpp"
 
 namespace kraftsim::cli {

@@ -1,9 +1,12 @@
-// `explain`: why something happened in a run. Most of the time goes into other runs, which sim/explain/explain.hpp
-// spreads over threads.
+// `explain`: why something happened in a run. Most of the time goes into other runs, which
+// sim/analysis/explain/explain.hpp spreads over threads.
 #include <stdexcept>
 
 #include <fmt/format.h>
 
+#include "sim/analysis/experiment/missing_metrics.hpp"
+#include "sim/analysis/explain/places.hpp"
+#include "sim/analysis/swarm/expectation_failure.hpp"
 #include "sim/cli/common.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
@@ -12,10 +15,8 @@
 #include "sim/cli/outputs.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
-#include "sim/experiment/missing_metrics.hpp"
-#include "sim/explain/places.hpp"
-#include "sim/external/machine/environment.hpp"
-#include "sim/measure/catalogue/events.hpp"
+#include "sim/model/kafka_engine/machine/environment.hpp"
+#include "sim/observe/measure/catalogue/events.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -23,7 +24,6 @@
 #include "sim/support/document.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
-#include "sim/swarm/expectation_failure.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -2,6 +2,7 @@
 #include <chrono>
 #include <optional>
 
+#include "sim/analysis/search/exploration_search.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
@@ -12,7 +13,6 @@
 #include "sim/cli/searching.hpp"
 #include "sim/report/search/reports.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/search/exploration_search.hpp"
 
 namespace kraftsim::cli {
 namespace explore_command_parts {

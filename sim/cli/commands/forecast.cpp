@@ -3,6 +3,7 @@
 
 #include <chrono>
 
+#include "sim/analysis/search/forecast_search.hpp"
 #include "sim/cli/diagnostics.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
@@ -15,7 +16,6 @@
 #include "sim/ops/import/read_input.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/report/search/reports.hpp"
-#include "sim/search/forecast_search.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {

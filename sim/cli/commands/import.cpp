@@ -10,7 +10,7 @@
 #include "sim/ops/import/import_files.hpp"
 #include "sim/ops/quorum/cluster_files.hpp"
 #include "sim/ops/storage/cluster_state.hpp"
-#include "sim/output/side_files.hpp"
+#include "sim/scenario/side_files.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {

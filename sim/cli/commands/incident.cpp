@@ -7,9 +7,9 @@
 #include "sim/cli/many.hpp"
 #include "sim/cli/outputs.hpp"
 #include "sim/cli/sweep_options.hpp"
-#include "sim/incident/output/render.hpp"
-#include "sim/incident/request.hpp"
 #include "sim/ops/bad_request.hpp"
+#include "sim/ops/incident/output/render.hpp"
+#include "sim/ops/incident/request.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/report/markup.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/report/build.hpp"
+#include "sim/support/build.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/support/shell_word.hpp"
 

@@ -10,7 +10,7 @@
 #include "sim/scenario/edit.hpp"
 #include "sim/scenario/engine_document.hpp"
 #include "sim/support/document.hpp"
-#include "sim/swarm/materialise.hpp"
+#include "sim/analysis/swarm/materialise.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -6,17 +6,17 @@
 #include <set>
 #include <span>
 
+#include "sim/analysis/search/exploration_search.hpp"
+#include "sim/analysis/search/forecast_search.hpp"
+#include "sim/analysis/search/swarm_search.hpp"
+#include "sim/analysis/search/sweep_header.hpp"
 #include "sim/cli/outputs.hpp"
 #include "sim/cli/search_reports.hpp"
 #include "sim/cli/searching.hpp"
 #include "sim/cli/sweep_options.hpp"
 #include "sim/report/data/sweep_result.hpp"
 #include "sim/report/search/reports.hpp"
-#include "sim/search/exploration_search.hpp"
-#include "sim/search/forecast_search.hpp"
-#include "sim/search/swarm_search.hpp"
-#include "sim/search/sweep_header.hpp"
-#include "sim/search/sweep_report.hpp"
+#include "sim/report/search/sweep_report.hpp"
 
 namespace kraftsim::cli {
 namespace {

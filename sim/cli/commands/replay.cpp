@@ -13,7 +13,7 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/kafka_log.hpp"
 #include "sim/cli/outputs.hpp"
-#include "sim/external/machine/installation.hpp"
+#include "sim/model/kafka_engine/machine/installation.hpp"
 #include "sim/report/data/file_results.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/saved_digest.hpp"

@@ -15,7 +15,7 @@
 #include "sim/cli/outputs.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
-#include "sim/experiment/caveats.hpp"
+#include "sim/analysis/experiment/caveats.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/data/run_result.hpp"
 #include "sim/report/html/events.hpp"

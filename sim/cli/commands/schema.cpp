@@ -6,7 +6,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/results/layouts.hpp"
+#include "sim/cli/results/layouts.hpp"
 #include "sim/support/suggest.hpp"
 
 namespace kraftsim::cli {

@@ -4,20 +4,20 @@
 
 #include <fmt/format.h>
 
+#include "sim/analysis/swarm/shrink.hpp"
 #include "sim/cli/common.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/seed.hpp"
-#include "sim/output/side_files.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/edit.hpp"
 #include "sim/scenario/engine_document.hpp"
+#include "sim/scenario/side_files.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
-#include "sim/swarm/shrink.hpp"
 
 namespace kraftsim::cli {
 namespace {

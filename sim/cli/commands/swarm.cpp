@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 #include <boost/algorithm/string/split.hpp>
 
+#include "sim/analysis/search/swarm_search.hpp"
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
@@ -18,10 +19,9 @@
 #include "sim/cli/searching.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/cli/swarm_file.hpp"
-#include "sim/external/machine/coverage.hpp"
-#include "sim/external/machine/installation.hpp"
+#include "sim/model/kafka_engine/machine/coverage.hpp"
+#include "sim/model/kafka_engine/machine/installation.hpp"
 #include "sim/report/search/reports.hpp"
-#include "sim/search/swarm_search.hpp"
 
 namespace kraftsim::cli {
 namespace {

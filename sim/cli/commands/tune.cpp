@@ -6,7 +6,7 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/outputs.hpp"
-#include "sim/experiment/tune.hpp"
+#include "sim/analysis/experiment/tune.hpp"
 #include "sim/report/tuning.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/support/shell_word.hpp"

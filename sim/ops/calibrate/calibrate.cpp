@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "sim/ops/bad_request.hpp"
-#include "sim/ops/calibrate/fit.hpp"
-#include "sim/ops/calibrate/gc_log.hpp"
-#include "sim/ops/calibrate/samples.hpp"
+#include "sim/ops/calibrate/detail/fit.hpp"
+#include "sim/ops/calibrate/detail/gc_log.hpp"
+#include "sim/ops/calibrate/detail/samples.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/ops/utf8_text.hpp"
 #include "sim/scenario/profiles.hpp"

@@ -10,8 +10,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "sim/ops/calibrate/quantity.hpp"
-#include "sim/ops/calibrate/samples.hpp"
+#include "sim/ops/calibrate/detail/quantity.hpp"
+#include "sim/ops/calibrate/detail/samples.hpp"
 #include "sim/ops/text_lines.hpp"
 
 namespace kraftsim::tools::measurements {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "sim/ops/calibrate/quantity.hpp"
-#include "sim/ops/calibrate/samples.hpp"
+#include "sim/ops/calibrate/detail/quantity.hpp"
+#include "sim/ops/calibrate/detail/samples.hpp"
 #include "sim/ops/text_lines.hpp"
 
 namespace kraftsim::tools::measurements {

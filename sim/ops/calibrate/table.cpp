@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/ops/calibrate/quantity.hpp"
-#include "sim/ops/calibrate/samples.hpp"
-#include "sim/ops/calibrate/table_layout.hpp"
+#include "sim/ops/calibrate/detail/quantity.hpp"
+#include "sim/ops/calibrate/detail/samples.hpp"
+#include "sim/ops/calibrate/detail/table_layout.hpp"
 #include "sim/ops/text_lines.hpp"
 #include "sim/ops/utf8_text.hpp"
 #include "sim/support/json_text.hpp"

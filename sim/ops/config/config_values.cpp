@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/catalog.hpp"
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/catalog.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/kafka_keys.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/support/text.hpp"

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/addresses.hpp"
 #include "sim/ops/config/input_format.hpp"
 #include "sim/ops/config/secrets.hpp"

@@ -1,7 +1,7 @@
 // Properties of a deployment as a whole.
 #include "sim/ops/config/deployment.hpp"
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 
 namespace kraftsim::tools {
 

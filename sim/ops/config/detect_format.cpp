@@ -9,14 +9,14 @@
 
 #include <fmt/format.h>
 
-#include "sim/ops/config/joined_files.hpp"
-#include "sim/ops/config/kubernetes/bitnami.hpp"
-#include "sim/ops/config/properties_format.hpp"
-#include "sim/ops/config/readers.hpp"
-#include "sim/ops/config/repeated_ids.hpp"
+#include "sim/ops/config/detail/joined_files.hpp"
+#include "sim/ops/config/detail/kubernetes/bitnami.hpp"
+#include "sim/ops/config/detail/properties_format.hpp"
+#include "sim/ops/config/detail/readers.hpp"
+#include "sim/ops/config/detail/repeated_ids.hpp"
+#include "sim/ops/config/detail/templates.hpp"
+#include "sim/ops/config/detail/text_shape.hpp"
 #include "sim/ops/config/secrets.hpp"
-#include "sim/ops/config/templates.hpp"
-#include "sim/ops/config/text_shape.hpp"
 #include "sim/ops/limits.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/ops/utf8_text.hpp"

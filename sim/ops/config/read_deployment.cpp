@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "sim/ops/config/consistency.hpp"
+#include "sim/ops/config/detail/readers.hpp"
+#include "sim/ops/config/detail/templates.hpp"
 #include "sim/ops/config/detect_format.hpp"
-#include "sim/ops/config/readers.hpp"
-#include "sim/ops/config/templates.hpp"
 #include "sim/ops/config/zoo_cfg.hpp"
 #include "sim/ops/limits.hpp"
 #include "sim/ops/log_file.hpp"

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/versions.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/text_lines.hpp"
 #include "sim/scenario/names.hpp"

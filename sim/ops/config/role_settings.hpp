@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
-#include "sim/cluster/keys/catalog.hpp"
-#include "sim/cluster/spec.hpp"
+#include "sim/model/spec/keys/catalog.hpp"
+#include "sim/model/spec/spec.hpp"
 #include "sim/ops/config/properties.hpp"
 
 namespace kraftsim::tools {

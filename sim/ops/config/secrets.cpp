@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "sim/cluster/keys/catalog.hpp"
+#include "sim/model/spec/keys/catalog.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/support/control_characters.hpp"

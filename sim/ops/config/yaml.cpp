@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/ops/config/templates.hpp"
-#include "sim/ops/config/yaml_graph.hpp"
+#include "sim/ops/config/detail/templates.hpp"
+#include "sim/ops/config/detail/yaml_graph.hpp"
 #include "sim/ops/log_file.hpp"
 
 namespace kraftsim::tools {

@@ -8,9 +8,9 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/addresses.hpp"
-#include "sim/ops/config/readers.hpp"
+#include "sim/ops/config/detail/readers.hpp"
 #include "sim/ops/limits.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/support/text.hpp"

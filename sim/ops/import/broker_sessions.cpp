@@ -5,9 +5,9 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 
 namespace kraftsim::tools {
 namespace broker_sessions {

@@ -1,6 +1,6 @@
 // The first stage of an import: reads a cluster's files, and determines its metadata mode, its topics and the evidence
 // of its release.
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -9,11 +9,11 @@
 
 #include "core/metadata/feature_control.hpp"
 #include "core/metadata/supported_levels.hpp"
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/import/anonymise.hpp"
 #include "sim/ops/import/described_ids.hpp"
-#include "sim/ops/import/imported_topics.hpp"
+#include "sim/ops/import/detail/anonymise.hpp"
+#include "sim/ops/import/detail/imported_topics.hpp"
 
 namespace kraftsim::tools {
 

@@ -1,16 +1,16 @@
 // The last stage of an import: lists the settings and metadata that the scenario does not represent.
 // With anonymous output, ignored settings are counted instead of named.
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/kafka_keys.hpp"
 #include "sim/ops/config/secrets.hpp"
-#include "sim/ops/import/imported_topics.hpp"
+#include "sim/ops/import/detail/imported_topics.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/support/suggest.hpp"
 #include "sim/support/text.hpp"

@@ -8,13 +8,13 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/quorum_mistakes.hpp"
-#include "sim/cluster/versions.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/quorum_mistakes.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/secrets.hpp"
-#include "sim/ops/import/imported_topics.hpp"
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/imported_topics.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 #include "sim/ops/storage/topic_checkpoint.hpp"
 #include "sim/ops/utf8_text.hpp"
 #include "sim/scenario/fields.hpp"

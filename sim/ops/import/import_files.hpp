@@ -6,7 +6,7 @@
 #include <string>
 
 #include "sim/ops/import/import.hpp"
-#include "sim/output/output_file.hpp"
+#include "sim/support/output_file.hpp"
 
 namespace kraftsim::tools {
 

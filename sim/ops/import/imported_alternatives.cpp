@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/versions.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 #include "sim/support/json_text.hpp"
 
 namespace kraftsim::tools {

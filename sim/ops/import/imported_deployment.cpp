@@ -6,11 +6,11 @@
 #include <map>
 #include <set>
 
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/versions.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "sim/ops/config/addresses.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 #include "sim/ops/quorum/checks.hpp"
 #include "sim/scenario/checkpoint.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"

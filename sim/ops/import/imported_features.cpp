@@ -4,8 +4,8 @@
 
 #include "core/metadata/feature_control.hpp"
 #include "core/metadata/supported_levels.hpp"
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/ops/import/importer.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 
 namespace kraftsim::tools {
 

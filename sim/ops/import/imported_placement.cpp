@@ -8,7 +8,7 @@
 
 #include "sim/ops/config/addresses.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 
 namespace kraftsim::tools {
 

@@ -6,8 +6,8 @@
 #include <iterator>
 #include <utility>
 
-#include "sim/ops/import/importer.hpp"
-#include "sim/ops/import/node_supervision.hpp"
+#include "sim/ops/import/detail/importer.hpp"
+#include "sim/ops/import/detail/node_supervision.hpp"
 
 namespace kraftsim::tools {
 namespace imported_runtime {

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/ops/import/importer.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 
 namespace kraftsim::tools {
 namespace imported_settings {

@@ -5,12 +5,12 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/client_keys.hpp"
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/client_keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/import/described_ids.hpp"
-#include "sim/ops/import/imported_topics.hpp"
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/imported_topics.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 
 namespace kraftsim::tools {
 namespace node_counts {

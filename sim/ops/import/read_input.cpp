@@ -10,8 +10,8 @@
 #include "sim/ops/config/detect_format.hpp"
 #include "sim/ops/import/import_files.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/output/side_files.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/side_files.hpp"
 #include "sim/support/control_characters.hpp"
 #include "sim/support/shell_word.hpp"
 

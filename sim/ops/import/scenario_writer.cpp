@@ -1,6 +1,6 @@
 // The fourth stage of an import: writes the parts of the scenario for nodes, settings, topics and workload, and reports
 // the values that they use.
-#include "sim/ops/import/importer.hpp"
+#include "sim/ops/import/detail/importer.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -8,12 +8,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/membership.hpp"
-#include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/model/host/membership.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/quorum_mistakes.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/zoo_cfg.hpp"
-#include "sim/ops/import/imported_topics.hpp"
+#include "sim/ops/import/detail/imported_topics.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::tools {

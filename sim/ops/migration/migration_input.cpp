@@ -9,7 +9,7 @@
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/import/described_ids.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/ops/migration/plan_context.hpp"
+#include "sim/ops/migration/detail/plan_context.hpp"
 #include "sim/ops/quorum/cluster_files.hpp"
 
 namespace kraftsim::tools {

@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "core/records/record.hpp"
-#include "sim/ops/migration/plan_context.hpp"
+#include "sim/ops/migration/detail/plan_context.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::tools {

@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/remedy.hpp"
-#include "sim/cluster/spec.hpp"
+#include "sim/model/spec/remedy.hpp"
+#include "sim/model/spec/spec.hpp"
 #include "sim/ops/config/deployment.hpp"
 #include "sim/ops/storage/zookeeper_cluster.hpp"
 

@@ -10,7 +10,7 @@
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/import/import.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/ops/migration/migration_lengths.hpp"
+#include "sim/ops/migration/detail/migration_lengths.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/document.hpp"

@@ -1,6 +1,6 @@
 // The steps of a migration, one function each: files, commands, client-visible impact, signs of success and
 // rollback.
-#include "sim/ops/migration/plan_context.hpp"
+#include "sim/ops/migration/detail/plan_context.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -10,7 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/migration/disputed_settings.hpp"
+#include "sim/ops/migration/detail/disputed_settings.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::tools {

@@ -1,6 +1,6 @@
 // The preconditions of a migration, one function each. A precondition holds only if the input covers everything that
 // it is about; otherwise it is reported as unknown, with a way to check it.
-#include "sim/ops/migration/plan_context.hpp"
+#include "sim/ops/migration/detail/plan_context.hpp"
 
 #include <algorithm>
 #include <map>
@@ -12,7 +12,7 @@
 
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/secrets.hpp"
-#include "sim/ops/migration/disputed_settings.hpp"
+#include "sim/ops/migration/detail/disputed_settings.hpp"
 #include "sim/ops/quorum/quorum.hpp"
 #include "sim/support/text.hpp"
 

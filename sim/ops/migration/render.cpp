@@ -7,8 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "sim/ops/config/secrets.hpp"
-#include "sim/ops/migration/markdown.hpp"
-#include "sim/ops/migration/migration_lengths.hpp"
+#include "sim/ops/migration/detail/markdown.hpp"
+#include "sim/ops/migration/detail/migration_lengths.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {

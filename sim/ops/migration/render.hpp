@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/ops/migration/migration_plan.hpp"
-#include "sim/report/build.hpp"
+#include "sim/support/build.hpp"
 #include "sim/report/data/result.hpp"
 #include "sim/support/request.hpp"
 

@@ -14,8 +14,8 @@
 #include "sim/ops/config/detect_format.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/ops/quorum/input_directory.hpp"
-#include "sim/ops/quorum/quorum_output.hpp"
+#include "sim/ops/quorum/detail/input_directory.hpp"
+#include "sim/ops/quorum/detail/quorum_output.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::tools {

@@ -9,7 +9,7 @@
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/quorum/checks.hpp"
-#include "sim/ops/quorum/rejoin_advice.hpp"
+#include "sim/ops/quorum/detail/rejoin_advice.hpp"
 
 namespace kraftsim::tools::checks {
 namespace identity_rules {

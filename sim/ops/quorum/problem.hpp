@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/model/spec/quorum_mistakes.hpp"
 #include "sim/ops/config/origin.hpp"
 
 namespace kraftsim::tools {

@@ -9,7 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/ops/quorum/checks.hpp"
-#include "sim/ops/quorum/rejoin_advice.hpp"
+#include "sim/ops/quorum/detail/rejoin_advice.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::tools {

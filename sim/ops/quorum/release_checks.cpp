@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/metadata/feature_control.hpp"
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/quorum/checks.hpp"
 
 namespace kraftsim::tools::checks {

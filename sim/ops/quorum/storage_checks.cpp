@@ -7,7 +7,7 @@
 #include "core/node/config.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/quorum/checks.hpp"
-#include "sim/ops/quorum/rejoin_advice.hpp"
+#include "sim/ops/quorum/detail/rejoin_advice.hpp"
 
 namespace kraftsim::tools::checks {
 namespace storage_rules {

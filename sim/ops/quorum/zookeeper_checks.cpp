@@ -6,13 +6,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/addresses.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/config/zoo_cfg.hpp"
 #include "sim/ops/quorum/checks.hpp"
-#include "sim/ops/quorum/rejoin_advice.hpp"
+#include "sim/ops/quorum/detail/rejoin_advice.hpp"
 
 namespace kraftsim::tools::checks {
 namespace zookeeper_rules {

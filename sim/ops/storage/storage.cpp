@@ -12,11 +12,11 @@
 #include "core/protocol/base64.hpp"
 #include "core/protocol/codec.hpp"
 #include "core/records/snapshot.hpp"
-#include "sim/cluster/remedy.hpp"
+#include "sim/model/spec/remedy.hpp"
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/ops/storage/scram.hpp"
+#include "sim/ops/storage/detail/scram.hpp"
 #include "sim/scenario/newer_format.hpp"
 
 namespace kraftsim::tools {

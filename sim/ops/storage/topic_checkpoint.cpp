@@ -8,8 +8,8 @@
 
 #include "core/records/bytes.hpp"
 #include "core/records/snapshot.hpp"
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/spec.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/spec.hpp"
 
 namespace kraftsim::tools {
 

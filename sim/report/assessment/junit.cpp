@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "sim/report/assessment/wording.hpp"
+#include "sim/report/detail/assessment/wording.hpp"
 #include "sim/report/junit.hpp"
 
 namespace kraftsim::report {

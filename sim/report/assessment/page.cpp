@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/report/assessment/wording.hpp"
+#include "sim/report/detail/assessment/wording.hpp"
 #include "sim/report/html/static_page.hpp"
 #include "sim/report/markup.hpp"
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/assess/assessment.hpp"
-#include "sim/report/build.hpp"
+#include "sim/analysis/assess/assessment.hpp"
 #include "sim/report/data/result.hpp"
 #include "sim/scenario/scenario_input.hpp"
+#include "sim/support/build.hpp"
 
 namespace kraftsim::report {
 

@@ -1,6 +1,6 @@
 // The result of an assessment. A figure that the catalogue has is named as its metric.
 #include "sim/report/assessment/render.hpp"
-#include "sim/report/assessment/wording.hpp"
+#include "sim/report/detail/assessment/wording.hpp"
 #include "sim/run/seed_list.hpp"
 
 namespace kraftsim::report {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <span>
 
-#include "sim/report/assessment/wording.hpp"
+#include "sim/report/detail/assessment/wording.hpp"
 #include "sim/report/markup.hpp"
 #include "sim/support/layout.hpp"
 

@@ -8,7 +8,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
-#include "sim/experiment/missing_metrics.hpp"
+#include "sim/analysis/experiment/missing_metrics.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/experiment/comparison.hpp"
-#include "sim/experiment/frame.hpp"
-#include "sim/experiment/summary.hpp"
-#include "sim/report/build.hpp"
+#include "sim/analysis/experiment/comparison.hpp"
+#include "sim/analysis/experiment/frame.hpp"
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/support/build.hpp"
 #include "sim/report/sweep_facts.hpp"
 
 namespace kraftsim::report {

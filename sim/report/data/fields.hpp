@@ -16,7 +16,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
-#include "sim/measure/measures.hpp"
+#include "sim/observe/measure/measures.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::report {

@@ -1,12 +1,12 @@
 // Layout: the keys of one kind of result, from which its schema and its tables follow.
-// sim/results lists the layouts of all commands.
+// sim/cli/results lists the layouts of all commands.
 #pragma once
 
 #include <span>
 #include <string>
 #include <vector>
 
-#include "sim/experiment/frame.hpp"
+#include "sim/analysis/experiment/frame.hpp"
 #include "sim/report/data/fields.hpp"
 
 namespace kraftsim::report {

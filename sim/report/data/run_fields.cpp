@@ -1,8 +1,8 @@
 // Times are on the clock of the timeline, whose zero is the scenario's time 0.
 #include "sim/report/data/run_fields.hpp"
 
-#include "sim/experiment/summary.hpp"
-#include "sim/narrative/round_text.hpp"
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/observe/narrative/round_text.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "sim/experiment/fault_roles.hpp"
+#include "sim/analysis/experiment/fault_roles.hpp"
 #include "sim/report/data/result.hpp"
 #include "sim/run/run.hpp"
 

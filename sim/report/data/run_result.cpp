@@ -3,14 +3,14 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/obstacle_names.hpp"
-#include "sim/experiment/summary.hpp"
-#include "sim/measure/catalogue/queries.hpp"
-#include "sim/measure/catalogue/tables.hpp"
-#include "sim/measure/catalogue/unknown.hpp"
-#include "sim/measure/watched_faults.hpp"
-#include "sim/narrative/availability_effects.hpp"
-#include "sim/narrative/impact.hpp"
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/model/faults/obstacle_names.hpp"
+#include "sim/observe/measure/catalogue/queries.hpp"
+#include "sim/observe/measure/catalogue/tables.hpp"
+#include "sim/observe/measure/catalogue/unknown.hpp"
+#include "sim/observe/measure/watched_faults.hpp"
+#include "sim/observe/narrative/availability_effects.hpp"
+#include "sim/observe/narrative/impact.hpp"
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/report/sweep_notes.hpp"

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/experiment/comparison_runner.hpp"
-#include "sim/experiment/entries.hpp"
+#include "sim/analysis/experiment/comparison_runner.hpp"
+#include "sim/analysis/experiment/entries.hpp"
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/html/page.hpp"

@@ -1,11 +1,11 @@
 // The results of `sweep` and `compare`. A comparison has all keys of a sweep, and its findings.
-// sim/search/sweep_report.hpp makes the summaries that they show.
+// sim/report/search/sweep_report.hpp makes the summaries that they show.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "sim/experiment/comparison.hpp"
+#include "sim/analysis/experiment/comparison.hpp"
 #include "sim/report/data/result.hpp"
 #include "sim/report/sweep_facts.hpp"
 

@@ -9,8 +9,8 @@
 #include <set>
 
 #include "core/base/digest.hpp"
-#include "sim/check/known_bugs.hpp"
-#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/observe/check/known_bugs.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/report/engine_notes.hpp"
 
 namespace kraftsim::report::exploration {

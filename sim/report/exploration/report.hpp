@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "sim/explore/plan.hpp"
-#include "sim/report/build.hpp"
+#include "sim/analysis/explore/plan.hpp"
 #include "sim/report/data/result.hpp"
+#include "sim/support/build.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report::exploration {

@@ -1,5 +1,5 @@
 // The result of an exploration. Each example carries its whole scenario, so a program needs no file.
-#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/report/exploration/report.hpp"
 
 namespace kraftsim::report::exploration {

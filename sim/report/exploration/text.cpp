@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "core/base/digest.hpp"
-#include "sim/experiment/summary.hpp"
+#include "sim/analysis/experiment/summary.hpp"
 #include "sim/report/exploration/report.hpp"
 #include "sim/report/junit.hpp"
 #include "sim/report/markup.hpp"

@@ -1,7 +1,7 @@
 // A forecast as an HTML page without scripts. Each quantity has a bar for each configuration, with its interval.
 #include <fmt/format.h>
 
-#include "sim/report/forecast/wording.hpp"
+#include "sim/report/detail/forecast/wording.hpp"
 #include "sim/report/html/static_page.hpp"
 #include "sim/report/markup.hpp"
 

@@ -2,9 +2,9 @@
 // wording.hpp has what these forms share.
 #pragma once
 
-#include "sim/forecast/estimates.hpp"
-#include "sim/report/build.hpp"
+#include "sim/analysis/forecast/estimates.hpp"
 #include "sim/report/data/result.hpp"
+#include "sim/support/build.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report::year {

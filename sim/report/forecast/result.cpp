@@ -1,6 +1,6 @@
 // The result of a forecast. Each table has the rows of all configurations.
+#include "sim/report/detail/forecast/wording.hpp"
 #include "sim/report/forecast/report.hpp"
-#include "sim/report/forecast/wording.hpp"
 
 namespace kraftsim::report::year {
 namespace declaration {

@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/report/conclusion.hpp"
-#include "sim/report/forecast/wording.hpp"
+#include "sim/report/detail/conclusion.hpp"
+#include "sim/report/detail/forecast/wording.hpp"
 #include "sim/report/junit.hpp"
 #include "sim/report/markup.hpp"
 

@@ -32,7 +32,7 @@ function amount(value, unit = "ns") {
 const keepUnits = (text) => text.replace(/(\d) (?=(s|ms|µs|min|%)(?!\w))/g, "$1\u00a0");
 /// `metric`: an entry of metrics_for_page (page.hpp).
 const labelOf = (metric) => capitalised((metric.label ?? metric.name).replaceAll("_", " "));
-/// These select what harm_metrics and outage_metrics do (sim/measure/catalogue/queries.hpp).
+/// These select what harm_metrics and outage_metrics do (sim/observe/measure/catalogue/queries.hpp).
 const isHarm = ({role, parent}) => ["loss", "outage", "recovery"].includes(role) && !parent;
 const isOutage = (metric) => isHarm(metric) && metric.role === "outage" && isTime(metric.unit);
 

@@ -19,7 +19,7 @@ function verdictOf({verdict, data_loss: loss}) {
 }
 
 const titleOf = (run) => run.title ?? SPELLED[run.coordination];
-const NOTICED_NS = 2e8;  // kNoticed in sim/measure/waves.hpp
+const NOTICED_NS = 2e8;  // kNoticed in sim/observe/measure/waves.hpp
 
 /// Why the run did not pass, as a list of at most one note.
 function failureOf(run) {

@@ -9,16 +9,16 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
-#include "sim/cluster/versions.hpp"
-#include "sim/report/build.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "sim/report/data/run_result.hpp"
 #include "sim/report/data/sweep_result.hpp"
+#include "sim/report/detail/html/series.hpp"
 #include "sim/report/engine_notes.hpp"
-#include "sim/report/html/series.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/trade_offs.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/fields.hpp"
+#include "sim/support/build.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/experiment/comparison.hpp"
-#include "sim/experiment/summary.hpp"
+#include "sim/analysis/experiment/comparison.hpp"
+#include "sim/analysis/experiment/summary.hpp"
 #include "sim/report/sweep_facts.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/support/document.hpp"

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/report/build.hpp"
+#include "sim/support/build.hpp"
 
 namespace kraftsim::report::static_page {
 

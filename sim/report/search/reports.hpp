@@ -2,12 +2,12 @@
 // These functions throw ResultsError if a saved header lacks a part of the report.
 #pragma once
 
+#include "sim/analysis/search/exploration_search.hpp"
+#include "sim/analysis/search/forecast_search.hpp"
+#include "sim/analysis/search/swarm_search.hpp"
 #include "sim/report/exploration/report.hpp"
 #include "sim/report/forecast/report.hpp"
 #include "sim/report/swarm.hpp"
-#include "sim/search/exploration_search.hpp"
-#include "sim/search/forecast_search.hpp"
-#include "sim/search/swarm_search.hpp"
 
 namespace kraftsim::search {
 

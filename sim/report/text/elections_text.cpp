@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "sim/narrative/round_text.hpp"
+#include "sim/observe/narrative/round_text.hpp"
 #include "sim/report/text/abridged.hpp"
 
 namespace kraftsim::report {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "sim/measure/measures.hpp"
+#include "sim/observe/measure/measures.hpp"
 #include "sim/report/text/story_text.hpp"
 
 namespace kraftsim::report {

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "core/base/digest.hpp"
-#include "sim/check/known_bugs.hpp"
-#include "sim/narrative/impact.hpp"
+#include "sim/observe/check/known_bugs.hpp"
+#include "sim/observe/narrative/impact.hpp"
 #include "sim/report/engine_notes.hpp"
 
 namespace kraftsim::report {

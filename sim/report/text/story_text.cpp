@@ -7,7 +7,7 @@
 #include <chrono>
 #include <map>
 
-#include "sim/report/text/timeline_selection.hpp"
+#include "sim/report/detail/text/timeline_selection.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {

@@ -1,12 +1,12 @@
 // The story of a run on a page: as many lines as a reader takes in at a glance, and a last one for the rest. JSON has
-// the whole list; it was made in sim/narrative.
+// the whole list; it was made in sim/observe/narrative.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "sim/measure/measures.hpp"
-#include "sim/narrative/timeline.hpp"
+#include "sim/observe/measure/measures.hpp"
+#include "sim/observe/narrative/timeline.hpp"
 
 namespace kraftsim::report {
 

@@ -8,14 +8,14 @@
 #include <algorithm>
 
 #include "core/base/digest.hpp"
-#include "sim/measure/catalogue/queries.hpp"
-#include "sim/narrative/impact.hpp"
+#include "sim/observe/measure/catalogue/queries.hpp"
+#include "sim/observe/narrative/impact.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
-#include "sim/report/text/clients_text.hpp"
+#include "sim/report/detail/text/clients_text.hpp"
 #include "sim/report/text/elections_text.hpp"
-#include "sim/report/text/final_state_section.hpp"
+#include "sim/report/detail/text/final_state_section.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/run/skip_rules.hpp"
 #include "sim/support/layout.hpp"

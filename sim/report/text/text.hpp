@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/experiment/comparison.hpp"
-#include "sim/experiment/summary.hpp"
-#include "sim/report/build.hpp"
+#include "sim/analysis/experiment/comparison.hpp"
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/support/build.hpp"
 #include "sim/report/sweep_facts.hpp"
 #include "sim/report/text/trade_offs.hpp"
 #include "sim/report/text/values.hpp"

@@ -6,7 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/check.hpp"
-#include "sim/experiment/comparison.hpp"
+#include "sim/analysis/experiment/comparison.hpp"
 #include "sim/report/comparison_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/text.hpp"

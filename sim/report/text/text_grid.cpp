@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/experiment/compared_metrics.hpp"
+#include "sim/analysis/experiment/compared_metrics.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/text.hpp"
 

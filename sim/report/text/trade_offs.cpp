@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/kraft/config_keys.hpp"
+#include "sim/model/kraft/config_keys.hpp"
 #include "sim/support/layout.hpp"
-#include "sim/zookeeper/config.hpp"
+#include "sim/model/zookeeper/config.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/run/run.hpp"
 
 namespace kraftsim::report {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/measure/jmx.hpp"
+#include "sim/observe/measure/jmx.hpp"
 
 namespace kraftsim::report {
 namespace {

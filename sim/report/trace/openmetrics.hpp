@@ -1,5 +1,5 @@
 // Runs as OpenMetrics text, which Prometheus can take in: so that dashboards and alerts can be tried on them. Which
-// metrics there are is sim/measure/jmx's affair.
+// metrics there are is sim/observe/measure/jmx's affair.
 #pragma once
 
 #include <span>

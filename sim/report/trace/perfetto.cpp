@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/measure/jmx.hpp"
+#include "sim/observe/measure/jmx.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::report {

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/cluster/spec.hpp"
-#include "sim/scenario/keys.hpp"
+#include "sim/model/spec/spec.hpp"
+#include "sim/scenario/detail/keys.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::scenario {

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "sim/cluster/spec.hpp"
+#include "sim/model/spec/spec.hpp"
 #include "sim/scenario/object_view.hpp"
 
 namespace kraftsim::scenario {

@@ -8,17 +8,17 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/remedy.hpp"
-#include "sim/cluster/versions.hpp"
-#include "sim/data/config.hpp"
-#include "sim/kraft/installation.hpp"
+#include "sim/model/data/config.hpp"
+#include "sim/model/kraft/installation.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/remedy.hpp"
+#include "sim/model/spec/versions.hpp"
 #include "sim/scenario/client_reader.hpp"
+#include "sim/scenario/detail/rejected_settings.hpp"
+#include "sim/scenario/detail/warnings/key_effects.hpp"
+#include "sim/scenario/detail/warnings/release_warnings.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/object_view.hpp"
-#include "sim/scenario/rejected_settings.hpp"
-#include "sim/scenario/warnings/key_effects.hpp"
-#include "sim/scenario/warnings/release_warnings.hpp"
 
 namespace kraftsim::scenario {
 namespace {

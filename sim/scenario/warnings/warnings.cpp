@@ -14,15 +14,15 @@
 #include <fmt/format.h>
 
 #include "core/raft/config.hpp"
-#include "sim/cluster/faults/fault.hpp"
-#include "sim/cluster/idle_fetch_wait.hpp"
-#include "sim/cluster/keys/keys.hpp"
-#include "sim/cluster/quorum_mistakes.hpp"
-#include "sim/kraft/config_keys.hpp"
-#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/model/faults/fault.hpp"
+#include "sim/model/spec/idle_fetch_wait.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/quorum_mistakes.hpp"
+#include "sim/model/kraft/config_keys.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/scenario/names.hpp"
-#include "sim/zookeeper/config.hpp"
-#include "sim/zookeeper/initial_tree.hpp"
+#include "sim/model/zookeeper/config.hpp"
+#include "sim/model/zookeeper/initial_tree.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -12,9 +12,9 @@
 #include <fmt/format.h>
 
 #include "core/base/rng.hpp"
-#include "sim/ops/calibrate/fit.hpp"
-#include "sim/ops/calibrate/gc_log.hpp"
-#include "sim/ops/calibrate/samples.hpp"
+#include "sim/ops/calibrate/detail/fit.hpp"
+#include "sim/ops/calibrate/detail/gc_log.hpp"
+#include "sim/ops/calibrate/detail/samples.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/document.hpp"

@@ -14,7 +14,7 @@
 #include "sim/ops/config/containers/container.hpp"
 #include "sim/ops/config/role_settings.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/ops/quorum/quorum_output.hpp"
+#include "sim/ops/quorum/detail/quorum_output.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/reader.hpp"
 

@@ -13,7 +13,7 @@
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/ops/log_file.hpp"
-#include "sim/ops/storage/scram.hpp"
+#include "sim/ops/storage/detail/scram.hpp"
 
 namespace kraftsim::tools {
 namespace {

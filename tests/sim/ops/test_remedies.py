@@ -42,16 +42,16 @@ def applied_in(path: Path) -> set[str]:
 
 
 def test_every_remedy_has_a_precondition_a_recovery_test_and_documentation():
-    declared = re.search(r"enum class Remedy .*?};", (ROOT / "sim/cluster/remedy.hpp").read_text(), re.DOTALL)[0]
+    declared = re.search(r"enum class Remedy .*?};", (ROOT / "sim/model/spec/remedy.hpp").read_text(), re.DOTALL)[0]
     catalogue = dict(
         re.findall(
-            r'case Remedy::(\w+):\s+return {\s*"([a-z-]+)",\s+"[^"]', (ROOT / "sim/cluster/remedy.cpp").read_text()
+            r'case Remedy::(\w+):\s+return {\s*"([a-z-]+)",\s+"[^"]', (ROOT / "sim/model/spec/remedy.cpp").read_text()
         )
     )
     assert set(catalogue) == set(re.findall(r"(?m)^  (k\w+),", declared))
     tests = [Path(__file__), *(ROOT / f"tests/interop/{name}.py" for name in INTEROP)]
-    tests += [ROOT / f"tests/sim/kraft/test_{name}.py" for name in ("upgrades", "static_voters")]
-    tests += [ROOT / "tests/sim/explain/test_repairs.py"]
+    tests += [ROOT / f"tests/sim/model/kraft/test_{name}.py" for name in ("upgrades", "static_voters")]
+    tests += [ROOT / "tests/sim/analysis/explain/test_repairs.py"]
     assert sorted(set().union(*map(applied_in, tests))) == sorted(catalogue.values())
     assert set(re.findall(r"`([a-z-]+)`(?=,| \|)", (ROOT / "docs/validation.md").read_text())) >= set(
         catalogue.values()

@@ -6,8 +6,8 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "sim/measure/catalogue/metrics.hpp"
-#include "sim/measure/waves.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/waves.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/warm_up_cache.hpp"
 #include "tests/sim/properties/generator.hpp"

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "sim/experiment/kept_runs.hpp"
+#include "sim/analysis/experiment/kept_runs.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/run/run.hpp"
 #include "tests/sim/properties/generator.hpp"

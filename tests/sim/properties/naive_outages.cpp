@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/model/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::properties {
 

@@ -1,5 +1,5 @@
-// A naive recomputation of a run's outage figures. It shares no code with sim/measure: it looks at the whole cluster
-// after every event and adds up the time that passes.
+// A naive recomputation of a run's outage figures. It shares no code with sim/observe/measure: it looks at the whole
+// cluster after every event and adds up the time that passes.
 #pragma once
 
 #include <cstdint>

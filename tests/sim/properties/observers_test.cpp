@@ -5,7 +5,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "sim/migration/cluster.hpp"
+#include "sim/model/migration/cluster.hpp"
 #include "sim/run/runner.hpp"
 #include "tests/sim/properties/generator.hpp"
 

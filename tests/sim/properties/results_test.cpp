@@ -9,11 +9,11 @@
 #include <tuple>
 #include <utility>
 
-#include "sim/measure/catalogue/metrics.hpp"
-#include "sim/measure/catalogue/tables.hpp"
-#include "sim/measure/catalogue/unknown.hpp"
-#include "sim/narrative/impact.hpp"
-#include "sim/swarm/draw.hpp"
+#include "sim/analysis/swarm/draw.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/catalogue/tables.hpp"
+#include "sim/observe/measure/catalogue/unknown.hpp"
+#include "sim/observe/narrative/impact.hpp"
 #include "tests/sim/properties/generator.hpp"
 #include "tests/sim/properties/naive_outages.hpp"
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/experiment/summary.hpp"
+#include "sim/analysis/experiment/summary.hpp"
 
 namespace kraftsim::report::fixture {
 

@@ -1,5 +1,5 @@
 // Counts over time for the charts of the HTML report.
-#include "sim/report/html/series.hpp"
+#include "sim/report/detail/html/series.hpp"
 
 #include <doctest/doctest.h>
 

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <string_view>
 
-#include "sim/measure/catalogue/metrics.hpp"
+#include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
 

@@ -1,5 +1,5 @@
 // Faults as they are declared: whatever is said of them to people can be written, and is read as what it says.
-#include "sim/cluster/faults/fault.hpp"
+#include "sim/model/faults/fault.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

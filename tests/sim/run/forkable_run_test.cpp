@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-#include "sim/external/error.hpp"
+#include "sim/model/kafka_engine/error.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::scenario::forkable_run_test {

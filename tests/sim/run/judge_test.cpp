@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "sim/check/invariant_info.hpp"
+#include "sim/observe/check/invariant_info.hpp"
 #include "sim/run/runner.hpp"
 #include "sim/scenario/reader.hpp"
 
@@ -29,7 +29,7 @@ TEST_CASE("an exempt violation does not hide an earlier or a later one") {
 }
 
 TEST_CASE("outdated leader epochs do not exempt an assertion in another event") {
-  const Scenario scenario = read_file("tests/sim/migration/former_controller_reaches_restarted_broker.json");
+  const Scenario scenario = read_file("tests/sim/model/migration/former_controller_reaches_restarted_broker.json");
   Run stale(scenario, Coordination::kMigration, 1, {});
   REQUIRE(stale.finish({}).verdict == Verdict::kInconclusive);
   Judge judge(scenario.spec(Coordination::kMigration));

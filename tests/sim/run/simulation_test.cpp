@@ -10,7 +10,7 @@
 #include "core/base/rng.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/document.hpp"
-#include "sim/swarm/draw.hpp"
+#include "sim/analysis/swarm/draw.hpp"
 
 using namespace kraftsim::scenario;
 

@@ -53,7 +53,9 @@ def cut_between(mode, first, second, lag_ms, **more):
         "coordination": mode,
         "duration": "60s",
         "cluster": {"topics": [{"partitions": 6, "replication": 3}], "nodes": nodes},
-        "faults": [{"at": "1s", "cut": {"from": f"broker:{first}", "to": f"broker:{second}", "both": True, "for": "40s"}}],
+        "faults": [
+            {"at": "1s", "cut": {"from": f"broker:{first}", "to": f"broker:{second}", "both": True, "for": "40s"}}
+        ],
     } | more
 
 

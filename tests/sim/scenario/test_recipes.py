@@ -12,9 +12,9 @@ from scenario_cli import ROOT
 
 FAULT_HEADER = """
 #pragma once
-#include "sim/cluster/faults/applied_fault.hpp"
-#include "sim/cluster/faults/fault_keys.hpp"
-#include "sim/cluster/faults/fault_words.hpp"
+#include "sim/model/faults/applied_fault.hpp"
+#include "sim/model/faults/fault_keys.hpp"
+#include "sim/model/spec/fault_words.hpp"
 namespace kraftsim::cluster {
 struct LostNameFault {
   Targets node{};
@@ -38,21 +38,21 @@ struct LostNameFault {
 }
 """
 FAULT_SOURCE = """
-#include "sim/cluster/faults/fault_name.hpp"
-#include "sim/cluster/faults/fault_context.hpp"
+#include "sim/model/faults/fault_name.hpp"
+#include "sim/model/faults/detail/fault_context.hpp"
 void kraftsim::cluster::LostNameFault::set(ControlPlane& plane, NodeId node, const LostNameFault* to) {
   plane.world().fail_name(node, to != nullptr);
 }
 """
-NEW_FILES = {"sim/cluster/faults/fault_name.hpp": FAULT_HEADER, "sim/cluster/faults/fault_name.cpp": FAULT_SOURCE}
+NEW_FILES = {"sim/model/faults/fault_name.hpp": FAULT_HEADER, "sim/model/faults/fault_name.cpp": FAULT_SOURCE}
 # By file, the text to insert after each anchor. The key has a member, a declaration and one use.
 INSERTIONS = {
-    "sim/cluster/faults/fault.hpp": {
-        "#pragma once\n": '#include "sim/cluster/faults/fault_name.hpp"\n',
+    "sim/model/faults/fault.hpp": {
+        "#pragma once\n": '#include "sim/model/faults/fault_name.hpp"\n',
         "ReplaceFault, BlockPortFault": ", LostNameFault",
     },
     "sim/scenario/scenario.hpp": {"  bool skip_settled = false;\n": "Duration overtime{};\n"},
-    "sim/scenario/scenario_keys.cpp": {
+    "sim/scenario/detail/scenario_keys.cpp": {
         '"Version of the scenario format.");\n': 'keys.duration({.name = "overtime"}, scenario.overtime, "Added.");\n'
     },
     "sim/run/run.cpp": {"ends_at_ = start + scenario_->duration": " + scenario_->overtime"},

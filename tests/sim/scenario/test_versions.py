@@ -71,7 +71,7 @@ SHOWN = {
     ("KIP-1166", "controller.quorum.fetch.high.watermark"):
         Shown("upgrade_4_1_high_watermark", "unavailable_writing_longest", 0.1, seeds="1-10"),
 }
-# These change which requests are sent, but no metric: see tests/sim/kraft/test_kafka_behaviour.py.
+# These change which requests are sent, but no metric: see tests/sim/model/kraft/test_kafka_behaviour.py.
 SHOWN_IN_TRACES = {("KIP-951", "client.leader.discovery"), ("KAFKA-16926", "controller.quorum.begin.epoch.silent.only")}
 # See test_patch_releases.py, tests/sim/run/test_recovery.py, tests/sim/run/test_old_releases.py, and
 # tests/core/metadata/partition_control_test.cpp for reassignments.
@@ -81,9 +81,9 @@ SHOWN_ELSEWHERE = {("KIP-601", "socket.connection.setup.timeout.ms"), ("KIP-601"
                    ("KAFKA-14393", "metadata.max.retention.bytes"),  # test_impossible_input.py, as is the next
                    ("apache/kafka#10306", "socket.connection.setup.timeout.max.ms"),
                    ("KAFKA-14658", "broker.binds.when.ready"),  # tests/sim/run/test_probe_kills.py
-                   ("KIP-735", "session.timeout.ms"),  # tests/sim/data/test_consumer_groups.py
+                   ("KIP-735", "session.timeout.ms"),  # tests/sim/model/data/test_consumer_groups.py
                    ("KIP-1102", "metadata.recovery.rebootstrap.trigger.ms"),  # test_client_libraries.py
-                   ("KIP-1030", "linger.ms"),  # tests/sim/data/test_write_outcomes.py
+                   ("KIP-1030", "linger.ms"),  # tests/sim/model/data/test_write_outcomes.py
                    ("KIP-794", "partitioner.adaptive.partitioning.enable"),  # test_client_settings.py
                    ("KAFKA-13598", "enable.idempotence"),  # likewise
                    ("KAFKA-15665", "controller.reassignment.checks.remaining.replicas"),  # test_operator_actions.py

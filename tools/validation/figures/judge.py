@@ -95,7 +95,7 @@ def verdict(row: Check) -> str:
 
 
 def quantile(ordered: np.ndarray, share: float) -> float:
-    """Nearest rank, as sim/stats/statistics.hpp takes it."""
+    """Nearest rank, as sim/support/stats/statistics.hpp takes it."""
     return float(ordered[max(int(np.ceil(len(ordered) * share)) - 1, 0)])
 
 

@@ -4,7 +4,7 @@ How long a controller needs was published when Kafka 1.1 made the ZooKeeper-mode
 a cluster of 275,000 partitions, and by Confluent of 2,000,000 under both coordinations. Clusters and machines are known
 in part only. One profile of costs serves all rows, the default one, and one set of disks and network, the scenario's:
 such that a clean stop comes out with one request in flight. Three rows have set costs of Kafka 1.0
-(sim/zookeeper/service_costs.cpp says which) and are marked so. A number is held to a factor of 1.5, the ratios to 2.
+(sim/model/zookeeper/service_costs.cpp says which) and are marked so. A number is held to a factor of 1.5, the ratios to 2.
 
 The old controller dies among fifty brokers, not among the five of the tests: of these it is not said how the controller
 went, and here the partitions of the dead one must count for little.

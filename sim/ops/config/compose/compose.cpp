@@ -6,9 +6,9 @@
 
 #include <fmt/ranges.h>
 
-#include "sim/ops/config/compose/service_containers.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/config/readers.hpp"
+#include "sim/ops/config/detail/compose/service_containers.hpp"
+#include "sim/ops/config/detail/readers.hpp"
 #include "sim/ops/config/secrets.hpp"
 
 namespace kraftsim::tools {

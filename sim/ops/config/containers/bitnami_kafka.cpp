@@ -2,9 +2,9 @@
 // Source: bitnami/containers, bitnami/kafka/*/rootfs/opt/bitnami/scripts/libkafka.sh and kafka/setup.sh.
 #include <utility>
 
-#include "sim/cluster/keys/client_keys.hpp"
+#include "sim/model/spec/keys/client_keys.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/config/containers/startup.hpp"
+#include "sim/ops/config/detail/containers/startup.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::tools::containers {

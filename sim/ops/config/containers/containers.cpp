@@ -6,15 +6,15 @@
 
 #include <fmt/format.h>
 
-#include "sim/ops/config/application_topics.hpp"
 #include "sim/ops/config/compose/container_survey.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/config/containers/cluster.hpp"
-#include "sim/ops/config/containers/command_review.hpp"
-#include "sim/ops/config/containers/known_programs.hpp"
-#include "sim/ops/config/containers/startup.hpp"
+#include "sim/ops/config/detail/application_topics.hpp"
+#include "sim/ops/config/detail/containers/cluster.hpp"
+#include "sim/ops/config/detail/containers/command_review.hpp"
+#include "sim/ops/config/detail/containers/known_programs.hpp"
+#include "sim/ops/config/detail/containers/startup.hpp"
+#include "sim/ops/config/detail/jvm_options.hpp"
 #include "sim/ops/config/input_format.hpp"
-#include "sim/ops/config/jvm_options.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/support/text.hpp"

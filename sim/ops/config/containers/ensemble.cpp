@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "sim/ops/config/addresses.hpp"
-#include "sim/ops/config/containers/cluster.hpp"
-#include "sim/ops/config/readers.hpp"
+#include "sim/ops/config/detail/containers/cluster.hpp"
+#include "sim/ops/config/detail/readers.hpp"
 #include "sim/ops/config/zoo_cfg.hpp"
 #include "sim/support/text.hpp"
 

@@ -1,11 +1,11 @@
 // How the entrypoint of each Kafka image turns variables and mounted files into a configuration.
 #include <utility>
 
-#include "sim/cluster/keys/client_keys.hpp"
+#include "sim/model/spec/keys/client_keys.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/config/containers/startup.hpp"
+#include "sim/ops/config/detail/containers/startup.hpp"
+#include "sim/ops/config/detail/properties_format.hpp"
 #include "sim/ops/config/node_settings.hpp"
-#include "sim/ops/config/properties_format.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::tools::containers {

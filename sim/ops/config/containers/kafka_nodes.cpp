@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/ops/config/addresses.hpp"
-#include "sim/ops/config/containers/cluster.hpp"
+#include "sim/ops/config/detail/containers/cluster.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/support/text.hpp"
 

@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "sim/ops/config/containers/filters.hpp"
-#include "sim/ops/config/containers/known_programs.hpp"
-#include "sim/ops/config/containers/startup.hpp"
+#include "sim/ops/config/detail/containers/filters.hpp"
+#include "sim/ops/config/detail/containers/known_programs.hpp"
+#include "sim/ops/config/detail/containers/startup.hpp"
 #include "sim/ops/config/secrets.hpp"
 
 namespace kraftsim::tools::containers {

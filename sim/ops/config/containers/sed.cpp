@@ -1,8 +1,8 @@
 // The sed commands s, d, p, a, i and c, with at most one address each.
 #include <utility>
 
-#include "sim/ops/config/containers/filters.hpp"
-#include "sim/ops/config/containers/pattern.hpp"
+#include "sim/ops/config/detail/containers/filters.hpp"
+#include "sim/ops/config/detail/containers/pattern.hpp"
 #include "sim/ops/config/properties.hpp"
 
 namespace kraftsim::tools::containers {

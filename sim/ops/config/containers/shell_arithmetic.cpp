@@ -1,7 +1,7 @@
 // Shell arithmetic: $(( )), (( )), `let` and `expr`.
 #include <utility>
 
-#include "sim/ops/config/containers/shell.hpp"
+#include "sim/ops/config/detail/containers/shell.hpp"
 #include "sim/ops/config/properties.hpp"
 
 namespace kraftsim::tools::containers {

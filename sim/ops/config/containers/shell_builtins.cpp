@@ -1,7 +1,7 @@
 // The shell's builtin commands, and the programs that only start another command.
 #include <utility>
 
-#include "sim/ops/config/containers/shell.hpp"
+#include "sim/ops/config/detail/containers/shell.hpp"
 #include "sim/ops/config/properties.hpp"
 
 namespace kraftsim::tools::containers {

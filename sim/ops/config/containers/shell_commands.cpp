@@ -2,7 +2,7 @@
 // that it does not reach are taken from the syntax tree.
 #include <utility>
 
-#include "sim/ops/config/containers/shell.hpp"
+#include "sim/ops/config/detail/containers/shell.hpp"
 
 namespace kraftsim::tools::containers {
 

@@ -1,6 +1,6 @@
 // The conditions of `test`, [ ] and [[ ]].
-#include "sim/ops/config/containers/pattern.hpp"
-#include "sim/ops/config/containers/shell.hpp"
+#include "sim/ops/config/detail/containers/pattern.hpp"
+#include "sim/ops/config/detail/containers/shell.hpp"
 #include "sim/ops/config/properties.hpp"
 
 namespace kraftsim::tools::containers {

@@ -1,8 +1,8 @@
 // Word expansion: quotes, parameters, command and arithmetic substitution, and field splitting.
 #include <utility>
 
-#include "sim/ops/config/containers/pattern.hpp"
-#include "sim/ops/config/containers/shell.hpp"
+#include "sim/ops/config/detail/containers/pattern.hpp"
+#include "sim/ops/config/detail/containers/shell.hpp"
 #include "sim/ops/config/node_settings.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/support/text.hpp"

@@ -1,7 +1,7 @@
 // The variables and files of the static shell evaluator, and their merging after a condition that is unknown.
 #include <utility>
 
-#include "sim/ops/config/containers/shell.hpp"
+#include "sim/ops/config/detail/containers/shell.hpp"
 
 namespace kraftsim::tools::containers {
 namespace {

@@ -1,8 +1,8 @@
 // The standard utilities that startup scripts use to compute values and to write files.
 #include <utility>
 
-#include "sim/ops/config/containers/filters.hpp"
-#include "sim/ops/config/containers/shell.hpp"
+#include "sim/ops/config/detail/containers/filters.hpp"
+#include "sim/ops/config/detail/containers/shell.hpp"
 #include "sim/ops/config/properties.hpp"
 
 namespace kraftsim::tools::containers {

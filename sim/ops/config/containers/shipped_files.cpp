@@ -1,8 +1,8 @@
 // The settings in the config directory of Kafka's distribution that affect the control plane or replication.
 // Source: apache/kafka, config/*.properties and config/kraft/*.properties.
-#include "sim/ops/config/containers/startup.hpp"
+#include "sim/ops/config/detail/containers/startup.hpp"
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 
 namespace kraftsim::tools::containers {
 namespace {

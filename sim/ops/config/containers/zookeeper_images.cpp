@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "sim/cluster/keys/keys.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/ops/config/config_values.hpp"
-#include "sim/ops/config/containers/startup.hpp"
+#include "sim/ops/config/detail/containers/startup.hpp"
 #include "sim/ops/config/zoo_cfg.hpp"
 #include "sim/ops/limits.hpp"
 

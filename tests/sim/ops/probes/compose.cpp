@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "sim/ops/config/compose/project.hpp"
+#include "sim/ops/config/detail/compose/project.hpp"
 
 namespace {
 

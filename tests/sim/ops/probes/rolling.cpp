@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/ops/config/role_settings.hpp"
-#include "sim/ops/import/node_supervision.hpp"
+#include "sim/ops/import/detail/node_supervision.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/ops/quorum/cluster_files.hpp"
 

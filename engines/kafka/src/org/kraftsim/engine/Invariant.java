@@ -1,4 +1,4 @@
-// The invariants that the engine evaluates. sim/check/engine_findings.cpp states them.
+// The invariants that the engine evaluates. sim/observe/check/engine_findings.cpp states them.
 package org.kraftsim.engine;
 
 import java.util.Objects;

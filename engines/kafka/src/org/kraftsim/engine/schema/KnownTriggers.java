@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 final class KnownTriggers {
   private KnownTriggers() {}
 
-  /** The same seeds avoid the triggers in generated scenarios (sim/swarm/known_triggers.hpp). */
+  /** The same seeds avoid the triggers in generated scenarios (sim/analysis/swarm/detail/known_triggers.hpp). */
   static boolean areAvoided(long runSeed) {
     return Long.remainderUnsigned(runSeed, 3) != 0;
   }

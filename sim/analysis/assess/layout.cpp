@@ -1,0 +1,199 @@
+// Reads failure domains and placements from a running cluster. The simulated world knows which nodes share a process
+// or a machine.
+#include "sim/analysis/assess/layout.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "sim/model/host/control_plane.hpp"
+#include "sim/model/spec/partition_status.hpp"
+#include "sim/model/spec/recovery_spec.hpp"
+#include "sim/model/spec/sampled_partitions.hpp"
+
+namespace kraftsim::assess {
+namespace {
+
+std::optional<NodeId> role_holder(const cluster::ControlPlane& plane, cluster::Target::Kind kind) {
+  kraft::Rng unused(0);
+  const std::vector<NodeId> nodes = plane.resolve({.kind = kind}, unused);
+  return nodes.empty() ? std::nullopt : std::optional(nodes.front());
+}
+
+Role role_of_process(const Subject& subject, const Layout& layout, const std::vector<NodeId>& nodes) {
+  const NodeId first = nodes.front();
+  const bool is_active = first == layout.active_controller;
+  if (nodes.size() > 1) return is_active ? Role::kCombinedActive : Role::kCombinedStandby;
+  if (cluster::is_broker(first)) return is_active ? Role::kControllerBroker : Role::kBroker;
+  if (subject.mode() == cluster::Coordination::kZookeeper) {
+    return first == layout.ensemble_leader ? Role::kZookeeperLeader : Role::kZookeeperFollower;
+  }
+  if (!subject.is_voter(first)) return Role::kObserver;
+  return is_active ? Role::kActiveController : Role::kStandbyController;
+}
+
+Domain process_domain(const Subject& subject, const Layout& layout, const std::vector<NodeId>& nodes) {
+  const NodeId first = nodes.front();
+  const cluster::Naming naming = subject.spec().naming();
+  return {.role = role_of_process(subject, layout, nodes),
+          .nodes = nodes,
+          .targets = {subject.target(first)},
+          .shown_targets = {subject.shown_target(first)},
+          .title = nodes.size() > 1 ? fmt::format("node {}", shown_id(first, naming)) : cluster::name(first, naming)};
+}
+
+std::string machine_title(const cluster::ClusterSpec& spec, const std::vector<NodeId>& nodes) {
+  const std::string members = cluster::names(nodes, spec.naming());
+  for (const cluster::MachineSpec& machine : spec.machines) {
+    if (!machine.name.empty() && !machine.nodes.empty() && std::ranges::count(nodes, machine.nodes.front()) > 0) {
+      return fmt::format("host {} ({})", machine.name, members);
+    }
+  }
+  return "the machine of " + members;
+}
+
+void read_domains(const Subject& subject, const world::World& world, Layout& layout) {
+  const auto sharing = [&](NodeId node, bool machine) {
+    std::vector<NodeId> nodes = world.sharing(node, machine);
+    std::ranges::sort(nodes);
+    return nodes;
+  };
+  std::map<std::string, std::set<NodeId>> racks;
+  const cluster::ClusterSpec& spec = subject.spec();
+  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      const std::vector<NodeId> process = sharing(node.id, false);
+      const std::vector<NodeId> machine = sharing(node.id, true);
+      if (node.rack) racks[*node.rack].insert(machine.begin(), machine.end());
+      if (process.front() == node.id) layout.processes.push_back(process_domain(subject, layout, process));
+      if (machine.front() != node.id) continue;
+      if (machine == process) {
+        layout.machines.push_back(layout.processes.back());
+        continue;
+      }
+      Domain shared{.role = Role::kMachine, .nodes = machine, .title = machine_title(spec, machine)};
+      for (const NodeId each : machine) {
+        if (sharing(each, false).front() != each) continue;
+        shared.targets.push_back(subject.target(each));
+        shared.shown_targets.push_back(subject.shown_target(each));
+      }
+      layout.machines.push_back(std::move(shared));
+    }
+  }
+  for (const auto& [rack, nodes] : racks) {
+    if (racks.size() == 1 && nodes.size() == spec.coordinators.size() + spec.brokers.size()) break;
+    layout.racks.push_back({.role = Role::kRack,
+                            .nodes = {nodes.begin(), nodes.end()},
+                            .targets = {"rack:" + rack},
+                            .shown_targets = {"rack:" + rack},
+                            .title = "rack " + rack,
+                            .rack = rack});
+  }
+}
+
+void read_placements(const cluster::ClusterSpec& spec, const cluster::ControlPlane& plane, Layout& layout) {
+  struct TopicPosition {
+    std::size_t group = 0;
+    std::int32_t number = 0;  // among all topics
+  };
+  std::map<std::string, TopicPosition> topics;
+  std::int32_t topic_number = 0;
+  for (std::size_t group = 0; group < spec.topics.size(); ++group) {
+    for (std::int32_t number = 0; number < spec.topics[group].count; ++number) {
+      topics[cluster::initial_topic_name(spec, group, number)] = {group, topic_number++};
+    }
+  }
+  const std::vector<cluster::PartitionPlace> sampled = cluster::sampled_partitions(spec);
+
+  std::map<Placement, std::int64_t> counts;
+  for (cluster::PartitionStatus& status : plane.partitions()) {
+    const TopicPosition& topic = topics.at(status.topic);
+    const cluster::TopicSpec& group = spec.topics[topic.group];
+    layout.min_isr_of_topics[topic.group] = std::max(layout.min_isr_of_topics[topic.group], status.min_isr);
+    for (const Domain& rack : layout.racks) {
+      const auto inside = std::ranges::count_if(status.replicas, [&](NodeId broker) { return rack.contains(broker); });
+      std::int32_t& most = layout.most_in_one_rack[topic.group];
+      most = std::max(most, static_cast<std::int32_t>(inside));
+    }
+    std::ranges::sort(status.replicas);
+    ++counts[{.replicas = {status.replicas.begin(), status.replicas.end()},
+              .leader = status.leader,
+              .min_isr = status.min_isr,
+              .bytes = group.is_implicit ? 0 : spec.recovery->partition_sizes.at(topic.group).bytes,
+              .is_sampled = std::ranges::binary_search(sampled, cluster::PartitionPlace{topic.number, status.index})}];
+  }
+  for (const auto& [placement, count] : counts) {
+    for (const NodeId broker : placement.replicas) layout.placements_of[broker].push_back(layout.placements.size());
+    layout.placements.emplace_back(placement, count);
+  }
+}
+
+}  // namespace
+
+bool Domain::contains(NodeId node) const { return std::ranges::binary_search(nodes, node); }
+
+std::string Domain::name(Numbering numbering) const {
+  return fmt::format("{}", fmt::join(numbering == Numbering::kRealIds ? shown_targets : targets, "+"));
+}
+
+std::vector<std::size_t> Layout::placements_in(const std::vector<const Domain*>& domains) const {
+  std::vector<std::size_t> indices;
+  for (const Domain* const domain : domains) {
+    for (const NodeId node : domain->nodes) {
+      const auto own = placements_of.find(node);
+      if (own != placements_of.end()) indices.insert(indices.end(), own->second.begin(), own->second.end());
+    }
+  }
+  std::ranges::sort(indices);
+  indices.erase(std::unique(indices.begin(), indices.end()), indices.end());
+  return indices;
+}
+
+std::int64_t Layout::replicas_on(NodeId broker) const {
+  const auto own = placements_of.find(broker);
+  if (own == placements_of.end()) return 0;
+  std::int64_t replicas = 0;
+  for (const std::size_t index : own->second) replicas += placements[index].second;
+  return replicas;
+}
+
+Layout read_layout(const Subject& subject, const cluster::ControlPlane& plane) {
+  Layout layout{.active_controller = role_holder(plane, cluster::Target::Kind::kActiveController),
+                .ensemble_leader = role_holder(plane, cluster::Target::Kind::kEnsembleLeader)};
+  read_domains(subject, plane.world(), layout);
+  read_placements(subject.spec(), plane, layout);
+  return layout;
+}
+
+std::int64_t Exposure::partitions_at_risk() const {
+  std::int64_t total = 0;
+  for (const auto& [risk, count] : risks) total += count;
+  return total;
+}
+
+Exposure exposure_of(const Subject& subject, const Layout& layout, const std::vector<const Domain*>& domains) {
+  const auto is_lost = [&](NodeId node) {
+    return std::ranges::any_of(domains, [&](const Domain* domain) { return domain->contains(node); });
+  };
+  Exposure exposure;
+  for (const cluster::NodeSpec& node : subject.spec().coordinators) {
+    if (subject.is_voter(node.id) && is_lost(node.id)) ++exposure.voters;
+  }
+  exposure.loses_majority = 2 * exposure.voters >= subject.voters();
+  for (const std::size_t index : layout.placements_in(domains)) {
+    const auto& [placement, count] = layout.placements[index];
+    const Exposure::Risk risk{.replicas = static_cast<std::int32_t>(placement.replicas.size()),
+                              .min_isr = placement.min_isr,
+                              .lost = static_cast<std::int32_t>(std::ranges::count_if(placement.replicas, is_lost))};
+    if (risk.replicas - risk.lost < risk.min_isr) exposure.risks[risk] += count;
+    exposure.partitions += count;
+    if (!placement.leader || !is_lost(*placement.leader)) continue;
+    exposure.leaders += count;
+    if (placement.is_sampled) exposure.sampled_leaders += count;
+  }
+  return exposure;
+}
+
+}  // namespace kraftsim::assess

@@ -1,0 +1,90 @@
+// The limits are not part of the plan, so saved episodes can be judged again with other limits.
+#include "sim/analysis/search/forecast_search.hpp"
+
+#include <mutex>
+
+#include "core/base/check.hpp"
+#include "sim/analysis/forecast/sampling.hpp"
+#include "sim/support/workers.hpp"
+
+namespace kraftsim::search {
+
+std::optional<Header> plan_forecast(const forecast::Model& model, const std::string& command,
+                                    const Execution& execution) {
+  const std::optional<forecast::Plan> plan = make_plan(model, execution.jobs, execution.keep_going);
+  if (!plan) return std::nullopt;
+  return Header::of_this_build(Kind::kForecast, command,
+                               {{"plan", saved_plan(*plan)},
+                                {"path", model.configurations.front().scenario.path},
+                                {"limits", model.settings.limits}});
+}
+
+ForecastSearch::ForecastSearch(Header header, const forecast::Model* model)
+    : header_(std::move(header)), model_(model) {
+  header_.with_json([&](const Document& json) { plan_ = forecast::parse_plan(json.at("plan")); });
+}
+
+Document ForecastSearch::saved_episode(std::uint64_t episode) const {
+  return {{"episode", episode}, {"outcomes", saved_outcomes(outcomes_.at(episode))}};
+}
+
+void ForecastSearch::save(const ResultReader& add) const {
+  for (const auto& [episode, outcomes] : outcomes_) add(saved_episode(episode));
+}
+
+std::uint64_t ForecastSearch::count(const Pieces& pieces) const {
+  std::uint64_t total = 0;
+  for (const Piece& piece : pieces) total += piece.count();
+  return total;
+}
+
+Pieces ForecastSearch::missing(const Pieces& wanted) const {
+  Pieces gaps;
+  for (const Piece& piece : wanted) {
+    for (std::uint64_t episode = piece.first; episode < piece.end; ++episode) {
+      if (outcomes_.contains(episode)) continue;
+      if (gaps.empty() || gaps.back().end != episode) gaps.push_back({0, episode, episode});
+      ++gaps.back().end;
+    }
+  }
+  return gaps;
+}
+
+std::optional<external::EngineError> ForecastSearch::run(const Pieces& pieces, const Execution& execution) {
+  ENSURE(model_ != nullptr, "a saved forecast cannot run");
+  std::vector<std::uint64_t> episodes;
+  for (const Piece& piece : pieces) {
+    for (std::uint64_t episode = piece.first; episode < piece.end; ++episode) episodes.push_back(episode);
+  }
+  scenario::Mutex mutex;
+  scenario::Workers workers(episodes.size(), execution.keep_going);
+  const forecast::KeepGoing keep_going = [&] { return workers.keep_going(); };
+  workers.work(execution.jobs, [&](std::uint64_t number) {
+    const std::uint64_t episode = episodes[number];
+    std::vector<forecast::Outcome> outcomes;
+    for (const forecast::Configuration& configuration : model_->configurations) {
+      auto outcome =
+          simulate(*model_, configuration, plan_.episodes[episode].failures, plan_.seed_of(episode), keep_going);
+      if (!outcome) return;
+      outcomes.push_back(*std::move(outcome));
+    }
+    const std::lock_guard lock(mutex);
+    outcomes_.emplace(episode, std::move(outcomes));
+    if (execution.keeps_unsaved) unsaved_.push_back(saved_episode(episode));
+    execution.on_step({.count = 1});
+  });
+  return std::nullopt;
+}
+
+void ForecastSearch::restore(const SavedResults& results) {
+  results([this](const Document& json) {
+    const auto episode = json.at("episode").get<std::uint64_t>();
+    std::vector<forecast::Outcome> outcomes = forecast::parse_outcomes(json.at("outcomes"));
+    if (episode >= plan_.episodes.size() || outcomes.size() != plan_.configurations.size()) {
+      throw std::runtime_error("expected an episode of this forecast, found another");
+    }
+    outcomes_.emplace(episode, std::move(outcomes));
+  });
+}
+
+}  // namespace kraftsim::search

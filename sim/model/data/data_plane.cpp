@@ -1,0 +1,512 @@
+// Between the world and the values: what a message, a timer or a lost connection is for, and what follows from it.
+#include "sim/model/data/data_plane.hpp"
+
+#include <algorithm>
+
+#include "core/base/overloaded.hpp"
+#include "sim/model/host/channels.hpp"
+#include "sim/model/host/control_plane.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/host/timer_phases.hpp"
+#include "sim/model/spec/versions.hpp"
+#include "sim/model/data/config.hpp"
+#include "sim/model/data/detail/recovery_model.hpp"
+
+namespace kraftsim::data {
+namespace {
+
+/// From this release a consumer's fetch names the leader epoch (KIP-320), so a new epoch makes it refresh its metadata.
+constexpr std::string_view kFirstReleaseWithConsumerEpochs = "2.2";
+
+using kraft::overloaded;
+
+GroupCoordinator group_coordinator(const cluster::NodeSpec& broker, const std::string& cluster_release) {
+  const std::string& release = broker.release.empty() ? cluster_release : broker.release;
+  const bool has_runtime = release.empty() || cluster::version_number(release) >=
+                                                  cluster::version_number(cluster::kFirstReleaseWithCoordinatorRuntime);
+  return {broker.id, keys::kGroupInitialRebalanceDelay.duration(broker.config), has_runtime};
+}
+
+}  // namespace
+
+void DataPlane::route(world::WorldOptions& options) {
+  for (world::Channel channel = 0; channel < world::kChannels; ++channel) {
+    if (cluster::channel::is_data(channel)) options.served_by[channel] = kThread;
+  }
+}
+
+DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
+  PlacesInUse in_use = places_in_use(spec, seed);
+  places_ = std::move(in_use.all);
+  latest_.resize(places_.size());
+  if (spec.recovery) add_recovery_model(spec);
+  if (spec.topics.empty() && spec.workload.create_topics.empty() && !spec.kafka_replication) return;
+  const bool has_kraft = spec.coordination == cluster::Coordination::kKraft;
+  for (const cluster::NodeSpec& broker : spec.brokers) {
+    const std::string release = has_kraft || !spec.release.empty() ? spec.release : "3.9";
+    brokers_.emplace(broker.id,
+                     Broker{.replicas = ReplicaManager(broker.id, replica_config(broker.config), places_.size()),
+                            .coordinator = group_coordinator(broker, release),
+                            .requests = RequestQueues(broker.id, seed),
+                            .monitor = FetchMonitor(broker.id),
+                            .page_cache = {places_.size(), kraft::Rng::stream(seed, broker.id.value(), "writeback")}});
+    ENSURE_EQ(position_of(broker.id) + 1, brokers_.size());
+  }
+  if (places_.empty()) return;
+  const std::vector<NodeId> brokers = cluster::ids_of(spec.brokers);
+  const bool sends_epochs = spec.release.empty() || cluster::version_number(spec.release) >=
+                                                        cluster::version_number(kFirstReleaseWithConsumerEpochs);
+  std::vector<cluster::DataClients> clients = spec.workload.data_clients;
+  for (cluster::DataClients& these : clients) {
+    these.partitions = std::min(these.partitions, static_cast<std::int32_t>(places_.size()));
+  }
+  tracker_ = WriteTracker(clients, places_.size());
+  traffic_ = Traffic(spec, clients, places_.size());
+  const ReplicaSelector selector = replica_selector(spec);
+  has_follower_reads_ = !selector.local_brokers.empty();
+  for (auto& [id, broker] : brokers_) {
+    broker.replicas.limit_fetches(traffic_.fetch_limits());
+    broker.replicas.select_replicas(selector);
+  }
+  for (const cluster::DataClients& these : clients) {
+    const auto number = static_cast<std::int32_t>(clients_.size());
+    limits_.push_back(connection_limits(spec, these));
+    const ClientConfig config = client_config(these, spec.brokers.front().config);
+    std::optional<PartitionIndex> offsets_partition;
+    if (these.is_group()) {
+      const Place place = in_use.offsets.at(number);
+      offsets_partition = find(place);
+      groups_[number] = {.partition = *offsets_partition,
+                         .session_timeout = config.group.session_timeout,
+                         .consumers = these.count,
+                         .is_classic = config.group.is_classic,
+                         .is_static = config.group.keeps_member_id,
+                         .heartbeat_interval = config.group.heartbeat_interval};
+      offsets_partitions_[these.name] = std::string(cluster::kOffsetsTopic) + "-" + std::to_string(place.partition);
+    }
+    if (these.reads) {
+      clients_.emplace_back(Consumers(number, these, config, brokers, seed, offsets_partition, sends_epochs));
+    } else {
+      clients_.emplace_back(Producers(number, these, places_, brokers, seed));
+    }
+  }
+}
+
+cluster::Target DataPlane::coordinator_target(const cluster::Target& group) const {
+  const auto found = offsets_partitions_.find(group.name);
+  return {.kind = cluster::Target::Kind::kPartitionLeader,
+          .name = found == offsets_partitions_.end() ? std::string() : found->second};
+}
+
+std::optional<PartitionIndex> DataPlane::find(const Place& place) const {
+  const auto found = std::ranges::lower_bound(places_, place);
+  if (found == places_.end() || *found != place) return std::nullopt;
+  return PartitionIndex(static_cast<std::int32_t>(found - places_.begin()));
+}
+
+// ---- processes ----
+
+void DataPlane::configure(NodeId broker, const cluster::ConfigValues& values) {
+  if (const auto found = brokers_.find(broker); found != brokers_.end()) {
+    found->second.replicas.configure(replica_config(values));
+    traffic_.configure(broker, values);
+  }
+}
+
+void DataPlane::boot(world::World& world) {
+  if (recovery_) recovery_->wake(world);
+  for (std::int32_t client = 0; client < std::ssize(clients_); ++client) {
+    const NodeId host = cluster::data_client_id(client);
+    world.add_node(host, {});
+    world.set_limits(host, limits_[static_cast<std::size_t>(client)]);
+    world.start(host);
+  }
+}
+
+void DataPlane::started(world::World& world, NodeId node) {
+  resume(world);
+  if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
+    broker->second.replicas.start(clock_of(world, node));
+    if (has_probed_) world.set_timer({node, kThread}, broker->second.wake_at());
+  }
+}
+
+template <class Act> void DataPlane::at_client(world::World& world, NodeId host, Act act) {
+  ClientStep step{.world = world, .tracker = tracker_, .now = client_time(world.now())};
+  Time wake = kraft::kNever;
+  visit(
+      [&](auto& client) {
+        act(client, step);
+        wake = client.wake_at();
+      },
+      clients_.at(static_cast<std::size_t>(host.value() - cluster::kFirstDataClient)));
+  for (const ClientEffects::Acknowledged& records : step.fx.acknowledged) {
+    lost(acknowledged_.acknowledged(records), records.partition, /*read=*/false);
+  }
+  for (const ClientEffects::Acknowledged& records : step.fx.read) {
+    lost(read_.acknowledged(records), records.partition, /*read=*/true);
+  }
+  if (!skipped_reads_.empty()) count_skipped_rereads(host.value() - cluster::kFirstDataClient, step.fx);
+  for (cluster::Fact& fact : step.fx.facts) to_world_time(facts_.emplace_back(std::move(fact)));
+  if (have_clients_begun_ && world.process(host) != world::ProcessState::kDown) world.set_timer({host, kThread}, wake);
+}
+
+void DataPlane::apply_phases(world::World& world, const cluster::TimerPhases& phases) {
+  if (recovery_) recovery_->apply_phases(world.now(), phases);
+  if (!exists()) return;
+  for (auto& [id, broker] : brokers_) {
+    if (world.process(id) == world::ProcessState::kDown) continue;
+    broker.replicas.reschedule(clock_of(world, id), phases.tasks(id));
+    world.set_timer({id, kThread}, broker.wake_at());
+  }
+  for (std::size_t i = 0; i < clients_.size(); ++i) {
+    at_client(world, cluster::data_client_id(static_cast<std::int32_t>(i)), [&](auto& client, ClientStep& step) {
+      client.reschedule(step.now, phases.tasks(cluster::kClientNode, i));
+    });
+  }
+}
+
+void DataPlane::before_crash(NodeId broker, const cluster::CrashFault& how) {
+  if (recovery_ && cluster::is_broker(broker)) recovery_->before_crash(broker, how);
+  if (const auto found = brokers_.find(broker); found != brokers_.end()) found->second.next_crash = how;
+}
+
+void DataPlane::stop_serving(world::World& world, NodeId broker) {
+  resume(world);
+  const auto found = brokers_.find(broker);
+  if (found == brokers_.end() || std::exchange(found->second.has_stopped, true)) return;
+  world.stop_serving({broker, kThread});
+}
+
+void DataPlane::ended(world::World& world, NodeId node) {
+  resume(world);
+  if (recovery_ && cluster::is_broker(node)) recovery_->ended(world, node);
+  const auto found = brokers_.find(node);
+  if (found == brokers_.end()) return;
+  Broker& broker = found->second;
+  const cluster::CrashFault how = std::exchange(broker.next_crash, {});
+  const Time working_until = writeback_time(world, node);
+  broker.page_cache.write_back(working_until, broker.replicas);
+  const bool loses = how.loses_page_cache() && (broker.page_cache.drop(broker.replicas) || broker.engine);
+  if (how.machine) broker.page_cache.sync(broker.replicas);
+  broker.replicas.end();
+  if (how.wipe) broker.replicas.wipe();
+  if (broker.engine) {
+    const Duration unflushed = client_time(world.now()) - broker.page_cache.last_writeback(working_until);
+    broker.engine->end(clock_of(world, node), how, clock_of(world, node) - unflushed);
+  }
+  disks_forgot_ = disks_forgot_ || loses || how.wipe;
+  broker.coordinator.end();
+  broker.requests.clear();
+  broker.monitor.end();
+  if (broker.append_probe.due != kraft::kNever) broker.append_probe = {.due = Time{}};
+  broker.has_stopped = false;
+  broker.inbox.clear();
+}
+
+void DataPlane::lose(world::World& world, NodeId broker, const std::vector<PartitionIndex>& partitions) {
+  ReplicaManager::Effects fx;
+  ReplicaManager& replicas = at(broker).replicas;
+  for (const PartitionIndex partition : partitions) replicas.lose(clock_of(world, broker), partition, fx);
+  GroupCoordinator::Context context = coordinator_context(world, broker, fx);
+  at(broker).coordinator.follow_leaderships(context);
+  carry_out(world, broker, std::move(fx));
+}
+
+// ---- what brokers learn ----
+
+void DataPlane::learn(world::World& world, NodeId broker, world::ThreadNumber from, News news) {
+  if ((news.empty() && !has_engines_) || world.process(broker) == world::ProcessState::kDown) return;
+  if (world.take_over({broker, kThread}, from)) return apply(world, broker, news);
+  at(broker).inbox.push_back(std::move(news));
+}
+
+void DataPlane::expansion_rejected(world::World& world, NodeId leader, PartitionIndex partition, LeaderEpoch epoch,
+                                   NodeId replica) {
+  resume(world);
+  if (at(leader).has_stopped) return;
+  ReplicaManager::Effects fx;
+  at(leader).replicas.expansion_rejected(clock_of(world, leader), partition, epoch, replica, fx);
+  carry_out(world, leader, std::move(fx));
+}
+
+void DataPlane::set_min_insync(world::World& world, NodeId broker, const std::vector<std::int32_t>& values) {
+  if (!exists()) return;
+  const auto update = [&](News& news) {
+    for (auto& [index, state] : news) state.min_insync = values.at(static_cast<std::size_t>(index.value()));
+  };
+  News known;
+  for (std::int32_t index = 0; index < std::ssize(places_); ++index) {
+    const PartitionState& state = at(broker).replicas.state(PartitionIndex(index));
+    if (state.version >= 0) known.emplace_back(PartitionIndex(index), state);
+  }
+  update(known);
+  std::ranges::for_each(at(broker).inbox, update);
+  apply(world, broker, known);
+}
+
+void DataPlane::apply(world::World& world, NodeId broker, const News& news) {
+  resume(world);
+  if (at(broker).has_stopped) return;
+  if (has_engines_) {
+    return step_engine(world, broker, [](auto& engine, Time now, auto& fx) { engine.publish(now, fx); });
+  }
+  ReplicaManager::Effects fx;
+  ReplicaManager& replicas = at(broker).replicas;
+  for (const auto& [partition, state] : news) replicas.learn(clock_of(world, broker), partition, state, fx);
+  GroupCoordinator::Context context = coordinator_context(world, broker, fx);
+  at(broker).coordinator.follow_leaderships(context);
+  carry_out(world, broker, std::move(fx));
+}
+
+// ---- happenings ----
+
+GroupCoordinator::Context DataPlane::coordinator_context(world::World& world, NodeId broker,
+                                                         ReplicaManager::Effects& fx) {
+  return {.now = clock_of(world, broker),
+          .specs = groups_,
+          .store = group_store_,
+          .replicas = at(broker).replicas,
+          .fx = fx};
+}
+
+void DataPlane::confirm_appends(world::World& world, const Message& request, const ReplicaManager::Effects& fx) {
+  const NodeId host = cluster::data_client_id(request.client);
+  if (fx.appended.empty() || world.process(host) == world::ProcessState::kDown) return;
+  const auto confirm = [&](Producers& producers, ClientStep& step) {
+    for (const auto& [partition, from] : fx.appended) producers.appended(step, request.id, partition);
+  };
+  at_client(world, host, overloaded{confirm, [](Consumers&, ClientStep&) {}});
+}
+
+/// A follower has only one request in flight, so its connection needs no queue.
+void DataPlane::arrived_at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived) {
+  Broker& broker = at(arrived.node);
+  if (broker.has_stopped) return;
+  const RequestQueues::Request request{
+      .from = {.node = arrived.from, .channel = arrived.channel, .generation = arrived.generation},
+      .payload = arrived.payload};
+  if (cluster::is_broker(arrived.from) || broker.requests.admit(request)) {
+    serve(plane, arrived.node, request);
+  }
+}
+
+void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQueues::Request& request) {
+  world::World& world = plane.world();
+  Broker& broker = at(node);
+  const Message& message = request.message();
+  broker.page_cache.write_back(writeback_time(world, node), broker.replicas);
+  if (!broker.requests.charge(world, request, broker.replicas)) {
+    if (holds_alternative<FetchResponse>(message.body)) broker.replicas.stop_fetch_timer(request.from.node, message.id);
+    return world.set_timer({node, kThread}, broker.wake_at());
+  }
+  if (has_engines_ && request.from.channel != cluster::channel::kReplicaFetch) {
+    const auto* const kafka = get_if<KafkaMessage>(&message.body);
+    if (kafka != nullptr && !kafka->is_response) probe_arrived(world, request.from, node);
+    return step_engine(world, node, [&](auto& engine, Time now, auto& fx) {
+      engine.receive(now, request.from, message, fx);
+      if (holds_alternative<ProduceRequest>(message.body)) finish_produce(world, node, request, fx);
+    });
+  }
+  if (request.from.channel == cluster::channel::kReplicaFetch && holds_alternative<FetchRequest>(message.body)) {
+    probe_arrived(world, request.from, node);
+    traffic_.fetch_arrived(world.now(), node, request.from.node);
+  }
+  ReplicaManager::Effects fx;
+  GroupCoordinator::Context context = coordinator_context(world, node, fx);
+  if (holds_alternative<MetadataRequest>(message.body)) {
+    context.replicas.answer_metadata(request.from, message, plane.metadata_at(node).brokers, fx);
+  } else if (holds_alternative<GroupRequest>(message.body)) {
+    broker.coordinator.receive(context, request.from, message);
+  } else {
+    context.replicas.receive(context.now, request.from, message, fx);
+  }
+  if (holds_alternative<ProduceRequest>(message.body)) finish_produce(world, node, request, fx);
+  carry_out(world, node, std::move(fx));
+}
+
+void DataPlane::finish_produce(world::World& world, NodeId broker, const RequestQueues::Request& request,
+                               const ReplicaManager::Effects& fx) {
+  const Message& message = request.message();
+  track_appends(broker, message, fx);
+  if (get<ProduceRequest>(message.body).acks != Acks::kNone) return;
+  confirm_appends(world, message, fx);
+  at(broker).requests.finish(clock_of(world, broker), request.from, message.id, /*is_connected=*/true);
+}
+
+void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
+  world::World& world = plane.world();
+  Broker& broker = at(node);
+  if (broker.has_stopped) return;
+  if (clock_of(world, node) >= broker.append_probe.due) probe_append(world, node);
+  if (const std::optional<RequestQueues::Request> due = broker.requests.take_due(clock_of(world, node))) {
+    return serve(plane, node, *due);  // which sets the timer again for whatever else is due
+  }
+  ReplicaManager::Effects fx;
+  GroupCoordinator::Context context = coordinator_context(world, node, fx);
+  broker.replicas.tick(context.now, fx);
+  broker.coordinator.tick(context);
+  carry_out(world, node, std::move(fx));
+  if (has_engines_) step_engine(world, node, [](auto& engine, Time now, auto& effects) { engine.tick(now, effects); });
+}
+
+bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& happening) {
+  if (!is_active()) return false;
+  world::World& world = plane.world();
+  return visit(
+      overloaded{
+          [&](const world::Arrived& a) {
+            if (!cluster::channel::is_data(a.channel)) return false;
+            const Message& message = static_cast<const Payload&>(*a.payload).message();
+            if (cluster::is_data_client(a.node)) {
+              const Endpoint from = ClientConnections::endpoint_of(a.from, a.channel);
+              at_client(world, a.node, [&](auto& client, ClientStep& step) { client.receive(step, from, message); });
+            } else {
+              arrived_at_broker(plane, a);
+            }
+            return true;
+          },
+          [&](const world::TimerFired& t) {
+            if (t.thread != kThread) return false;
+            if (cluster::is_data_client(t.node)) {
+              at_client(world, t.node, [](auto& client, ClientStep& step) { client.tick(step); });
+              return true;
+            }
+            broker_timer(plane, t.node);
+            return true;
+          },
+          [&](const world::ConnectionLost& c) {
+            if (!cluster::channel::is_data(c.channel)) return false;
+            if (!c.as_client) return true;
+            if (cluster::is_data_client(c.node)) {
+              const Disconnect unsent = c.timed_out ? Disconnect::kSetupTimeout : Disconnect::kRefused;
+              at_client(world, c.node, [&](auto& client, ClientStep& step) {
+                client.connection_lost(step, ClientConnections::endpoint_of(c.peer, c.channel),
+                                       c.was_established ? Disconnect::kReset : unsent);
+              });
+              return true;
+            }
+            if (at(c.node).has_stopped) return true;
+            if (c.channel == cluster::channel::kKafkaFetcher) {
+              const auto lose = [&](auto& engine, Time now, auto& fx) { engine.connection_lost(now, c.peer, fx); };
+              step_engine(world, c.node, lose);
+              return true;
+            }
+            if (!is_serving(world, c.peer)) end_probe_if_healthy(world, c.node, c.peer);
+            ReplicaManager::Effects fx;
+            at(c.node).replicas.connection_lost(clock_of(world, c.node), c.peer, fx);
+            carry_out(world, c.node, std::move(fx));
+            return true;
+          },
+          [&](const world::Started& s) {
+            if (cluster::is_data_client(s.node)) at_client(world, s.node, [](auto&, ClientStep&) {});  // sets its timer
+            return cluster::is_data_client(s.node);
+          },
+          [&](const world::Crashed& c) {
+            if (!cluster::is_data_client(c.node)) return false;
+            at_client(world, c.node, [](auto& client, ClientStep& step) { client.crashed(step); });
+            return true;
+          },
+          [&](const world::HandedOver& h) {
+            if (h.thread != kThread) return false;
+            std::deque<News>& inbox = at(h.node).inbox;
+            if (inbox.empty()) return true;  // of a process that is about to end
+            const News news = std::move(inbox.front());
+            inbox.pop_front();
+            apply(world, h.node, news);
+            return true;
+          },
+          [](const auto&) { return false; },
+      },
+      happening.what);
+}
+
+// ---- effects ----
+
+void DataPlane::lost(const Ledger::Lost& lost, PartitionIndex partition, bool read,
+                     std::optional<NodeId> returned_leader) {
+  for (const auto& [acks, records] : lost) {
+    facts_.emplace_back(cluster::RecordsLost{.partition = partition.value(),
+                                             .records = records,
+                                             .acks = read ? std::nullopt : std::optional(acks),
+                                             .disks_forgot = disks_forgot_,
+                                             .returned_leader = returned_leader});
+  }
+}
+
+void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effects&& fx) {
+  if (fx.writes_records && world.refuses_write(node)) return world.die_of_disk(node);
+  Broker& broker = at(node);
+  const ReplicaManager& replicas = broker.replicas;
+  if (!groups_.empty()) {
+    GroupCoordinator::Context context = coordinator_context(world, node, fx);
+    broker.coordinator.complete_writes(context);
+  }
+  for (const PartitionIndex partition : fx.begun) {
+    Leadership& latest = latest_[static_cast<std::size_t>(partition.value())];
+    const Leadership begun = broker.state(partition).now;
+    facts_.emplace_back(cluster::PartitionLed{.partition = partition.value(),
+                                              .epoch = begun.epoch.value(),
+                                              .broker = node,
+                                              .replicas = broker.state(partition).replicas});
+    if (begun.epoch < latest.epoch) continue;  // it has slept, and does not know that others have led since
+    if (latest.leader == kNobody) partition_created(world, partition);
+    count_losses(world, node, partition, std::exchange(latest, begun));
+  }
+  if (!replicas.advanced().empty()) track_replication(world, node, replicas.advanced());
+  broker.replicas.forget_advanced();
+  for (cluster::Reason& reason : fx.reasons) reasons_.emplace_back(node, std::move(reason));
+  for (const NodeId silent : fx.hang_ups) world.disconnect(node, silent, cluster::channel::kReplicaFetch);
+  for (auto& [to, message] : fx.requests) {
+    traffic_.fetch_sent(world.now(), to, node);
+    world.request(node, to, world::PayloadRef(new Payload(std::move(message))), cluster::channel::kReplicaFetch);
+  }
+  for (auto& [to, message] : fx.answers) {
+    auto* const fetched = get_if<FetchResponse>(&message.body);
+    if (has_follower_reads_ && fetched != nullptr) measure_follower_reads(world, node, *fetched);
+    if (to.channel != cluster::channel::kReplicaFetch && (fetched == nullptr || !fetched->interim)) {
+      broker.requests.finish(clock_of(world, node), to, message.id,
+                             world.is_served(node, to.node, to.channel, to.generation));
+    }
+    if (fetched != nullptr || to.channel == cluster::channel::kKafkaFetcher) probe_answered(world, to, node);
+    world.respond(node, to.node, traffic_.response(world.now(), node, to.node, std::move(message)), to.channel,
+                  to.generation);
+  }
+  for (auto& [partition, isr] : fx.isrs) {
+    WantedIsr& wanted = isrs_.emplace_back(WantedIsr{.leader = node, .partition = partition, .isr = std::move(isr)});
+    const std::vector<NodeId>& present = replicas.isr(partition);
+    const auto lacking_in = [](const std::vector<NodeId>& from, const std::vector<NodeId>& other) {
+      std::vector<NodeId> lacking;
+      for (const NodeId member : from) {
+        if (std::ranges::find(other, member) == other.end()) lacking.push_back(member);
+      }
+      return lacking;
+    };
+    wanted.joined = lacking_in(wanted.isr, present);
+    wanted.left = lacking_in(present, wanted.isr);
+    wanted.leader_epoch = replicas.leader_epoch(partition);
+  }
+  broker.monitor.tick(clock_of(world, node), facts_);
+  world.set_timer({node, kThread}, broker.wake_at());
+}
+
+void DataPlane::partition_created(world::World& world, PartitionIndex partition) {
+  have_clients_begun_ = true;
+  for (std::int32_t index = 0; index < std::ssize(clients_); ++index) {
+    at_client(world, cluster::data_client_id(index),
+              [&](auto& client, ClientStep& step) { client.created(step.now, partition); });
+  }
+}
+
+void DataPlane::reseed(const engine::Reseed& reseed) {
+  for (auto& [id, broker] : brokers_) broker.requests.reseed(reseed);
+  for (Client& client : clients_) {
+    if (auto* const producers = get_if<Producers>(&client)) {
+      producers->reseed(reseed);
+    } else {
+      get<Consumers>(client).reseed(reseed);
+    }
+  }
+}
+
+}  // namespace kraftsim::data

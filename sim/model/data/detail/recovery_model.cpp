@@ -1,0 +1,334 @@
+// The recovery model's brokers and metadata: clean and unclean shutdowns, log loading, and changes of leaders and ISRs.
+#include "sim/model/data/detail/recovery_model.hpp"
+
+#include <algorithm>
+
+#include <boost/container/small_vector.hpp>
+
+#include "sim/model/data/config.hpp"
+#include "sim/model/data/page_cache.hpp"
+
+namespace kraftsim::data {
+namespace {
+
+/// The resolution of the model, and the interval at which ISR changes are batched.
+constexpr kraft::Duration kRecoveryTick = std::chrono::milliseconds(250);
+/// A broker that has started without a backlog is in its ISRs within this time.
+constexpr kraft::Duration kRejoinTime = std::chrono::seconds(2);
+
+void add_once(std::vector<NodeId>& nodes, NodeId node) {
+  const auto place = std::ranges::lower_bound(nodes, node);
+  if (place == nodes.end() || *place != node) nodes.insert(place, node);
+}
+
+}  // namespace
+
+RecoveryModel::RecoveryModel(const cluster::ClusterSpec& spec, const std::vector<Place>& sampled)
+    : spec_(spec.recovery), backlogs_(spec.recovery->partitions) {
+  Layout layout;
+  std::int32_t first = 0;
+  for (std::size_t group = 0; group < spec.topics.size() && !spec.topics[group].is_implicit; ++group) {
+    for (std::int32_t i = 0; i < spec.topics[group].count; ++i) {
+      layout.topics.push_back({.name = cluster::initial_topic_name(spec, group, i),
+                               .first = first,
+                               .partitions = spec.topics[group].partitions,
+                               .size = spec_->partition_sizes[group]});
+      layout.by_name.emplace(layout.topics.back().name, layout.topics.size() - 1);
+      first += spec.topics[group].partitions;
+    }
+  }
+  for (const Place& place : sampled) {
+    if (place.topic >= std::ssize(layout.topics)) continue;
+    sampled_.push_back(layout.topics[static_cast<std::size_t>(place.topic)].first + place.partition);
+  }
+  layout_ = std::make_shared<const Layout>(std::move(layout));
+  for (const cluster::NodeSpec& node : spec.brokers) {
+    brokers_.push_back({.id = node.id,
+                        .log_dirs = node.log_dirs,
+                        .disk_bandwidth = cluster::scaled(spec_->disk_bandwidth_of(node), node.log_dirs),
+                        .config = cluster::recovery_config(node.config)});
+  }
+}
+
+std::optional<std::int32_t> RecoveryModel::find(const std::string& topic, std::int32_t index) const {
+  const auto found = layout_->by_name.find(topic);
+  if (found == layout_->by_name.end() || index >= layout_->topics[found->second].partitions) return std::nullopt;
+  return layout_->topics[found->second].first + index;
+}
+
+std::size_t RecoveryModel::topic_of(std::int32_t partition) const {
+  const auto after = std::ranges::upper_bound(layout_->topics, partition, {}, &Topic::first);
+  return static_cast<std::size_t>(after - layout_->topics.begin()) - 1;
+}
+
+std::int64_t RecoveryModel::produced_in(kraft::Duration time) const {
+  if (spec_->partitions == 0) return 0;
+  return cluster::scaled(spec_->produce_rate, time.count(),
+                         spec_->partitions * (cluster::kNanosPerSecond / kMillibytesPerByte));
+}
+
+std::int64_t RecoveryModel::disk_bandwidth(const world::World& world, const Broker& broker) {
+  const std::int64_t slowed = world.disk(broker.id).slowed_bandwidth();
+  return slowed > 0 ? std::min(slowed, broker.disk_bandwidth) : broker.disk_bandwidth;
+}
+
+// ---- time ----
+
+void RecoveryModel::wake(world::World& world) {
+  world.cancel(timer_);
+  timer_ = world.schedule(world.now(), kDueRecovery, 0);
+}
+
+bool RecoveryModel::is_recovering() const {
+  return std::ranges::any_of(brokers_,
+                             [](const Broker& broker) { return broker.catch_up || broker.logs == Logs::kLoading; });
+}
+
+void RecoveryModel::apply_phases(kraft::Time now, const cluster::TimerPhases& phases) {
+  for (Broker& broker : brokers_) {
+    kraft::reschedule(broker.next_isr_check, kIsrCheckTask, broker.lag_time_max / 2, now, phases.tasks(broker.id));
+  }
+}
+
+RecoveryStep RecoveryModel::advance(cluster::ControlPlane& plane) {
+  world::World& world = plane.world();
+  for (Broker& broker : brokers_) sample(plane, broker);
+  advance_replication(world);
+  // A recovery then ends at most 1 % late. Without one, backlogs only grow, which any step computes exactly.
+  const kraft::Duration suspended = world.now() - std::min(world.now(), suspended_at_);
+  kraft::Duration wait = std::max(kRecoveryTick, suspended / (is_recovering() ? 100 : 10));
+  for (Broker& broker : brokers_) {
+    if (broker.logs != Logs::kLoading) continue;
+    advance_loading(world, broker);
+    const bool progresses = broker.loading_since == world.now();
+    if (broker.logs == Logs::kLoaded || progresses) wait = std::min(wait, broker.loading_left);
+  }
+  for (auto& [broker, departure] : std::exchange(departures_, {}))
+    step_.facts.emplace_back(broker, std::move(departure));
+  advanced_to_ = world.now();
+  timer_ = world.schedule(world.now() + wait, kDueRecovery, 0);
+  return std::exchange(step_, {});
+}
+
+void RecoveryModel::sample(const cluster::ControlPlane& plane, Broker& broker) {
+  using Kind = cluster::Bottleneck::Kind;
+  const world::World& world = plane.world();
+  const bool listens = plane.startup_phase(broker.id) == cluster::StartupPhase::kListening;
+  if (listens && !std::exchange(broker.has_listened, true)) {
+    broker.is_fenced = false;
+    broker.listens_since = world.now();
+    broker.next_isr_check = world.now() + broker.lag_time_max / 2;
+  }
+  broker.is_starting = !broker.has_listened && world.exists(broker.id);
+  const bool fetches_early = broker.logs == Logs::kLoaded && broker.fetches_unregistered && !broker.has_listened;
+  broker.cannot_fetch.reset();
+  if (!listens && !fetches_early) {
+    broker.cannot_fetch = Kind::kFollowerUnregistered;
+  } else if (world.process(broker.id) != world::ProcessState::kUp) {
+    broker.cannot_fetch = Kind::kFollowerPaused;
+  } else if (world.appends_blocked(broker.id)) {
+    broker.cannot_fetch = Kind::kFollowerDiskStalled;
+  }
+  broker.serves = listens && !broker.cannot_fetch;
+}
+
+// ---- the life of a broker's process ----
+
+bool RecoveryModel::starts(NodeId id, const cluster::ConfigValues& config) {
+  Broker& broker = at(id);
+  broker.config = cluster::recovery_config(config);
+  broker.lag_time_max = replica_config(config).lag_time_max;
+  broker.has_listened = false;
+  broker.logs = broker.has_run ? Logs::kClosed : Logs::kLoaded;
+  return std::exchange(broker.has_run, true);
+}
+
+/// LogManager.loadLogs deletes the clean shutdown marker first, so an interruption makes the next start recover.
+void RecoveryModel::load_logs(world::World& world, NodeId id, bool fetches_unregistered) {
+  Broker& broker = at(id);
+  broker.loading = {.unclean = !std::exchange(broker.is_clean, false)};
+  backlogs_.for_cohorts_on(id, [&](Cohort& cohort) {
+    const ReplicaState& state = cohort.state;
+    const std::int64_t stored = state.size - (broker.is_wiped ? state.lag / kMillibytesPerByte : 0);
+    if (broker.is_wiped && stored <= 0) return;
+    broker.loading.logs += cohort.count();
+    if (broker.loading.unclean) {
+      broker.loading.bytes += cohort.count() * cluster::bytes_to_recover(*spec_, broker.config, stored);
+    }
+  });
+  broker.logs = Logs::kLoading;
+  broker.fetches_unregistered = fetches_unregistered;
+  broker.loading = plan_loading(world, broker);
+  broker.loading_left = broker.loading.expected;
+  broker.loading_since = world.now();
+  step_.facts.emplace_back(id, broker.loading);
+  wake(world);
+}
+
+cluster::LogLoading RecoveryModel::plan_loading(const world::World& world, const Broker& broker) const {
+  const cluster::LoadingConditions conditions{
+      .log_dirs = broker.log_dirs,
+      .disk_bandwidth = disk_bandwidth(world, broker),
+      .disk_delay = world.disk(broker.id).slowed_latency(broker.loading.unclean),
+      .cpu_percent = std::max<std::int64_t>(1, world.at_its_pace(broker.id, kraft::Duration(100)).count())};
+  return cluster::plan_loading(*spec_, broker.config, conditions, broker.loading);
+}
+
+/// `loading_since` is kNever while no progress is made.
+void RecoveryModel::advance_loading(const world::World& world, Broker& broker) {
+  const kraft::Time now = world.now();
+  if (world.process(broker.id) != world::ProcessState::kUp || world.disk(broker.id).stalled_until() > now) {
+    broker.loading_since = kraft::kNever;
+    return;
+  }
+  const kraft::Time since = std::min(now, std::exchange(broker.loading_since, now));
+  broker.loading_left = std::max(kraft::Duration{}, broker.loading_left - (now - since));
+  if (broker.loading_left == kraft::Duration{}) {
+    broker.logs = Logs::kLoaded;
+    broker.loading.stage = cluster::RecoveryStage::kDone;
+    step_.facts.emplace_back(broker.id, broker.loading);
+    step_.loaded.push_back(broker.id);
+  } else if (const cluster::LogLoading plan = plan_loading(world, broker); plan.expected != broker.loading.expected) {
+    broker.loading_left = kraft::Duration(
+        cluster::scaled(broker.loading_left.count(), plan.expected.count(), broker.loading.expected.count()));
+    broker.loading = plan;
+    step_.facts.emplace_back(broker.id, plan);
+  }
+}
+
+/// A broker that is still loading its logs exits without shutting down (BrokerServer.shutdown, KafkaServer.shutdown).
+bool RecoveryModel::close_logs(NodeId id) {
+  Broker& broker = at(id);
+  if (broker.logs == Logs::kLoaded) broker.is_clean = true;
+  return broker.is_clean;
+}
+
+void RecoveryModel::ended(world::World& world, NodeId id) {
+  Broker& broker = at(id);
+  const cluster::CrashFault how = std::exchange(broker.next_crash, {});
+  std::int64_t dropped = 0;
+  if (!broker.is_clean && broker.logs == Logs::kLoaded) broker.unsynced_until = world.now();
+  if (how.loses_page_cache() && broker.unsynced_until) {
+    const std::int64_t cached =
+        cluster::scaled(spec_->page_cache, kMillibytesPerByte, std::max<std::int64_t>(1, broker.replicas));
+    const kraft::Duration unwritten = mean_unwritten(*broker.unsynced_until - world.disk(id).last_working(world.now()));
+    dropped = std::min(produced_in(unwritten), cached);
+  }
+  if (how.machine || broker.is_clean) broker.unsynced_until.reset();
+  backlogs_.for_cohorts_on(id, [&](Cohort& cohort) {
+    ReplicaState& state = cohort.state;
+    state.is_stale = true;
+    state.add_lag(dropped);
+    if (how.wipe) state.lag = std::max(state.lag, cluster::scaled(state.size, kMillibytesPerByte));
+  });
+  if (how.wipe) {
+    broker.is_wiped = true;
+    broker.is_clean = false;
+  }
+  if (broker.logs == Logs::kLoading) {
+    broker.loading.stage = cluster::RecoveryStage::kAborted;
+    step_.facts.emplace_back(id, broker.loading);
+  }
+  if (auto catch_up = std::exchange(broker.catch_up, std::nullopt)) {
+    catch_up->stage = cluster::RecoveryStage::kAborted;
+    step_.facts.emplace_back(id, *catch_up);
+  }
+  broker.logs = Logs::kClosed;
+  broker.has_listened = false;
+  broker.is_starting = false;
+  wake(world);
+}
+
+// ---- metadata ----
+
+void RecoveryModel::observe(const cluster::Observation& observation) {
+  if (const auto* changed = get_if<cluster::LeadershipsChanged>(&observation.fact)) {
+    changed->visit([&](const cluster::PartitionStatus& status) {
+      if (const auto partition = find(status.topic, status.index)) update(observation.at, *partition, status);
+    });
+  } else if (const auto* fence = get_if<cluster::BrokerFenceChanged>(&observation.fact)) {
+    at(observation.node).is_fenced = fence->fenced;
+    backlogs_.for_cohorts_on(observation.node, [](Cohort& cohort) { cohort.request_now(); });
+  }
+}
+
+void RecoveryModel::throttle(const cluster::Operation& reassignment) {
+  for (const cluster::ReplicaAssignment& assignment : reassignment.assignments) {
+    if (const auto partition = find(assignment.topic, assignment.index)) throttles_[*partition] = reassignment.throttle;
+  }
+}
+
+void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluster::PartitionStatus& status) {
+  const ReplicaCohorts before = backlogs_.cohorts_of(partition);
+  const cluster::PartitionSize size = layout_->topics[topic_of(partition)].size;
+  const auto state_of = [&](NodeId broker) {
+    const auto known = std::ranges::find(before, broker, [](const Cohort* cohort) { return cohort->state.broker; });
+    if (known != before.end()) return (*known)->state;
+    const std::int64_t lag = before.empty() ? 0 : cluster::scaled(size.bytes, kMillibytesPerByte);
+    const auto throttle = throttles_.find(partition);
+    return ReplicaState{.broker = broker,
+                        .leader = kNobody,
+                        .size = size.bytes,
+                        .is_bounded = size.stated,
+                        .lag = lag,
+                        .throttle = throttle == throttles_.end() ? 0 : throttle->second};
+  };
+  const NodeId leader = status.leader.value_or(kNobody);
+  boost::container::small_vector<ReplicaState, 4> states;
+  for (const NodeId broker : status.replicas) {
+    ReplicaState& state = states.emplace_back(state_of(broker));
+    state.in_isr = std::ranges::count(status.isr, broker) > 0;
+    if (state.in_isr) state.throttle = 0;
+    state.in_sync_followers =
+        state.throttle == 0 || status.isr.empty() ? 0 : static_cast<std::int32_t>(status.isr.size()) - 1;
+    state.under_min_isr = std::ssize(status.isr) < status.min_isr;
+    if (std::exchange(state.leader, leader) != leader && leader != kNobody) {
+      // What the new leader lacks is truncated everywhere. One that is down is replaced before anyone fetches from it.
+      if (at(leader).logs == Logs::kLoaded) state.add_lag(-state_of(leader).lag);
+      state.knows_leader = !at(broker).is_fenced;
+      state.behind_since = kraft::kNever;
+    }
+    ++at(broker).replicas;
+  }
+  for (const Cohort* cohort : before) --at(cohort->state.broker).replicas;
+  if (!before.empty() && !states.empty()) note_departure(now, before, status);
+  backlogs_.replace(partition, {states.data(), states.size()});
+}
+
+void RecoveryModel::note_departure(kraft::Time now, const ReplicaCohorts& before,
+                                   const cluster::PartitionStatus& after) {
+  NodeId departed = before.front()->state.leader;
+  if (departed == kNobody) return;
+  if (after.leader) {
+    const auto in_isr = [](const Cohort* cohort) { return cohort->state.in_isr; };
+    if (std::ssize(after.isr) >= after.min_isr || std::ranges::count_if(before, in_isr) < after.min_isr) return;
+    const auto left = std::ranges::find_if(before, [&](const Cohort* cohort) {
+      return in_isr(cohort) && std::ranges::count(after.isr, cohort->state.broker) == 0;
+    });
+    departed = (*left)->state.broker;
+  }
+  cluster::LeftDuringRecovery* departure = nullptr;
+  for (const Cohort* cohort : before) {
+    const ReplicaState& state = cohort->state;
+    const Broker& broker = at(state.broker);
+    const bool has_just_started = broker.logs == Logs::kLoaded && !broker.is_fenced &&
+                                  (broker.is_starting || now - broker.listens_since <= kRejoinTime);
+    const bool catches_up = (broker.catch_up && state.lag > 0) || has_just_started;
+    if (state.in_isr || (!catches_up && !broker.is_starting)) continue;
+    departure = &departures_.try_emplace(departed, cluster::LeftDuringRecovery{.since = now}).first->second;
+    add_once(catches_up ? departure->catching_up : departure->starting, broker.id);
+    if (broker.catch_up) departure->remaining = std::max(departure->remaining, broker.catch_up->remaining);
+    departure->backlog = std::min(departure->backlog + state.lag / kMillibytesPerByte, cluster::kSaturated);
+  }
+  if (departure != nullptr) ++(after.leader ? departure->under_min_isr : departure->offline);
+}
+
+std::vector<NodeId> RecoveryModel::behind_in(std::int32_t partition) const {
+  std::vector<NodeId> behind;
+  for (const Cohort* cohort : backlogs_.cohorts_of(partition)) {
+    if (cohort->state.must_catch_up()) behind.push_back(cohort->state.broker);
+  }
+  return behind;
+}
+
+}  // namespace kraftsim::data

@@ -1,0 +1,34 @@
+// Partitioner: spreads records without keys over the partitions of their topic (Kafka's BuiltInPartitioner;
+// librdkafka's consistent_random). It gives each partition its expected share, so it draws no random numbers.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "sim/model/spec/sampled_partitions.hpp"
+
+namespace kraftsim::data {
+
+/// Fractions of a record are carried over, so each topic gets all of its records in the long run.
+class Partitioner {
+ public:
+  /// The batches that wait for a partition; none if the producer knows no leader of it.
+  using Queue = std::optional<std::int64_t>;
+
+  /// The partitions of a topic are consecutive in `places`.
+  Partitioner(std::span<const cluster::PartitionPlace> places, bool avoids_long_queues);
+
+  /// The records for each partition, if an even spread gives each `mean`.
+  [[nodiscard]] std::vector<std::int64_t> spread(std::int64_t mean, std::span<const Queue> queues);
+
+ private:
+  [[nodiscard]] std::vector<std::int64_t> weights(std::span<const Queue> of_topic) const;
+
+  std::vector<std::size_t> topic_sizes_;
+  std::vector<std::int64_t> carried_;  // by partition, in thousandths of a record
+  bool avoids_long_queues_;
+};
+
+}  // namespace kraftsim::data

@@ -1,0 +1,69 @@
+// The part of Producers that says whether their time can be skipped, and what they would have written in it.
+// Records for a stalled partition fail at their delivery timeout, as far as the buffer admits them.
+#include <algorithm>
+
+#include "sim/model/data/producers.hpp"
+
+namespace kraftsim::data {
+
+bool Producers::is_limited_by_buffer() const {
+  if (blocked_since_) return true;
+  return last_blocked_ && next_write_ - *last_blocked_ <= config_.delivery_timeout + 2 * these_.every &&
+         std::ranges::any_of(partitions_, &Partition::stands);
+}
+
+std::optional<Duration> Producers::cycle() const {
+  return is_limited_by_buffer() ? std::optional(config_.delivery_timeout) : std::nullopt;
+}
+
+std::int64_t Producers::failures_with_full_buffer() const {
+  const std::int64_t per_write = size_.records * these_.partitions;
+  const std::int64_t writes = std::max<std::int64_t>(1, (buffer_.capacity() + per_write - 1) / per_write);
+  const Duration blocked = std::max(Duration{}, config_.delivery_timeout - writes * these_.every);
+  return writes * per_write + (config_.buffer.max_block ? blocked / *config_.buffer.max_block * these_.count : 0);
+}
+
+/// A stalled partition is steady once its records expire as fast as they are written.
+Steadiness Producers::steadiness(const world::World& world, Time now) const {
+  // The available partitions stop and resume whenever the others fill the buffer.
+  if (is_limited_by_buffer() && !std::ranges::all_of(partitions_, &Partition::stands)) return Steadiness::kChanging;
+  bool waits = connections_.awaits_timeout(world);
+  for (const Partition& partition : partitions_) {
+    if (!partition.stands) {
+      const Time oldest = partition.queue.empty() ? now : partition.queue.front().at;
+      if (now - oldest > config_.batch.linger + kStallThreshold) return Steadiness::kChanging;
+      continue;
+    }
+    const bool expires = now - partition.waiting_since.value_or(now) > config_.delivery_timeout;
+    if (!expires || !these_.has_keys || these_.acks == Acks::kNone) return Steadiness::kChanging;
+    waits = true;
+  }
+  return waits ? Steadiness::kWaiting : Steadiness::kFlowing;
+}
+
+void Producers::list_skipped(Duration from, Duration to, std::vector<WriteTracker::SkippedWrites>& writes) const {
+  const std::int64_t records = cluster::scaled(size_.records, to / these_.every - from / these_.every);
+  // A write that waits at this instant does not make the partitioner avoid its partition throughout.
+  std::vector<Partitioner::Queue> idle = queues();
+  std::ranges::replace_if(
+      idle, [](const Partitioner::Queue& queue) { return queue.has_value(); }, Partitioner::Queue(0));
+  const std::vector<std::int64_t> spread = these_.has_keys ? std::vector<std::int64_t>(partitions_.size(), records)
+                                                           : Partitioner(partitioner_).spread(records, idle);
+  std::int64_t admitted = records;
+  if (is_limited_by_buffer()) {
+    const std::int64_t failures =
+        cluster::scaled(failures_with_full_buffer(), (to - from).count(), config_.delivery_timeout.count());
+    admitted = std::min(records, failures / these_.partitions);
+  }
+  for (std::int32_t i = 0; i < these_.partitions; ++i) {
+    WriteTracker::SkippedWrites each{.producers = client_, .partition = PartitionIndex(i), .acks = these_.acks};
+    if (partitions_[static_cast<std::size_t>(i)].stands) {
+      each.records = {.failed = admitted, .failed_after = config_.delivery_timeout, .blocked = records - admitted};
+    } else {
+      each.records.completed = spread[static_cast<std::size_t>(i)];
+    }
+    writes.push_back(each);
+  }
+}
+
+}  // namespace kraftsim::data

@@ -1,0 +1,450 @@
+// One step of the recovery model's replication: backlogs grow by what was produced and shrink by each follower's share
+// of the bandwidth, and leaders request the ISR changes that follow.
+//
+// Followers that are in sync are served first and are assumed to keep up. The others share what is left.
+#include <algorithm>
+
+#include "sim/model/data/config.hpp"
+#include "sim/model/data/detail/fair_share.hpp"
+#include "sim/model/data/detail/recovery_model.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+
+namespace kraftsim::data {
+
+class RecoveryModel::Replication {
+ public:
+  Replication(RecoveryModel& model, const world::World& world)
+      : model_(model),
+        world_(world),
+        now_(world.now()),
+        elapsed_(now_ - model.advanced_to_),
+        produced_(model.produced_in(elapsed_)),
+        progress_(model.brokers_.size()) {}
+
+  void run() {
+    transfers_.reserve(model_.backlogs_.flows().size());
+    for (auto& [ends, flow] : model_.backlogs_.flows()) {
+      if (!flow.cohorts.empty()) accumulate(model_.at(ends.first), ends.second, flow);
+    }
+    const bool checks_load = now_ >= model_.next_overload_check_;
+    if (checks_load || std::ranges::any_of(transfers_, &Transfer::behind)) measure_resources();
+    if (checks_load) report_overloads();
+    drain();
+    request_isr_changes();
+    for (Broker& broker : model_.brokers_) report_progress(broker);
+  }
+
+ private:
+  using Kind = cluster::Bottleneck::Kind;
+  static constexpr kraft::Duration kReportEvery = std::chrono::seconds(1);
+  static constexpr kraft::Duration kOverloadCheckEvery = std::chrono::seconds(5);
+  // A request is repeated in case the leader had not learnt of its leadership, or of the follower's return.
+  static constexpr kraft::Duration kFirstRepeat = std::chrono::seconds(1);
+  static constexpr kraft::Duration kLastRepeat = std::chrono::seconds(16);
+
+  static bool is_network(Kind kind) {
+    return kind == Kind::kLink || kind == Kind::kFollowerNetwork || kind == Kind::kLeaderNetwork;
+  }
+
+  /// A flow that works. A leader's own replicas are one too, from the producers.
+  struct Transfer {
+    Broker* follower = nullptr;
+    Broker* leader = nullptr;
+    ReplicaFlow* flow = nullptr;
+    bool is_produced_to = false;
+    std::int64_t in_sync = 0;       // replicas
+    std::int64_t in_sync_rate = 0;  // that they receive together, if produced to
+    std::int64_t behind = 0;
+    std::int64_t behind_rate = 0;
+    std::int64_t deepest = 0;        // backlog of one replica, in bytes
+    std::int64_t throttle = 0;       // the highest among the replicas that are behind; 0: none has one
+    std::int64_t throttle_used = 0;  // by the in-sync followers of those partitions
+    std::vector<std::size_t> resources{};
+  };
+  struct Resource {
+    NodeId broker{};
+    cluster::Bottleneck what{};
+    std::int64_t load = 0;     // of the replicas that are in sync
+    std::int64_t awaited = 0;  // the load of those that are behind, once they have caught up
+
+    /// The bytes of records per second. On the network, each segment also has its headers.
+    [[nodiscard]] std::int64_t capacity() const {
+      if (!is_network(what.kind)) return what.bandwidth;
+      return cluster::scaled(what.bandwidth, world::kSegmentBytes, world::kSegmentBytes + world::kPacketHeaderBytes);
+    }
+  };
+  struct Progress {
+    cluster::CatchUp state{};
+    bool copies = false;
+    bool leads = false;         // any partition
+    bool contends = false;      // see CatchUp::contention
+    bool is_blocked = false;    // in some of its partitions
+    std::int64_t slowest = -1;  // nanoseconds that its slowest transfer needs
+  };
+  enum BrokerResource : std::uint8_t { kInbound, kOutbound, kDisk, kThrottle, kLeaderThrottle, kPerBroker };
+
+  static std::size_t index_of(const Broker& broker) {
+    return static_cast<std::size_t>(broker.id.value() - cluster::kFirstBroker);
+  }
+  static std::size_t resource_of(const Broker& broker, BrokerResource which) {
+    return index_of(broker) * kPerBroker + which;
+  }
+  /// The part of `produced` that the leader appends. Below min.insync.replicas it rejects acks=all writes.
+  [[nodiscard]] std::int64_t accepted(const Cohort& cohort, std::int64_t produced) const {
+    const cluster::RecoverySpec& spec = *model_.spec_;
+    if (!cohort.state.under_min_isr || produced == 0) return produced;
+    return cluster::scaled(produced, spec.rate_without_min_isr, spec.produce_rate);
+  }
+  [[nodiscard]] std::int64_t rate_of(const Cohort& cohort) const {
+    return accepted(cohort, cluster::scaled(model_.spec_->produce_rate, cohort.count(), model_.spec_->partitions));
+  }
+
+  std::optional<Kind> obstacle(const Broker& follower, const Broker* leader, ReplicaFlow& flow) const {
+    if (follower.cannot_fetch == Kind::kFollowerUnregistered) flow.is_connected = false;
+    if (leader == nullptr || !leader->serves) {
+      if (leader == nullptr || !leader->has_listened) flow.is_connected = false;
+      return follower.cannot_fetch.value_or(Kind::kNoLeader);
+    }
+    if (follower.cannot_fetch || leader == &follower) return follower.cannot_fetch;
+    if (!world_.reaches(follower.id, leader->id)) {
+      return Kind::kLeaderUnreachable;
+    }
+    flow.is_connected = flow.is_connected || world_.can_connect(follower.id, leader->id);
+    return flow.is_connected ? std::nullopt : std::optional(Kind::kLeaderUnreachable);
+  }
+
+  void accumulate(Broker& follower, NodeId leader_id, ReplicaFlow& flow) {
+    Broker* const leader = leader_id == kNobody ? nullptr : &model_.at(leader_id);
+    const bool serves = leader != nullptr && leader->serves;
+    const std::optional<Kind> blocked = obstacle(follower, leader, flow);
+    Transfer transfer{.follower = &follower,
+                      .leader = leader,
+                      .flow = &flow,
+                      .is_produced_to = serves && !world_.is_cut(cluster::kClientNode, leader_id) &&
+                                        !world_.is_blocked(cluster::kClientNode, leader_id)};
+    for (auto& [id, cohort] : flow.cohorts) {
+      ReplicaState& state = cohort.state;
+      if (!follower.is_fenced || !follower.has_listened || leader == &follower) state.knows_leader = true;
+      const bool fetches = !blocked && state.knows_leader;
+      if (fetches && (!state.must_catch_up() || leader == &follower)) {
+        transfer.in_sync += cohort.count();
+        transfer.in_sync_rate += rate_of(cohort);
+        catch_up(cohort, follower);
+        continue;
+      }
+      if (transfer.is_produced_to) state.add_lag(accepted(cohort, produced_));
+      fall_behind(cohort, serves ? leader : nullptr);
+      if (fetches) {
+        transfer.behind += cohort.count();
+        transfer.behind_rate += rate_of(cohort);
+        transfer.throttle = std::max(transfer.throttle, state.throttle);
+        transfer.throttle_used += rate_of(cohort) * state.in_sync_followers;
+        transfer.deepest = std::max(transfer.deepest, state.lag / kMillibytesPerByte);
+      } else if (state.must_catch_up()) {
+        Progress& progress = count_backlog(follower, cohort);
+        progress.is_blocked = true;
+        progress.state.bottleneck = {.kind = blocked.value_or(Kind::kFollowerUnregistered)};
+        if (leader != nullptr && leader != &follower) progress.state.bottleneck.leader = leader_id;
+      }
+    }
+    if (!blocked) transfers_.push_back(std::move(transfer));
+  }
+
+  static void catch_up(Cohort& cohort, const Broker& follower) {
+    ReplicaState& state = cohort.state;
+    state.lag = 0;
+    state.is_stale = false;
+    state.behind_since = kraft::kNever;
+    need(cohort, !state.in_isr && follower.serves ? Cohort::Change::kJoin : Cohort::Change::kNone);
+  }
+
+  /// Partition.maybeShrinkIsr runs at half of replica.lag.time.max.ms.
+  void fall_behind(Cohort& cohort, const Broker* leader) {
+    ReplicaState& state = cohort.state;
+    if (leader == nullptr || !state.in_isr || state.lag == 0) return need(cohort, Cohort::Change::kNone);
+    state.behind_since = std::min(state.behind_since, model_.advanced_to_);
+    if (now_ < leader->next_isr_check || now_ - state.behind_since <= leader->lag_time_max) return;
+    if (cohort.change != Cohort::Change::kLeave) {
+      model_.step_.facts.emplace_back(leader->id, cluster::Reason{.request = "Fetch",
+                                                                  .key = keys::kReplicaLagTimeMax.name,
+                                                                  .timeout = leader->lag_time_max,
+                                                                  .peer = state.broker});
+    }
+    state.is_stale = true;
+    need(cohort, Cohort::Change::kLeave);
+  }
+
+  static void need(Cohort& cohort, Cohort::Change change) {
+    if (std::exchange(cohort.change, change) != change) cohort.request_now();
+  }
+
+  Progress& count_backlog(const Broker& follower, const Cohort& cohort) {
+    Progress& progress = progress_[index_of(follower)];
+    progress.state.partitions += cohort.count();
+    progress.state.backlog =
+        std::min(progress.state.backlog + cluster::scaled(cohort.state.lag, cohort.count(), kMillibytesPerByte),
+                 cluster::kSaturated);
+    return progress;
+  }
+
+  // ---- bandwidth ----
+
+  void measure_resources() {
+    for (const Broker& broker : model_.brokers_) {
+      const std::int64_t network = model_.spec_->network_bandwidth;
+      const bool is_stalled = world_.disk(broker.id).stalled_until() > now_;
+      resources_.push_back({.broker = broker.id, .what = {.kind = Kind::kFollowerNetwork, .bandwidth = network}});
+      resources_.push_back(
+          {.broker = broker.id, .what = {.kind = Kind::kLeaderNetwork, .leader = broker.id, .bandwidth = network}});
+      resources_.push_back(
+          {.broker = broker.id,
+           .what = {.kind = Kind::kFollowerDisk, .bandwidth = is_stalled ? 0 : disk_bandwidth(world_, broker)}});
+      resources_.push_back({.broker = broker.id, .what = {.kind = Kind::kThrottle}});
+      resources_.push_back({.broker = broker.id, .what = {.kind = Kind::kThrottle, .leader = broker.id}});
+    }
+    for (Transfer& transfer : transfers_) {
+      transfer.resources = {resource_of(*transfer.follower, kInbound), resource_of(*transfer.follower, kDisk)};
+      if (transfer.leader != transfer.follower) {
+        transfer.resources.push_back(resource_of(*transfer.leader, kOutbound));
+        transfer.resources.push_back(resources_.size());
+        resources_.push_back({.broker = transfer.follower->id, .what = connection_limit(transfer)});
+      }
+      const std::int64_t load = transfer.is_produced_to ? transfer.in_sync_rate : 0;
+      for (const std::size_t resource : transfer.resources) {
+        resources_[resource].load += load;
+        resources_[resource].awaited += transfer.is_produced_to ? transfer.behind_rate : 0;
+      }
+      progress_[index_of(*transfer.leader)].leads = true;
+      if (transfer.throttle > 0) add_throttles(transfer);
+      // Older records than the leader's page cache holds are read from its disk.
+      if (cluster::scaled(transfer.deepest, transfer.leader->replicas) > model_.spec_->page_cache) {
+        transfer.resources.push_back(resource_of(*transfer.leader, kDisk));
+      }
+    }
+  }
+
+  /// A reassignment sets follower.replication.throttled.rate and leader.replication.throttled.rate. The leader does not
+  /// delay in-sync followers, but their fetches use up its quota (ReplicaManager.shouldLeaderThrottle).
+  void add_throttles(Transfer& transfer) {
+    for (const std::size_t index :
+         {resource_of(*transfer.follower, kThrottle), resource_of(*transfer.leader, kLeaderThrottle)}) {
+      transfer.resources.push_back(index);
+      resources_[index].what.bandwidth = std::max(resources_[index].what.bandwidth, transfer.throttle);
+    }
+    if (transfer.is_produced_to) resources_[transfer.resources.back()].load += transfer.throttle_used;
+  }
+
+  /// Each fetcher thread has its own connection, and each partition belongs to one thread.
+  [[nodiscard]] cluster::Bottleneck connection_limit(const Transfer& transfer) const {
+    const cluster::RecoveryConfig& config = transfer.follower->config;
+    const NodeId follower = transfer.follower->id;
+    const NodeId leader = transfer.leader->id;
+    const world::LinkCondition link = world_.link_condition(leader, follower);
+    const kraft::Duration round_trip =
+        model_.spec_->round_trip(link.latency + world_.link_condition(follower, leader).latency);
+    const std::int64_t threads =
+        std::clamp<std::int64_t>(transfer.behind > 0 ? transfer.behind : transfer.in_sync, 1, config.fetchers);
+    const std::int64_t cpu_percent =
+        std::max<std::int64_t>(1, world_.at_its_pace(follower, kraft::Duration(100)).count());
+    cluster::Bottleneck limit{.kind = Kind::kFetchers,
+                              .leader = leader,
+                              .bandwidth = cluster::scaled(model_.spec_->fetcher_rate, threads * 100, cpu_percent),
+                              .setting = config.fetchers};
+    const auto consider = [&](Kind kind, std::int64_t bandwidth, std::int64_t setting) {
+      if (bandwidth < limit.bandwidth)
+        limit = {.kind = kind, .leader = leader, .bandwidth = bandwidth, .setting = setting};
+    };
+    const auto consider_buffer = [&](Kind kind, std::int64_t setting, std::int64_t window) {
+      consider(kind, cluster::scaled(cluster::window_rate(window, round_trip), threads), setting);
+    };
+    consider_buffer(Kind::kReceiveBuffer, config.receive_buffer, config.receive_window());
+    const cluster::RecoveryConfig& sender = transfer.leader->config;
+    consider_buffer(Kind::kSendBuffer, sender.send_buffer, sender.send_window());
+    if (link.bandwidth_bytes_per_s > 0) consider(Kind::kLink, link.bandwidth_bytes_per_s, 0);
+    if (link.loss_millionths > 0 && round_trip > kraft::Duration{}) {
+      consider(Kind::kPacketLoss,
+               cluster::scaled(window_with_loss(link.loss_millionths) * threads, cluster::kNanosPerSecond,
+                               round_trip.count()),
+               0);
+    }
+    return limit;
+  }
+
+  /// TCP's average window is MSS x 1.22 / sqrt(loss) (Mathis, Semke, Mahdavi and Ott, 1997).
+  static std::int64_t window_with_loss(std::int64_t millionths) {
+    constexpr std::int64_t kSegmentBytes = 1460;
+    std::int64_t root = 1;
+    while ((root + 1) * (root + 1) <= millionths) ++root;
+    return kSegmentBytes * 1220 / root;
+  }
+
+  /// A disk that a fault has slowed is not reported here: its page cache fills, and then appends block.
+  void report_overloads() {
+    model_.next_overload_check_ = now_ + kOverloadCheckEvery;
+    for (Resource resource : resources_) {
+      Broker& broker = model_.at(resource.broker);
+      cluster::Bottleneck& what = resource.what;
+      if (what.kind == Kind::kFollowerDisk) what.bandwidth = broker.disk_bandwidth;
+      if (what.kind == Kind::kThrottle) continue;
+      if (resource.load <= resource.capacity() || std::exchange(broker.is_overloaded, true)) continue;
+      const std::int64_t needed =
+          is_network(what.kind) ? world::Stream{.bytes = resource.load}.wire_bytes() : resource.load;
+      model_.step_.facts.emplace_back(broker.id, cluster::ReplicationOverloaded{.bottleneck = what, .needed = needed});
+    }
+  }
+
+  void drain() {
+    std::erase_if(transfers_, [](const Transfer& transfer) { return transfer.behind == 0; });
+    if (transfers_.empty()) return;
+    std::vector<std::int64_t> capacities;
+    capacities.reserve(resources_.size());
+    for (const Resource& resource : resources_) capacities.push_back(resource.capacity() - resource.load);
+    std::vector<std::vector<std::size_t>> paths;
+    paths.reserve(transfers_.size());
+    for (const Transfer& transfer : transfers_) paths.push_back(transfer.resources);
+    const std::vector<Share> shares = fair_shares(std::move(capacities), paths);
+    for (std::size_t i = 0; i < transfers_.size(); ++i) drain(transfers_[i], shares[i]);
+  }
+
+  /// A fetcher takes its partitions in turn, so those that are behind get equal parts.
+  void drain(const Transfer& transfer, const Share& share) {
+    const std::int64_t each = cluster::scaled(share.rate, elapsed_.count(),
+                                              transfer.behind * (cluster::kNanosPerSecond / kMillibytesPerByte));
+    Progress& progress = progress_[index_of(*transfer.follower)];
+    progress.copies = true;
+    std::int64_t backlog = 0;
+    for (auto& [id, cohort] : transfer.flow->cohorts) {
+      ReplicaState& state = cohort.state;
+      if (!state.must_catch_up() || !state.knows_leader) continue;
+      progress.state.copied += cluster::scaled(std::min(each, state.lag), cohort.count(), kMillibytesPerByte);
+      state.add_lag(-each);
+      if (state.lag == 0) {
+        catch_up(cohort, *transfer.follower);
+        continue;
+      }
+      count_backlog(*transfer.follower, cohort);
+      backlog = std::min(backlog + cluster::scaled(state.lag, cohort.count(), kMillibytesPerByte), cluster::kSaturated);
+    }
+    const std::int64_t inflow = transfer.is_produced_to ? transfer.behind_rate : 0;
+    progress.state.copy_rate += share.rate;
+    progress.state.produce_rate += inflow;
+    const std::int64_t needs = share.rate > inflow
+                                   ? cluster::scaled(backlog, cluster::kNanosPerSecond, share.rate - inflow)
+                                   : cluster::kSaturated;
+    const Resource& resource = resources_[share.bottleneck];
+    cluster::Bottleneck bottleneck = resource.what;
+    if (bottleneck.kind == Kind::kFollowerDisk && resource.broker != transfer.follower->id) {
+      bottleneck.kind = Kind::kLeaderDisk;
+      bottleneck.leader = resource.broker;
+    } else if (bottleneck.kind == Kind::kFollowerDisk && bottleneck.bandwidth == 0) {
+      bottleneck.kind = Kind::kFollowerDiskStalled;
+    }
+    if (backlog > 0 && contends(transfer, resource, bottleneck.kind)) {
+      progress.contends = true;
+      progress.state.contended = bottleneck;
+    }
+    if (needs <= progress.slowest) return;
+    progress.slowest = needs;
+    progress.state.bottleneck = bottleneck;
+  }
+
+  /// Whether the copy saturates a resource that clients need. Real partitions rejoin their ISRs one by one, so their
+  /// writes share even the network of a follower that leads nothing. Its disk is different: the page cache absorbs a
+  /// small copy, and also the appends of in-sync replicas if their traffic is slight.
+  [[nodiscard]] bool contends(const Transfer& transfer, const Resource& resource, Kind kind) const {
+    if (kind != Kind::kFollowerDisk) return is_network(kind) || kind == Kind::kLeaderDisk;
+    constexpr std::int64_t kSlightPercent = 10;  // of the capacity; assumed
+    const std::optional<cluster::CatchUp>& so_far = transfer.follower->catch_up;
+    if (!so_far || so_far->copied + so_far->backlog <= model_.spec_->page_cache) return false;
+    return progress_[index_of(*transfer.follower)].leads || transfer.in_sync > 0 ||
+           resource.load + resource.awaited > cluster::scaled(resource.capacity(), kSlightPercent, 100);
+  }
+
+  // ---- results ----
+
+  void request_isr_changes() {
+    std::vector<std::int32_t> partitions;
+    for (auto& [ends, flow] : model_.backlogs_.flows()) {
+      for (auto& [id, cohort] : flow.cohorts) {
+        if (cohort.change == Cohort::Change::kNone || now_ < cohort.request_at) continue;
+        cohort.request_delay = std::clamp(2 * cohort.request_delay, kFirstRepeat, kLastRepeat);
+        cohort.request_at = now_ + cohort.request_delay;
+        partitions.insert(partitions.end(), cohort.partitions.begin(), cohort.partitions.end());
+      }
+    }
+    std::ranges::sort(partitions);
+    partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
+    for (const std::int32_t partition : partitions) {
+      if (!std::ranges::binary_search(model_.sampled_, partition)) request_isr(partition);
+    }
+    for (Broker& broker : model_.brokers_) {
+      if (now_ < broker.next_isr_check) continue;
+      const kraft::Duration period = broker.lag_time_max / 2;
+      const bool keeps_phase = elapsed_ > kReportEvery && period > kraft::Duration{};  // time was skipped
+      broker.next_isr_check =
+          now_ + (keeps_phase ? cluster::TimerPhases::after_skip(period, {}, now_ - broker.next_isr_check) : period);
+    }
+  }
+
+  void request_isr(std::int32_t partition) {
+    const std::size_t number = model_.topic_of(partition);
+    const Topic& topic = model_.layout_->topics[number];
+    IsrRequest request{
+        .topic = static_cast<std::int32_t>(number), .topic_name = topic.name, .partition = partition - topic.first};
+    const ReplicaCohorts replicas = model_.backlogs_.cohorts_of(partition);
+    for (const Cohort* cohort : replicas) {
+      const NodeId broker = cohort->state.broker;
+      if (cohort->change == Cohort::Change::kJoin) request.joined.push_back(broker);
+      if (cohort->change == Cohort::Change::kLeave) {
+        request.left.push_back(broker);
+      } else if (cohort->state.in_isr || cohort->change == Cohort::Change::kJoin) {
+        request.isr.push_back(broker);
+      }
+    }
+    model_.step_.isrs[replicas.front()->state.leader].push_back(std::move(request));
+  }
+
+  /// A catch-up begins when a broker that is behind has loaded its logs, or can fetch again.
+  void report_progress(Broker& broker) {
+    Progress& progress = progress_[index_of(broker)];
+    cluster::CatchUp& state = progress.state;
+    if (state.partitions == 0 && broker.logs == Logs::kLoaded) broker.is_wiped = false;
+    const bool has_restarted = broker.logs == Logs::kLoaded && !broker.has_listened;
+    if (!broker.catch_up && !progress.copies && (state.partitions == 0 || !has_restarted)) return;
+    if (!progress.is_blocked && state.copy_rate > state.produce_rate) {
+      // If the follower's own disk or interface is the limit, a transfer that ends leaves its share to the others.
+      const std::int64_t together =
+          cluster::scaled(state.backlog, cluster::kNanosPerSecond, state.copy_rate - state.produce_rate);
+      const std::int64_t needs = state.bottleneck.leader ? progress.slowest : together;
+      if (needs < cluster::kSaturated) state.remaining = kraft::Duration(needs);
+    }
+    const bool has_changed = !broker.catch_up || broker.catch_up->bottleneck.kind != state.bottleneck.kind;
+    if (broker.catch_up) {
+      state.copied = std::min(state.copied + broker.catch_up->copied, cluster::kSaturated);
+      state.contention = broker.catch_up->contention + (progress.contends ? elapsed_ : kraft::Duration{});
+      if (!progress.contends) state.contended = broker.catch_up->contended;
+    }
+    broker.catch_up = state;
+    if (state.partitions == 0) {
+      state.stage = cluster::RecoveryStage::kDone;
+      broker.catch_up.reset();
+    } else if (!has_changed && now_ < broker.next_report) {
+      return;
+    }
+    broker.next_report = now_ + kReportEvery;
+    model_.step_.facts.emplace_back(broker.id, state);
+  }
+
+  RecoveryModel& model_;
+  const world::World& world_;
+  kraft::Time now_;
+  kraft::Duration elapsed_;
+  std::int64_t produced_;  // to one partition, in millibytes
+  std::vector<Transfer> transfers_;
+  std::vector<Resource> resources_;  // those of each broker, then one for each transfer
+  std::vector<Progress> progress_;   // by broker
+};
+
+void RecoveryModel::advance_replication(const world::World& world) { Replication(*this, world).run(); }
+
+}  // namespace kraftsim::data

@@ -1,0 +1,14 @@
+// The causes of what producers and consumers went through, including those beyond the partition that stalled.
+// They are looked up in the recorded episodes and obstructions.
+#pragma once
+
+#include <cstdint>
+
+#include "sim/observe/narrative/narrative.hpp"
+
+namespace kraftsim::measure {
+
+[[nodiscard]] Causes causes_of_stall(const Narrative& narrative, std::int32_t client, const PartitionWait& wait);
+[[nodiscard]] Causes causes_of(const Narrative& narrative, const GroupOutage& outage);
+
+}  // namespace kraftsim::measure

@@ -1,0 +1,23 @@
+// Each search selects the nodes and settings that can prolong its kind of wait.
+#include "sim/observe/narrative/detail/wait_reasons.hpp"
+
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/spec.hpp"
+
+namespace kraftsim::measure {
+
+std::vector<Reason> quorum_timeouts(const ReasonLog& log, Time from, Time to, const std::optional<NodeId>& controller) {
+  return log.behind(from, to, [&](NodeId node, const Reason& reason) {
+    if (reason.kind != Reason::Kind::kTimeout || reason.key == keys::kQuorumRequestTimeout.name) return false;
+    return cluster::is_coordinator(node) || (node == controller && is_session_expiry(reason));
+  });
+}
+
+std::vector<Reason> request_reasons(const ReasonLog& log, Time from, Time to) {
+  return log.behind(from, to, [](NodeId node, const Reason& reason) {
+    if (node == cluster::kClientNode) return !reason.client && reason.key != keys::kDefaultApiTimeout.name;
+    return reason.key == keys::kControllerSocketTimeout.name && reason.request != "AlterPartition";
+  });
+}
+
+}  // namespace kraftsim::measure

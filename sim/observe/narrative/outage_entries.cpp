@@ -1,0 +1,303 @@
+// Each wave of an outage is an entry, with the reasons that account for its longest wait.
+#include "sim/model/spec/write_size.hpp"
+#include "sim/observe/measure/availability/outage_log.hpp"
+#include "sim/observe/narrative/detail/entries.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "sim/model/data/config.hpp"
+#include "sim/model/spec/keys/keys.hpp"
+#include "sim/observe/narrative/detail/client_causes.hpp"
+#include "sim/observe/narrative/reason_text.hpp"
+
+namespace kraftsim::measure {
+namespace {
+
+// A client notices a change within this time: its retry backoff (at most 1 s) and a metadata request.
+constexpr Duration kClientDelay = std::chrono::milliseconds(1500);
+
+std::string onset_text(const Wave& wave) {
+  return wave.is_trickle() ? fmt::format("over the next {}, ", about(wave.last_start() - wave.from())) : "";
+}
+
+/// The ISR change that a wait ended with, if it has a cause in common with the wait.
+const Entry* releasing_shrink(const Narrative& narrative, const PartitionWait& wait, const Causes& causes) {
+  if (!wait.over || wait.length() <= kClientDelay) return nullptr;
+  const auto shrink = narrative.last_of(Kind::kIsrShrunk, wait.to - kClientDelay, wait.to);
+  if (!shrink) return nullptr;
+  const Entry& entry = narrative.entry(*shrink);
+  const std::vector<std::size_t> faults = narrative.episodes().faults(causes);
+  return faults == entry.faults || std::ranges::find_first_of(faults, entry.faults) != faults.end() ? &entry : nullptr;
+}
+
+/// Of a wait that is still open, the reason that persists comes first.
+std::vector<Reason> client_reasons(const ReasonLog& log, std::int32_t client, const PartitionWait& wait) {
+  const auto concerns_it = [&](NodeId, const Reason& reason) {
+    // The delivery timeout ends the retries and delays nothing.
+    return reason.client == client && reason.partition.value_or(wait.partition) == wait.partition &&
+           reason.key != keys::kDeliveryTimeout.name && reason.key != keys::kMessageTimeout.name;
+  };
+  std::vector<Reason> found = log.behind(wait.from, wait.to, concerns_it);
+  if (found.empty()) {  // a timeout at another broker makes the client refresh the leaders of all partitions
+    found = log.behind(wait.from, wait.to, [&](NodeId, const Reason& reason) {
+      return reason.client == client && reason.kind == Reason::Kind::kTimeout && reason.peer.has_value();
+    });
+  }
+  if (!wait.over) {
+    std::vector<ReasonLog::Occurrence> all = log.between(wait.from, wait.to, concerns_it);
+    std::erase_if(all, [](const ReasonLog::Occurrence& each) { return !each.reason->partition; });
+    if (!all.empty()) found.insert(found.begin(), *all.back().reason);
+  }
+  std::vector<Reason> reasons;  // Produce, Fetch and Metadata share their timeout
+  for (const Reason& reason : found) {
+    const auto same = std::ranges::find_if(
+        reasons, [&](const Reason& known) { return known.key == reason.key && known.error == reason.error; });
+    if (same == reasons.end()) {
+      reasons.push_back(reason);
+    } else if (!same->partition) {
+      *same = reason;
+    }
+  }
+  return reasons;
+}
+
+std::vector<Reason> session_expiries(const Narrative& narrative, const PartitionWait& wait) {
+  return narrative.facts().reasons.behind(wait.from, wait.to,
+                                          [](NodeId, const Reason& reason) { return is_session_expiry(reason); });
+}
+
+bool is_uneven(const Wave& wave, Duration longest) { return 4 * wave.median() < 3 * longest; }
+
+/// "for up to 9 s"; "half of them for up to 9 s, some until the end (at least 50 s)".
+std::string durations_text(const Narrative& narrative, const Wave& wave) {
+  std::int64_t open = 0;
+  Duration longest_open{};
+  Duration longest_over{};
+  for (const PartitionWait& wait : wave.waits) {
+    if (!wait.over) open += wait.partitions;
+    Duration& longest = wait.over ? longest_over : longest_open;
+    longest = std::max(longest, wait.length());
+  }
+  const bool one = wave.peak().partitions == 1;
+  if (open == 0) {
+    if (one) return "for " + about(longest_over);
+    if (!is_uneven(wave, longest_over)) return "for up to " + about(longest_over);
+    return fmt::format("half of them for up to {}, some for {}", about(wave.median()), about(longest_over));
+  }
+  if (longest_over == Duration{}) return (one ? "" : "all of them ") + narrative.lasting(longest_open, /*open=*/true);
+  return fmt::format("{} of them {}, the others for up to {}", grouped(open),
+                     narrative.lasting(longest_open, /*open=*/true), about(longest_over));
+}
+
+void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave) {
+  const RunInputs& seen = narrative.seen();
+  const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
+  std::set<std::int32_t> partitions;
+  for (const PartitionWait& wait : wave.waits) partitions.insert(wait.partition);
+  const PartitionWait& longest = wave.longest();
+  const bool needs_followers = clients.reads || clients.acks == cluster::Acks::kAll;
+  const Causes of_longest = causes_of_stall(narrative, client, longest);
+  std::vector<Reason> reasons = client_reasons(narrative.facts().reasons, client, longest);
+  std::string why = because(reasons, seen.naming());
+  if (const Entry* const shrink = releasing_shrink(narrative, longest, of_longest)) {
+    why += fmt::format("; this ends when {} {} the ISR{}", narrative.names(shrink->nodes),
+                       shrink->nodes.size() == 1 ? "leaves" : "leave", setting_of(shrink->reasons));
+    std::ranges::copy(shrink->reasons, std::back_inserter(reasons));
+  } else if (reasons.empty() && needs_followers) {
+    why += catch_up_stall_text(narrative, of_longest);
+  }
+  if (const Episode* const dns = name_failure_among(narrative, of_longest, /*of_broker=*/true)) {
+    why += name_failure_text(narrative, *dns);
+    reasons.push_back(name_failure_reason(narrative, *dns));
+  }
+  std::string length = (partitions.size() > 1 ? " for up to " : " for ") + about(longest.length());
+  if (!longest.over) {
+    length = " " + narrative.lasting(longest.length(), /*open=*/true);
+  } else if (partitions.size() > 1 && is_uneven(wave, longest.length())) {
+    length = ", " + durations_text(narrative, wave);
+  }
+  Causes causes;
+  for (const PartitionWait& wait : wave.waits) {
+    merge(causes, causes_of_stall(narrative, client, wait));
+  }
+  const Time at = narrative.not_before(causes, wave.from());
+  narrative.add({.at = at,
+                 .kind = clients.reads ? Kind::kReadingStood : Kind::kWritingStood,
+                 .text = fmt::format("{}{} cannot {} {} of {}{}{}", onset_text(wave), who(seen.clients, client),
+                                     clients.reads ? "read" : "write to", grouped(std::ssize(partitions)),
+                                     plural(clients.partitions, "partition", "partitions"), length, why),
+                 .duration = longest.length(),
+                 .reasons = std::move(reasons),
+                 .open = !longest.over,
+                 .client = client,
+                 .count = std::ssize(partitions),
+                 .total = clients.partitions},
+                causes);
+}
+
+/// The records that the clients write, or are to read, in that time.
+std::int64_t records_within(const std::vector<cluster::DataClients>& all, const cluster::DataClients& clients,
+                            Duration length) {
+  std::int64_t records = 0;
+  for (const cluster::DataClients& producers : all) {
+    if (producers.reads || (!clients.reads && &producers != &clients)) continue;
+    const std::int64_t per_write =
+        cluster::write_size(producers).records * std::min(producers.partitions, clients.partitions);
+    records += cluster::scaled(per_write, length.count(), producers.every.count());
+  }
+  return records;
+}
+
+/// A period is slow, and not an outage, if many records are slow while the stalls are brief, or much shorter than
+/// the wait of the records that queue behind them in a producer.
+void add_slow_period(Narrative& narrative, std::int32_t client, const cluster::SlowPeriod& period) {
+  constexpr Duration kShortest = std::chrono::seconds(5);
+  const RunInputs& seen = narrative.seen();
+  const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
+  const PartitionWait whole{.from = period.from, .to = period.to, .over = !period.open, .partition = period.partition};
+  if (whole.length() < kShortest || 10 * period.records < records_within(seen.clients, clients, whole.length())) return;
+  std::vector<PartitionWait> stalls;
+  Duration longest{};
+  for (const DataStandstill& outage : narrative.facts().data) {
+    if (outage.client != client) continue;
+    for (const PartitionWait& wait : outage.waits) {
+      if (wait.to <= period.from || wait.from >= period.to) continue;
+      stalls.push_back(wait);
+      longest = std::max(longest, wait.length());
+    }
+  }
+  const bool records_queue = !clients.reads && period.longest >= 2 * longest;
+  if ((longest >= kShortest && !records_queue) || 2 * longest > whole.length()) return;
+  Causes causes = causes_of_stall(narrative, client, whole);
+  for (const PartitionWait& stall : stalls) merge(causes, causes_of_stall(narrative, client, stall));
+  std::vector<Reason> reasons = client_reasons(narrative.facts().reasons, client, whole);
+  const std::string progress =
+      longest < kNoticed ? "no partition stalls" : "no partition stalls for more than " + about(longest);
+  std::string text = fmt::format("{} are slow {}: records take up to {} to be {}, but {}{}", who(seen.clients, client),
+                                 narrative.lasting(whole.length(), period.open), about(period.longest),
+                                 clients.reads ? "read" : "acknowledged", progress, because(reasons, seen.naming()));
+  narrative.add({.at = narrative.not_before(causes, period.from),
+                 .kind = Kind::kClientsSlow,
+                 .text = std::move(text),
+                 .duration = whole.length(),
+                 .reasons = std::move(reasons),
+                 .open = period.open,
+                 .client = client},
+                causes);
+}
+
+}  // namespace
+
+void add_slow_periods(Narrative& narrative) {
+  std::vector<std::pair<std::int32_t, cluster::SlowPeriod>> periods;
+  for (std::int32_t client = 0; client < std::ssize(narrative.facts().writes); ++client) {
+    for (const auto& period : narrative.facts().writes[static_cast<std::size_t>(client)].slow_periods()) {
+      periods.emplace_back(client, period);
+    }
+  }
+  std::ranges::stable_sort(periods, {}, [](const auto& each) { return each.second.from; });
+  for (const auto& [client, period] : periods) add_slow_period(narrative, client, period);
+}
+
+void add_partition_outages(Narrative& narrative) {
+  for (const UnservedStretch& stretch : narrative.facts().unserved) {
+    std::int64_t earlier = 0;  // the size of the previous wave of this outage
+    Time recovered{};
+    for (const Wave& wave : waves_of(stretch.waits)) {
+      const auto [peak_at, count] = wave.peak();
+      const std::int64_t total = stretch.total_at(peak_at);
+      const PartitionWait& longest = wave.longest();
+      const bool is_additional = wave.from() < recovered && earlier + count <= total;
+      const std::string partitions =
+          is_additional ? fmt::format("{} (of {})", plural(count, "more partition", "more partitions"), grouped(total))
+                        : grouped(count) + " of " + plural(total, "partition", "partitions");
+      const std::string durations = durations_text(narrative, wave);
+      narrative.add({.at = wave.from(),
+                     .kind = Kind::kPartitionsUnserved,
+                     .text = fmt::format("{}{} {} no available leader{}{}", onset_text(wave), partitions,
+                                         count == 1 ? "has" : "have",
+                                         count == 1 || durations.starts_with("for ") ? " " : ", ", durations),
+                     .duration = longest.length(),
+                     .reasons = session_expiries(narrative, longest),
+                     .open = !wave.is_over(),
+                     .count = count,
+                     .total = total},
+                    narrative.causes().behind_partition_outage(wave));
+      recovered = longest.to;
+      earlier = count;
+    }
+  }
+}
+
+void add_acks_all_events(Narrative& narrative) {
+  const Measures& measures = narrative.measures();
+  const Availability& availability = measures.availability.value();
+  std::vector<PartitionWait> waits;
+  for (const PartitionOutage& outage : availability.outages) {
+    PartitionWait& wait = waits.emplace_back(wait_of(outage));
+    wait.from += narrative.began().time_since_epoch();
+    wait.to += narrative.began().time_since_epoch();
+    wait.partition = static_cast<std::int32_t>(waits.size() - 1);
+  }
+  const auto condition_of = [&](const PartitionWait& wait) {
+    return availability.outages[static_cast<std::size_t>(wait.partition)].condition;
+  };
+  const auto lacked_leader = [&](const PartitionWait& wait) {
+    return lacks_available_leader(condition_of(wait)) && wait.length() <= measures.unavailable.partitions_longest;
+  };
+  for (const Wave& wave : waves_of(std::move(waits))) {
+    const PartitionWait& longest = wave.longest();
+    // The text names the condition that the outages of the leaders do not show.
+    const auto other = std::ranges::find_if_not(wave.waits, lacked_leader);
+    const bool is_repetition = other == wave.waits.end();
+    const PartitionCondition condition = condition_of(is_repetition || !lacked_leader(longest) ? longest : *other);
+    const Causes causes = narrative.causes().behind_acks_all_outage(wave);
+    const Entry* const shrink = releasing_shrink(narrative, longest, causes);
+    const std::int64_t count = std::min(wave.peak().partitions, availability.peak());
+    const std::string durations = durations_text(narrative, wave);
+    Entry entry{
+        .at = wave.from(),
+        .kind = Kind::kAcksAllUnavailable,
+        .text = fmt::format("{}{} of {} cannot acknowledge acks=all writes{}{} ({})", onset_text(wave), grouped(count),
+                            plural(availability.partitions, "partition", "partitions"),
+                            count == 1 || durations.starts_with("for ") ? " " : ", ", durations, title(condition)),
+        .duration = longest.length(),
+        .reasons = shrink != nullptr ? shrink->reasons : session_expiries(narrative, longest),
+        .open = !wave.is_over(),
+        .count = count,
+        .total = availability.partitions};
+    if (availability.longest_at_least.value_or(Duration::max()) < longest.length()) {
+      entry.duration = availability.longest_at_least;
+      entry.open = true;
+      entry.text = fmt::format("{} of {} cannot acknowledge acks=all writes for at least {} ({})", grouped(count),
+                               plural(availability.partitions, "partition", "partitions"), about(*entry.duration),
+                               title(condition));
+    }
+    if (is_repetition) entry.visibility.state = Visibility::State::kHidden;
+    narrative.add(std::move(entry), causes);
+  }
+}
+
+void add_client_outages(Narrative& narrative) {
+  // Waits that never end are reported apart: they are usually a few of those that stall at first.
+  std::vector<std::pair<std::int32_t, Wave>> waves;
+  for (std::int32_t client = 0; client < std::ssize(narrative.seen().clients); ++client) {
+    for (const bool over : {true, false}) {
+      std::vector<PartitionWait> waits;
+      for (const DataStandstill& outage : narrative.facts().data) {
+        if (outage.client != client) continue;
+        std::ranges::copy_if(outage.waits, std::back_inserter(waits),
+                             [over](const PartitionWait& wait) { return wait.over == over; });
+      }
+      for (Wave& wave : waves_of(std::move(waits))) waves.emplace_back(client, std::move(wave));
+    }
+  }
+  std::ranges::stable_sort(waves, {}, [](const auto& each) { return each.second.from(); });
+  for (const auto& [client, wave] : waves) add_client_wave(narrative, client, wave);
+}
+
+}  // namespace kraftsim::measure

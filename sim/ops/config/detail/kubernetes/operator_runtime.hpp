@@ -1,0 +1,32 @@
+// The probes, grace periods and volumes of the pods that operators and Helm charts generate.
+// Each function returns what all pods of one group have in common.
+#pragma once
+
+#include <string>
+
+#include "sim/ops/config/detail/kubernetes/bitnami.hpp"
+#include "sim/ops/config/detail/kubernetes/pod_labels.hpp"
+#include "sim/ops/config/node_runtime.hpp"
+#include "sim/ops/config/yaml.hpp"
+
+namespace kraftsim::tools::operators {
+
+/// `kafka` is spec.kafka, `pod` the pod template, and `volume` the storage that holds the metadata log.
+[[nodiscard]] NodeRuntime strimzi_kafka_runtime(const Yaml& kafka, const Yaml& pod, const PodLabels& labels,
+                                                const Yaml& volume, bool is_broker, bool uses_kraft);
+[[nodiscard]] NodeRuntime strimzi_zookeeper_runtime(const Yaml& spec, const PodLabels& labels);
+/// `spec` is spec.kafka, spec.zookeeper or the spec of a node pool.
+void add_strimzi_jvm_options(NodeRuntime& runtime, const Yaml& spec);
+/// `spec` is spec.kafka or spec.zookeeper. The `jvmOptions` and `resources` of a node `pool` replace its own.
+void check_strimzi_heap(NodeRuntime& runtime, const Yaml& spec, const Yaml& pool);
+
+/// `resource` is a Kafka, KRaftController or Zookeeper resource of Confluent for Kubernetes.
+[[nodiscard]] NodeRuntime confluent_runtime(const Yaml& resource);
+/// The charts cp-kafka and cp-zookeeper define no probes and no grace period.
+[[nodiscard]] NodeRuntime confluent_chart_runtime(const Yaml& values, const std::string& chart_name);
+
+/// `role` is the section `controller` or `broker`, or up to chart 23 the values themselves.
+[[nodiscard]] NodeRuntime bitnami_kafka_runtime(const BitnamiChart& chart, const Yaml& role, bool of_controllers);
+[[nodiscard]] NodeRuntime bitnami_zookeeper_runtime(const Yaml& values);
+
+}  // namespace kraftsim::tools::operators

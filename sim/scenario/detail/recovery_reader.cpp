@@ -1,0 +1,175 @@
+// A profile supplies the constants of its hardware, but only the scenario turns the model on.
+#include "sim/scenario/detail/recovery_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "sim/model/spec/fault_words.hpp"
+#include "sim/model/spec/recovery_costs.hpp"
+#include "sim/scenario/client_reader.hpp"
+#include "sim/scenario/detail/cluster_keys.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+// These limits keep the model's arithmetic within 64 bits.
+constexpr std::int64_t kLargestTotalSize = 100 * kLargestSize;
+constexpr std::int64_t kHighestRate = 10'000'000'000'000;
+constexpr std::int64_t kMostRecoveryPartitions = 10'000'000;
+constexpr kraft::Duration kLongestRecoveryStep = std::chrono::hours(24);
+
+void hardware_keys(Keys& keys, cluster::RecoverySpec& spec) {
+  using enum cluster::FileSystem;
+  keys.duration({.name = "process_start"}, spec.process_start,
+                "Time from the start of a JVM until Kafka or ZooKeeper runs. Applies to every restarted node.");
+  keys.size({.name = "page_cache", .min = 1, .max = kLargestSize}, spec.page_cache,
+            "Page cache of each broker. It absorbs appends to a slow disk, and holds the recent records that followers "
+            "fetch.");
+  keys.choice({.name = "file_system", .fallback = "ext4"}, spec.file_system, {{"ext4", kExt4}, {"xfs", kXfs}},
+              "File system of the brokers' log directories. It decides when appends to a stalled disk block.");
+  keys.rate({.name = "disk_bandwidth"}, spec.disk_bandwidth,
+            "Sequential throughput of each log directory. A broker's `disk.bandwidth` takes precedence.");
+  keys.rate({.name = "network_bandwidth"}, spec.network_bandwidth,
+            "Bandwidth of each broker's network interface, per direction. The bandwidth of each link also applies.");
+  keys.integer({.name = "disk_concurrency", .fallback = "16", .min = 1, .max = 10'000}, spec.disk_concurrency,
+               "Number of recovery threads that one log directory can keep busy. More threads do not help.");
+  keys.duration({.name = "thread_latency"}, spec.thread_latency,
+                "The part of `network.latency` that is spent in JVM threads. It does not count towards the round trip "
+                "that limits a fetcher's TCP connection.");
+  keys.duration({.name = "log_load"}, spec.log_load,
+                "Time that one thread needs to load one log after a clean shutdown.");
+  keys.duration(
+      {.name = "log_recovery"}, spec.log_recovery,
+      "Time that one thread needs for one log after an unclean shutdown, excluding the validation of its segments.");
+  keys.rate({.name = "recovery_rate"}, spec.recovery_rate, "Rate at which one recovery thread validates segments.");
+  keys.rate({.name = "fetcher_rate"}, spec.fetcher_rate, "Rate at which one replica fetcher thread copies records.");
+  keys.unbound({.name = "source"}, "Source of these values.");
+}
+
+void recovery_profile_keys(Keys& keys, cluster::RecoverySpec& spec) {
+  keys.type("recovery_profile",
+            "Constants of the recovery model. They apply only to scenarios that turn the model on.");
+  hardware_keys(keys, spec);
+}
+
+/// A scenario's `recovery`, on top of its profile's.
+struct StatedRecovery {
+  cluster::RecoverySpec spec{};
+  std::optional<std::int64_t> partition_size{};
+  std::optional<std::int64_t> produce_rate{};
+};
+
+void recovery_keys(Keys& keys, StatedRecovery& recovery) {
+  keys.type("recovery",
+            "The recovery model: process start-up, log recovery and replica catch-up take time. Constants default to "
+            "the profile's, and every report states the values in use.");
+  keys.size(
+      {.name = "partition_size", .max = kLargestSize}, recovery.partition_size,
+      "Size of each partition of the topics that have no `size`, including those of a checkpoint. Defaults to 100MB.");
+  keys.rate({.name = "produce_rate"}, recovery.produce_rate,
+            "Total produce rate, used if no clients have a `rate`. Defaults to 1MB/s per broker.");
+  hardware_keys(keys, recovery.spec);
+}
+
+std::optional<std::int64_t> bounded_rate(const ObjectView& view, std::string_view name, Problems& problems) {
+  const auto rate = view.rate(name);
+  if (rate <= kHighestRate) return rate;
+  view.wrong(problems, name,
+             fmt::format("expected a rate of at most {}/s, got {}/s", cluster::about_bytes(kHighestRate),
+                         cluster::about_bytes(*rate)));
+  return std::nullopt;
+}
+
+/// All rates of an object have one limit, and so have its durations.
+void check_limits(const ObjectView& view, const ObjectType& type, Problems& problems) {
+  for (const Field& field : type.fields) {
+    if (field.kind == Kind::kRate) bounded_rate(view, field.name, problems);
+    if (field.kind != Kind::kDuration || view.duration(field.name) <= kLongestRecoveryStep) continue;
+    view.wrong(problems, field.name,
+               fmt::format("expected a duration of at most 24h, got {}", kraft::line(view.duration(field.name))));
+  }
+}
+
+/// The groups of `cluster.topics` come first in `topics`, then the topics of a checkpoint.
+void read_sizes(const ObjectView& scenario, const std::vector<cluster::TopicSpec>& topics, StatedRecovery& stated,
+                Problems& problems) {
+  const std::vector<ObjectView> groups = scenario.object("cluster").objects("topics");
+  cluster::RecoverySpec& spec = stated.spec;
+  std::int64_t total = 0;
+  for (std::size_t i = 0; i < topics.size(); ++i) {
+    const auto of_topic = i < groups.size() ? read(groups[i], topics_keys).size : std::nullopt;
+    const auto bytes = of_topic ? std::optional(*of_topic / std::max(1, topics[i].partitions)) : stated.partition_size;
+    spec.partition_sizes.push_back({.bytes = bytes.value_or(cluster::kDefaultPartitionSize),
+                                    .stated = bytes.has_value(),
+                                    .is_own = of_topic.has_value()});
+    const std::int64_t partitions = std::int64_t{topics[i].count} * topics[i].partitions;
+    spec.partitions += partitions;
+    total = std::min(total + cluster::scaled(spec.partition_sizes.back().bytes, partitions), cluster::kSaturated);
+  }
+  if (total > kLargestTotalSize) {
+    scenario.object("cluster").wrong(problems, "topics",
+                                     fmt::format("expected topics of at most {} in total, got at least {}",
+                                                 cluster::about_bytes(kLargestTotalSize), cluster::about_bytes(total)));
+  }
+  if (spec.partitions > kMostRecoveryPartitions) {
+    scenario.object("cluster").wrong(problems, "topics",
+                                     fmt::format("expected at most {} partitions with the recovery model, got {}",
+                                                 kMostRecoveryPartitions, spec.partitions));
+  }
+}
+
+std::optional<std::int64_t> rate_of_clients(const ObjectView& scenario, Problems& problems) {
+  std::optional<std::int64_t> total;
+  for (const ObjectView& load : scenario.objects("workload")) {
+    if (const auto rate = bounded_rate(load.object("clients"), "rate", problems)) total = total.value_or(0) + *rate;
+  }
+  return total;
+}
+
+/// A rate that no group of clients states is divided among the producers. Without producers it has acks=all.
+std::int64_t rate_without_min_isr(const ObjectView& scenario, std::int64_t total) {
+  const std::vector<ClientsEntry> entries = clients_entries(scenario);
+  const bool has_rates = std::ranges::any_of(entries, [](const ClientsEntry& entry) { return entry.view.has("rate"); });
+  std::int64_t all = 0;
+  std::int64_t unchecked = 0;
+  for (const ClientsEntry& entry : entries) {
+    const StatedClients clients = read_clients(entry.view);
+    const std::int64_t weight = has_rates ? clients.settings.rate : clients.producers;
+    all += weight;
+    if (clients.settings.acks != cluster::Acks::kAll) unchecked += weight;
+  }
+  return all == 0 ? 0 : cluster::scaled(total, unchecked, all);
+}
+
+}  // namespace
+
+std::vector<ObjectType> recovery_objects() { return {describe(recovery_keys), describe(recovery_profile_keys)}; }
+
+void read_recovery(const Value& root, const Value* profile, Scenario& scenario, Problems& problems) {
+  if (scenario.clusters.empty()) return;
+  const ObjectView view(object_type("scenario"), &root, {}, root.place);
+  std::optional<std::int64_t> produce_rate = rate_of_clients(view, problems);
+  const bool has_sizes = std::ranges::any_of(view.object("cluster").objects("topics"),
+                                             [](const ObjectView& topics) { return topics.has("size"); });
+  if (!view.has("recovery") && !produce_rate && !has_sizes) return;
+
+  const ObjectView of_profile = ObjectView(object_type("profile"), profile, {}, root.place).object("recovery");
+  check_limits(of_profile, object_type("recovery_profile"), problems);
+  check_limits(view.object("recovery"), object_type("recovery"), problems);
+  StatedRecovery stated{.spec = read(of_profile, recovery_profile_keys)};
+  overlay(view.object("recovery"), recovery_keys, stated);
+  if (!produce_rate) produce_rate = stated.produce_rate;
+
+  const cluster::ClusterSpec& first = scenario.clusters.front();  // every metadata mode has its brokers and topics
+  cluster::RecoverySpec& spec = stated.spec;
+  spec.produce_rate = produce_rate.value_or(std::ssize(first.brokers) * cluster::kDefaultProduceRatePerBroker);
+  spec.produce_rate_stated = produce_rate.has_value();
+  spec.rate_without_min_isr = rate_without_min_isr(view, spec.produce_rate);
+  read_sizes(view, first.topics, stated, problems);
+  const auto shared = std::make_shared<const cluster::RecoverySpec>(std::move(spec));
+  for (cluster::ClusterSpec& each : scenario.clusters) each.recovery = shared;
+}
+
+}  // namespace kraftsim::scenario
