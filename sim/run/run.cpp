@@ -12,33 +12,33 @@
 #include <fmt/ranges.h>
 
 #include "core/base/check.hpp"
-#include "sim/observe/check/invariant_info.hpp"
+#include "sim/model/kraft/kraft_cluster.hpp"
+#include "sim/model/migration/cluster.hpp"
 #include "sim/model/spec/quorum_mistakes.hpp"
 #include "sim/model/spec/recovery_spec.hpp"
-#include "sim/model/kraft/kraft_cluster.hpp"
+#include "sim/model/zookeeper/cluster.hpp"
+#include "sim/observe/check/invariant_info.hpp"
+#include "sim/observe/measure/gaps/stopped_load.hpp"
 #include "sim/observe/measure/jmx.hpp"
 #include "sim/observe/measure/pending_propagations.hpp"
-#include "sim/observe/measure/gaps/stopped_load.hpp"
-#include "sim/model/migration/cluster.hpp"
 #include "sim/observe/narrative/narrate.hpp"
+#include "sim/run/detail/state_gaps.hpp"
+#include "sim/run/detail/warm_up.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/skip_rules.hpp"
-#include "sim/run/detail/state_gaps.hpp"
 #include "sim/run/timeline_check.hpp"
 #include "sim/run/variants.hpp"
-#include "sim/run/detail/warm_up.hpp"
 #include "sim/run/warm_up_cache.hpp"
-#include "sim/model/zookeeper/cluster.hpp"
 
 namespace kraftsim::scenario {
 namespace {
 
-constexpr Duration kStartLimit = std::chrono::minutes(10);  // a cluster that is not ready by then never will be
+constexpr Duration kStartLimit = std::chrono::minutes(10);          // a cluster that is not ready by then never will be
 constexpr Duration kMistakenStartLimit = std::chrono::seconds(30);  // and if its files are wrong, that is worth seeing
 constexpr std::uint64_t kAskEvery = 1U << 16U;
 constexpr std::uint64_t kAskEveryOnEngine = 1U << 9U;  // its events are much slower, above all in a new JVM
-constexpr std::uint64_t kAtOnce = 1'000'000;  // so many events at one moment, and time will never go on
+constexpr std::uint64_t kAtOnce = 1'000'000;           // so many events at one moment, and time will never go on
 
 /// What a failed ENSURE becomes while a run is under way.
 class BrokenAssumption : public std::exception {
@@ -400,7 +400,7 @@ void Run::due(Due what, std::size_t value) {
 
 void Run::watch() {
   fault_schedule_.watch(cluster_.control(), recorder_,
-                 [this](const cluster::QuorumChange& change) { return change_quorum(change); });
+                        [this](const cluster::QuorumChange& change) { return change_quorum(change); });
 }
 
 void Run::submit(const cluster::Operation& operation) {
@@ -462,7 +462,7 @@ void Run::observe() {
       // In a migration, the ensemble and the quorum also commit while no controller is active.
       const bool is_quiet = began_ && fault_schedule_.over();
       recovery_.committed(cluster_.control(), is_quiet && (spec_->coordination != Coordination::kMigration ||
-                                                has_active_controller(cluster_.control())));
+                                                           has_active_controller(cluster_.control())));
     }
   }
 }
@@ -484,9 +484,9 @@ measure::Measures Run::measures() const {
   const bool cut_short =
       interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
   std::optional<measure::Recorder> completed;
-  measure::Recording recording = up_to_date(completed)
-                                     .finish(cluster_.world().now(), recovery_.behind(cluster_.control()), cut_short,
-                                             fault_schedule_.watchers().results(cluster_.control(), recorder_));
+  measure::Recording recording =
+      up_to_date(completed).finish(cluster_.world().now(), recovery_.behind(cluster_.control()), cut_short,
+                                   fault_schedule_.watchers().results(cluster_.control(), recorder_));
   recording.facts.actions = actions_.results(cluster_);
   recording.measures.admin_changes_failed +=
       std::ranges::count_if(recording.facts.actions, &measure::ActionResult::has_failed);

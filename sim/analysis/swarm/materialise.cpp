@@ -1,10 +1,10 @@
 // The faults that a run carried out come back as text from fault_text.hpp.
 #include "sim/analysis/swarm/materialise.hpp"
 
-#include "sim/scenario/edit.hpp"
-#include "sim/support/document.hpp"
 #include "sim/analysis/swarm/expectation_failure.hpp"
 #include "sim/analysis/swarm/swarm.hpp"
+#include "sim/scenario/edit.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

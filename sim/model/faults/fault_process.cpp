@@ -97,9 +97,7 @@ void RestartFault::strike(FaultContext& context) const {
   for (const NodeId each : context.applied().nodes) change.apply(context.plane(), each);
 }
 
-std::string RestartFault::over(const Telling& of) const {
-  return of.they("restarts", "restart") + with(change);
-}
+std::string RestartFault::over(const Telling& of) const { return of.they("restarts", "restart") + with(change); }
 
 std::string ClockFault::text() const {
   if (drift_ppm != 0) return fmt::format("clock of {} drifts by {} ppm", line(node), drift_ppm);
@@ -108,8 +106,8 @@ std::string ClockFault::text() const {
 
 std::string ClockFault::told(const Telling& of) const {
   if (drift_ppm != 0) {
-    return fmt::format("{} {} us per second",
-                       drift_ppm > 0 ? of.clocks("gains", "gain") : of.clocks("loses", "lose"), std::abs(drift_ppm));
+    return fmt::format("{} {} us per second", drift_ppm > 0 ? of.clocks("gains", "gain") : of.clocks("loses", "lose"),
+                       std::abs(drift_ppm));
   }
   return fmt::format("{} set {} by {}", of.clocks("is", "are"), back > forward ? "back" : "forward",
                      about(std::max(forward, back)));
@@ -123,19 +121,28 @@ const std::vector<GcPauses>& gc_pauses() {
   // tidy: allow(static) because it is a constant table.
   static const std::vector<GcPauses> kPauses = {
       // Kafka's documentation, LinkedIn: G1, 6 GB heap, p90 21 ms; the shape is a guess (lognormal, sigma 0.68).
-      {"g1_6gb", Quantiles::from_points({{500'000, milliseconds(9)}, {900'000, milliseconds(21)},
-                                         {990'000, milliseconds(44)}, {999'000, milliseconds(74)}})},
+      {"g1_6gb", Quantiles::from_points({{500'000, milliseconds(9)},
+                                         {900'000, milliseconds(21)},
+                                         {990'000, milliseconds(44)},
+                                         {999'000, milliseconds(74)}})},
       // JEP 333, SPECjbb with a heap of 128 GB: G1, then ZGC.
-      {"g1_128gb", Quantiles::from_points({{500'000, milliseconds(143)}, {950'000, microseconds(316'700)},
-                                           {990'000, microseconds(428'100)}, {1'000'000, microseconds(543'800)}})},
-      {"zgc", Quantiles::from_points({{500'000, microseconds(1'090)}, {950'000, microseconds(1'380)},
-                                      {990'000, microseconds(1'510)}, {1'000'000, microseconds(1'680)}})},
+      {"g1_128gb", Quantiles::from_points({{500'000, milliseconds(143)},
+                                           {950'000, microseconds(316'700)},
+                                           {990'000, microseconds(428'100)},
+                                           {1'000'000, microseconds(543'800)}})},
+      {"zgc", Quantiles::from_points({{500'000, microseconds(1'090)},
+                                      {950'000, microseconds(1'380)},
+                                      {990'000, microseconds(1'510)},
+                                      {1'000'000, microseconds(1'680)}})},
       // CMS's fallback: 8 to 10 s per GB of heap (Lipcon, Cloudera 2011).
       {"full_1gb", Quantiles::uniform(seconds(8), seconds(10))},
       // A model of all of these, not a measurement.
-      {"mixture", Quantiles::from_points({{500'000, milliseconds(9)}, {900'000, milliseconds(21)},
-                                          {990'000, milliseconds(44)}, {999'000, milliseconds(220)},
-                                          {999'001, seconds(8)}, {1'000'000, seconds(10)}})},
+      {"mixture", Quantiles::from_points({{500'000, milliseconds(9)},
+                                          {900'000, milliseconds(21)},
+                                          {990'000, milliseconds(44)},
+                                          {999'000, milliseconds(220)},
+                                          {999'001, seconds(8)},
+                                          {1'000'000, seconds(10)}})},
   };
   return kPauses;
 }

@@ -217,8 +217,7 @@ Unfinished Recorder::unfinished(const Measures& measures, Time end) const {
   open.recent_fault = std::ranges::any_of(inputs_.faults, [&](const FaultSeen& fault) {
     return !fault.ended && !fault.nodes.empty() && end - fault.at < detection;
   });
-  open.pending_fault =
-      std::ranges::any_of(inputs_.waiting, [&](const auto& fault) { return fault.is_pending(end); });
+  open.pending_fault = std::ranges::any_of(inputs_.waiting, [&](const auto& fault) { return fault.is_pending(end); });
   open.records_at_risk =
       open.recent_fault || !last_copies_destroyed(inputs_, episodes()).empty() || may_have_unreplicated_writes(end);
   for (const Episode& overload : episodes().of(Kind::kWritesCached)) {
