@@ -1,5 +1,5 @@
 // FaultSchedule: the faults of a run as they strike, last and end. What a fault does to a world is
-// sim/model/host/fault_plan's; here is when.
+// sim/model/faults/fault_plan's; here is when.
 #pragma once
 
 #include <cstdint>

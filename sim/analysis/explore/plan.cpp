@@ -1,11 +1,15 @@
 // The scattered order multiplies by a number near the golden ratio of the count, which spreads every prefix evenly.
 #include "sim/analysis/explore/plan.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <numeric>
 #include <stdexcept>
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "sim/observe/check/known_bugs.hpp"
 
 namespace kraftsim::explore {
 namespace {
@@ -63,6 +67,19 @@ void Parts::add(Part part) {
   }
   const bool ends_search = stop_at_first_ && part.result.has_fatal_failure(allow_known_bugs_);
   insert(std::move(part), ends_search);
+}
+
+std::string cause_text(const Plan& plan, const FailureGroup& group) {
+  const scenario::SwarmFailure& failure = group.first;
+  std::string text = failure.expectation.empty() ? failure.invariant : "expected " + failure.expectation;
+  if (!failure.known_bug.empty()) text += "; " + check::bug_label(failure.known_bug);
+  if (!failure.is_fatal(plan.allow_known_bugs)) text += " (allowed)";
+  return plan.modes.size() > 1 ? fmt::format("{}, in {} mode", text, line(failure.coordination)) : text;
+}
+
+std::string run_text(std::uint64_t seed, const std::vector<std::string>& faults) {
+  if (faults.empty()) return fmt::format("seed {}, without a placed fault", seed);
+  return fmt::format("seed {}, {}", seed, fmt::join(faults, "; then "));
 }
 
 }  // namespace kraftsim::explore

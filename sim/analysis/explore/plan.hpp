@@ -85,4 +85,9 @@ class Parts : public scenario::PartList<Result> {
   bool allow_known_bugs_;
 };
 
+/// The invariant or expectation, and the known bug.
+[[nodiscard]] std::string cause_text(const Plan& plan, const FailureGroup& group);
+/// "seed 1, at 1.5s: pause controller:1 for 5s".
+[[nodiscard]] std::string run_text(std::uint64_t seed, const std::vector<std::string>& faults);
+
 }  // namespace kraftsim::explore

@@ -52,8 +52,8 @@ std::optional<external::EngineError> ExplorationSearch::run(const Pieces& pieces
     Step step{.count = part.positions.count(), .failed = part.result.failed()};
     for (const auto& [cause, group] : part.result.failures) {
       if (!causes.insert(cause).second) continue;
-      step.findings.push_back(report::exploration::cause_text(plan_, group) + ": " +
-                              report::exploration::run_text(group.first.seed, group.first_faults));
+      step.findings.push_back(explore::cause_text(plan_, group) + ": " +
+                              explore::run_text(group.first.seed, group.first_faults));
     }
     execution.on_step(step);
   };

@@ -5,6 +5,8 @@
 
 namespace kraftsim::cluster {
 
+using kraft::Duration;
+
 std::string line(const Condition& condition) {
   std::string text;
   if (condition.state) {

@@ -1,5 +1,5 @@
 // FaultSeen: a fault as the measures know it, with who held which role when it struck.
-// What it does to a world is sim/model/host's.
+// What it does to a world is sim/model/faults'.
 #pragma once
 
 #include <optional>

@@ -192,19 +192,6 @@ std::vector<const explore::FailureGroup*> failures(const explore::Result& result
   return groups;
 }
 
-std::string cause_text(const explore::Plan& plan, const explore::FailureGroup& group) {
-  const scenario::SwarmFailure& failure = group.first;
-  std::string text = failure.expectation.empty() ? failure.invariant : "expected " + failure.expectation;
-  if (!failure.known_bug.empty()) text += "; " + check::bug_label(failure.known_bug);
-  if (!failure.is_fatal(plan.allow_known_bugs)) text += " (allowed)";
-  return plan.modes.size() > 1 ? fmt::format("{}, in {} mode", text, line(failure.coordination)) : text;
-}
-
-std::string run_text(std::uint64_t seed, const std::vector<std::string>& faults) {
-  if (faults.empty()) return fmt::format("seed {}, without a placed fault", seed);
-  return fmt::format("seed {}, {}", seed, fmt::join(faults, "; then "));
-}
-
 std::vector<std::vector<std::string>> window_rows(const explore::FailureGroup& group) {
   std::vector<std::pair<std::string, explore::FailingFault>> faults(group.faults.begin(), group.faults.end());
   std::ranges::stable_sort(faults, std::greater(), [](const auto& each) { return each.second.width_ns; });

@@ -15,6 +15,7 @@
 
 namespace kraftsim::report::exploration {
 
+using explore::run_text;
 using scenario::Ending;
 
 struct Report {
@@ -46,10 +47,6 @@ struct Report {
 
 /// Those that no known Kafka bug explains come first.
 [[nodiscard]] std::vector<const explore::FailureGroup*> failures(const explore::Result& result);
-/// The invariant or expectation, and the known bug.
-[[nodiscard]] std::string cause_text(const explore::Plan& plan, const explore::FailureGroup& group);
-/// "seed 1, at 1.5s: pause controller:1 for 5s".
-[[nodiscard]] std::string run_text(std::uint64_t seed, const std::vector<std::string>& faults);
 /// A header, then a row for each failing fault, with the widest windows first.
 [[nodiscard]] std::vector<std::vector<std::string>> window_rows(const explore::FailureGroup& group);
 /// "at least 3.100 s".

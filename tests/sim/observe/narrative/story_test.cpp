@@ -196,9 +196,9 @@ TEST_CASE("the ensemble's own failover has a timeline, and is none of the contro
 TEST_CASE("each change of the voters is told with its end") {
   Telling run(cluster::Coordination::kKraft);
   using Change = cluster::QuorumChange;
-  run.recorder.voters_change_asked(7, Change{.kind = Change::Kind::kRemoveVoter, .at = {}, .controller = NodeId(2)},
+  run.recorder.voters_change_asked(7, Change{.kind = Change::Kind::kRemoveVoter, .controller = NodeId(2)},
                                    Time(20s));
-  run.recorder.voters_change_asked(8, Change{.kind = Change::Kind::kAddVoter, .at = {}, .controller = NodeId(2)},
+  run.recorder.voters_change_asked(8, Change{.kind = Change::Kind::kAddVoter, .controller = NodeId(2)},
                                    Time(30s));
   run.at(21s).tell(100, cluster::OperationDone{.operation = 7, .submitted = Time(20s), .ok = true, .error = {}});
   run.at(60s).tell(100, cluster::OperationDone{.operation = 8, .submitted = Time(30s), .ok = false, .error = "E"});
