@@ -83,8 +83,12 @@ Duration longest_wait(const cluster::ClusterSpec& spec) {
     longest = std::max(longest, config.request_timeout + config.socket_timeout + config.fetch_backoff);
   }
   for (const cluster::DataClients& clients : spec.workload.data_clients) {
-    const data::ClientConfig config = data::client_config(clients, spec.brokers.front().config);
-    const Duration session = clients.is_group() ? config.group.session_timeout : Duration{};
+    const data::ClientConfig config = data::client_config(clients);
+    Duration session{};
+    for (const cluster::NodeSpec& coordinator : spec.brokers) {
+      if (!clients.is_group()) break;
+      session = std::max(session, data::client_config(clients, coordinator.config).group.session_timeout);
+    }
     longest = std::max(longest, std::max(config.metadata_max_age, session) + config.response_timeout);
     // A client before Kafka 4.0 has no such trigger, which shows as a very long one.
     if (config.rebootstraps && config.rebootstrap_trigger < std::chrono::days(1)) {

@@ -124,9 +124,11 @@ Duration common_period(std::optional<Duration> buffer_cycle, std::span<const clu
   };
   for (const cluster::DataClients& clients : all) {
     if (!clients.is_group()) continue;
-    const data::GroupConfig group = data::client_config(clients, spec.brokers.front().config).group;
-    if (group.commit == cluster::OffsetCommit::kAuto) include(group.auto_commit_interval);
-    include(group.heartbeat_interval);
+    for (const cluster::NodeSpec& coordinator : spec.brokers) {
+      const data::GroupConfig group = data::client_config(clients, coordinator.config).group;
+      if (group.commit == cluster::OffsetCommit::kAuto) include(group.auto_commit_interval);
+      include(group.heartbeat_interval);
+    }
   }
   return period;
 }

@@ -97,7 +97,7 @@ void read_librdkafka_keys(const cluster::ConfigValues& values, ClientConfig& con
   config.negotiation_timeout = std::chrono::seconds(10);  // api.version.request.timeout.ms
   config.replica_lease = std::chrono::minutes(5);         // rd_kafka_toppar_fetch_decide
   GroupConfig& group = config.group;
-  group.heartbeat_timeout = group.is_classic ? group.session_timeout : group.heartbeat_interval;
+  if (group.is_classic) group.heartbeat_timeout = group.session_timeout;
   if (group.is_classic) group.on_silence = GroupConfig::Silence::kRejoins;
 }
 

@@ -60,8 +60,8 @@ struct GroupConfig {
   kraft::Duration session_timeout{};
   kraft::Duration heartbeat_interval{};
   kraft::Duration auto_commit_interval{};
-  kraft::Duration api_timeout{};  // of the Java client's commitSync
-  kraft::Duration heartbeat_timeout{};
+  kraft::Duration api_timeout{};                       // of the Java client's commitSync
+  std::optional<kraft::Duration> heartbeat_timeout{};  // none: the heartbeat interval
   /// What a member does after `session_timeout` without a response from its coordinator.
   enum class Silence : std::uint8_t { kWaits, kFindsCoordinator, kRejoins } on_silence{};
   bool keeps_member_id = false;  // when it joins again, so the coordinator does not wait for a former session
@@ -98,7 +98,7 @@ struct ClientConfig {
 };
 
 [[nodiscard]] ReplicaConfig replica_config(const cluster::ConfigValues& values);
-/// `coordinator` has the brokers' settings, which decide the sessions of group.protocol=consumer.
+/// `coordinator` has a broker's settings, which decide the sessions of group.protocol=consumer.
 [[nodiscard]] ClientConfig client_config(const cluster::DataClients& clients,
                                          const cluster::ConfigValues& coordinator = {});
 [[nodiscard]] world::ConnectionLimits connection_limits(const cluster::ClusterSpec& spec,

@@ -24,7 +24,7 @@ GroupCoordinator group_coordinator(const cluster::NodeSpec& broker, const std::s
   const std::string& release = broker.release.empty() ? cluster_release : broker.release;
   const bool has_runtime = release.empty() || cluster::version_number(release) >=
                                                   cluster::version_number(cluster::kFirstReleaseWithCoordinatorRuntime);
-  return {broker.id, keys::kGroupInitialRebalanceDelay.duration(broker.config), has_runtime};
+  return {broker.id, broker.config, has_runtime};
 }
 
 }  // namespace
@@ -71,17 +71,16 @@ DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
   for (const cluster::DataClients& these : clients) {
     const auto number = static_cast<std::int32_t>(clients_.size());
     limits_.push_back(connection_limits(spec, these));
-    const ClientConfig config = client_config(these, spec.brokers.front().config);
+    const ClientConfig config = client_config(these);
     std::optional<PartitionIndex> offsets_partition;
     if (these.is_group()) {
       const Place place = in_use.offsets.at(number);
       offsets_partition = find(place);
       groups_[number] = {.partition = *offsets_partition,
-                         .session_timeout = config.group.session_timeout,
+                         .classic_session = {config.group.session_timeout, config.group.heartbeat_interval},
                          .consumers = these.count,
                          .is_classic = config.group.is_classic,
-                         .is_static = config.group.keeps_member_id,
-                         .heartbeat_interval = config.group.heartbeat_interval};
+                         .is_static = config.group.keeps_member_id};
       offsets_partitions_[these.name] = std::string(cluster::kOffsetsTopic) + "-" + std::to_string(place.partition);
     }
     if (these.reads) {
@@ -109,6 +108,7 @@ std::optional<PartitionIndex> DataPlane::find(const Place& place) const {
 void DataPlane::configure(NodeId broker, const cluster::ConfigValues& values) {
   if (const auto found = brokers_.find(broker); found != brokers_.end()) {
     found->second.replicas.configure(replica_config(values));
+    found->second.coordinator.configure(values);
     traffic_.configure(broker, values);
   }
 }

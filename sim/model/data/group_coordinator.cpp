@@ -6,6 +6,8 @@
 #include <chrono>
 #include <utility>
 
+#include "sim/model/spec/keys/keys.hpp"
+
 namespace kraftsim::data {
 namespace {
 
@@ -22,7 +24,16 @@ Error coordinator_error(Error of_write) {
 
 }  // namespace
 
-void GroupCoordinator::respond(Context& context, std::int32_t group, const Waiter& waiter, GroupResponse response) {
+void GroupCoordinator::configure(const cluster::ConfigValues& settings) {
+  initial_rebalance_delay_ = keys::kGroupInitialRebalanceDelay.duration(settings);
+  consumer_session_ = {.timeout = keys::kGroupConsumerSessionTimeout.duration(settings),
+                       .heartbeat_interval = keys::kGroupConsumerHeartbeatInterval.duration(settings)};
+}
+
+void GroupCoordinator::respond(Context& context, std::int32_t group, const Waiter& waiter,
+                               GroupResponse response) const {
+  const bool is_heartbeat = waiter.api == Api::kHeartbeat || waiter.api == Api::kJoinGroup;
+  if (is_heartbeat && !context.specs.at(group).is_classic) response.session = consumer_session_;
   response.api = waiter.api;
   context.fx.answers.emplace_back(waiter.from, Message{.id = waiter.id, .client = group, .body = std::move(response)});
 }
@@ -44,7 +55,7 @@ void GroupCoordinator::receive(Context& context, const Caller& from, const Messa
   if (const Error error = validate(group, request); error != Error::kNone) {
     return respond(context, id, waiter, {.error = error});
   }
-  group.members.at(request.member).expires = context.now + spec.session_timeout;
+  group.members.at(request.member).expires = context.now + session(spec).timeout;
   if (request.api == Api::kOffsetCommit) {
     std::vector<Offset> previous = std::exchange(group.committed, request.offsets);
     if (!write(context, group, {.group = id, .waiters = {waiter}})) group.committed = std::move(previous);
@@ -98,7 +109,7 @@ void GroupCoordinator::complete_rebalance(Context& context, std::int32_t id, Gro
           .generation = ++group.generation, .offsets = group.committed, .awaited_former = group.awaited_former}};
   for (auto& [member_id, member] : group.members) {
     if (auto join = std::exchange(member.join, std::nullopt)) pending.waiters.push_back(*join);
-    member.expires = context.now + context.specs.at(id).session_timeout;
+    member.expires = context.now + session(context.specs.at(id)).timeout;
   }
   write(context, group, std::move(pending));
 }
@@ -113,8 +124,8 @@ void GroupCoordinator::expire_members(Context& context, std::int32_t id, Group& 
     if (const GroupSpec& spec = context.specs.at(id); !spec.is_classic && group.awaited_former > Duration{}) {
       // The new members get the partitions with their next heartbeat. That is later than
       // group.consumer.assignment.interval.ms (1 s) after their first, so that setting adds nothing.
-      const std::int64_t heartbeats = group.awaited_former / spec.heartbeat_interval + 1;
-      group.completes_after = context.now - group.awaited_former + heartbeats * spec.heartbeat_interval;
+      const std::int64_t heartbeats = group.awaited_former / consumer_session_.heartbeat_interval + 1;
+      group.completes_after = context.now - group.awaited_former + heartbeats * consumer_session_.heartbeat_interval;
     }
   }
   complete_rebalance(context, id, group);
@@ -168,7 +179,7 @@ void GroupCoordinator::follow_leaderships(Context& context) {
       GroupState state = context.store.load(id, context.replicas.log(spec.partition));
       Group& group = groups_[id] = {.generation = state.generation, .committed = std::move(state.committed)};
       for (const std::int64_t member : state.members)
-        group.members[member].expires = context.now + spec.session_timeout;
+        group.members[member].expires = context.now + session(spec).timeout;
       set_timer(group);
     }
   }

@@ -15,12 +15,11 @@ namespace kraftsim::data {
 
 /// The consumer groups of a scenario, by their index among the clients.
 struct GroupSpec {
-  PartitionIndex partition;  // of the offsets topic
-  Duration session_timeout{};
+  PartitionIndex partition;        // of the offsets topic
+  GroupSession classic_session{};  // as the members have configured it
   std::int32_t consumers = 0;
   bool is_classic = true;  // the protocol
   bool is_static = false;  // the members have a group.instance.id
-  Duration heartbeat_interval{};
 };
 using GroupSpecs = std::map<std::int32_t, GroupSpec>;
 
@@ -37,8 +36,12 @@ class GroupCoordinator {
   };
 
   /// `has_runtime`: see kFirstReleaseWithCoordinatorRuntime.
-  GroupCoordinator(NodeId self, Duration initial_rebalance_delay, bool has_runtime)
-      : self_(self), initial_rebalance_delay_(initial_rebalance_delay), has_runtime_(has_runtime) {}
+  GroupCoordinator(NodeId self, const cluster::ConfigValues& settings, bool has_runtime)
+      : self_(self), has_runtime_(has_runtime) {
+    configure(settings);
+  }
+  /// The broker's settings, at each start.
+  void configure(const cluster::ConfigValues& settings);
 
   void receive(Context& context, const Caller& from, const Message& message);
   /// Loads and unloads groups after the broker's leaderships have changed.
@@ -76,7 +79,10 @@ class GroupCoordinator {
     GroupResponse response{};
   };
 
-  static void respond(Context& context, std::int32_t group, const Waiter& waiter, GroupResponse response);
+  [[nodiscard]] const GroupSession& session(const GroupSpec& spec) const {
+    return spec.is_classic ? spec.classic_session : consumer_session_;
+  }
+  void respond(Context& context, std::int32_t group, const Waiter& waiter, GroupResponse response) const;
   void join(Context& context, std::int32_t id, Group& group, const GroupRequest& request, const Waiter& waiter);
   [[nodiscard]] static Error validate(const Group& group, const GroupRequest& request);
   void expire_members(Context& context, std::int32_t id, Group& group);
@@ -87,7 +93,8 @@ class GroupCoordinator {
   void set_timer(const Group& group);
 
   NodeId self_;
-  Duration initial_rebalance_delay_;
+  Duration initial_rebalance_delay_{};
+  GroupSession consumer_session_;
   bool has_runtime_;
   std::map<std::int32_t, Group> groups_;
   std::map<std::int64_t, Write> writes_;  // by the id of the produce request

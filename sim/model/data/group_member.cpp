@@ -25,7 +25,8 @@ constexpr Duration kQueryWhileConnecting = std::chrono::seconds(1);
 
 Duration GroupMember::timeout_of(Api api) const {
   if (api == Api::kJoinGroup) return std::max(kJoinTimeout, config_.response_timeout);
-  return api == Api::kHeartbeat ? config_.group.heartbeat_timeout : config_.response_timeout;
+  if (api != Api::kHeartbeat) return config_.response_timeout;
+  return config_.group.heartbeat_timeout.value_or(config_.group.heartbeat_interval);
 }
 
 GroupMember::Call& GroupMember::call_of(Api api) {
@@ -200,6 +201,10 @@ std::optional<std::vector<Offset>> GroupMember::receive(Context& context, NodeId
 
 void GroupMember::succeeded(ClientStep& step, const GroupResponse& response) {
   failures_ = 0;
+  if (response.session) {
+    config_.group.session_timeout = response.session->timeout;
+    config_.group.heartbeat_interval = response.session->heartbeat_interval;
+  }
   if (response.api != Api::kHeartbeat) {  // a member that has joined can commit again
     uncommitted_since_.reset();
     if (std::exchange(is_commit_stalled_, false)) report(step, {.kind = GroupChanged::Kind::kCommitsResumed});

@@ -107,6 +107,11 @@ struct GroupRequest {
   std::vector<Offset> offsets{};  // to commit, by partition
 };
 [[nodiscard]] std::string line(GroupRequest::Api api);  // "FindCoordinator"
+/// The session of a group's members.
+struct GroupSession {
+  kraft::Duration timeout{};
+  kraft::Duration heartbeat_interval{};
+};
 struct GroupResponse {
   GroupRequest::Api api{};
   Error error{};
@@ -114,6 +119,7 @@ struct GroupResponse {
   std::int32_t generation = 0;       // of JoinGroup, as are the following
   std::vector<Offset> offsets{};     // committed, by partition; empty if there are none
   kraft::Duration awaited_former{};  // for measurement only: the wait for former members
+  std::optional<GroupSession> session{};  // with group.protocol=consumer, in which the coordinator decides it
 };
 
 /// A request or response between two brokers that replicate with Kafka's code.

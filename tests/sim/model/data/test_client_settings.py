@@ -96,3 +96,21 @@ def test_explain_offers_the_group_settings_and_no_rejected_one():
     fixes = [each["settings"][0] for each in found["candidates"] if each["fix"]]
     assert {"group.protocol=consumer", "group.instance.id=instance"} <= {fix.rpartition("/")[2] for fix in fixes}
     assert all(run(case, "--set", fix)["verdict"] == "passed" for fix in fixes)
+
+
+def test_the_session_of_the_consumer_protocol_is_that_of_the_coordinator():
+    """Only one broker coordinates the group, so only that broker's settings can change the run."""
+    entry = {"name": "app", "consumers": 1, "commit": "auto", "config": {"group.protocol": "consumer"}}
+    settings = {"config": {"group.consumer.heartbeat.interval.ms": 7000}}
+
+    def digest(**cluster):
+        case = scenario([entry], [], 30)
+        case["cluster"] |= cluster
+        return run(case)["digest"]
+
+    everywhere = digest(nodes={f"broker:{number}": settings for number in (1, 2, 3)})
+    alone = {number: digest(nodes={f"broker:{number}": settings}) for number in (1, 2, 3)}
+    assert sorted(alone.values()) == sorted([everywhere, digest(), digest()])
+    paused = run(scenario([entry], [{"at": "1s", "pause": {"node": "group_coordinator:app", "for": "1s"}}], 30))
+    [coordinator] = [number for number, value in alone.items() if value == everywhere]
+    assert any(f"broker {coordinator}" in event["text"] for event in paused["timeline"] if event["kind"] == "fault")
