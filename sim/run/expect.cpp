@@ -138,7 +138,7 @@ void discount_if_incomplete(const measure::Measures& measures, ExpectationResult
   if (!measures.is_incomplete() || result.held == false) return;
   leave_undecided(result, ReasonCode::kIncompleteRun,
                   measures.cut_short ? "no violation, but the run ended early"
-                                     : "no violation, but the run ended before a fault was injected");
+                                     : "no violation, but the run ended before a fault or a request took place");
   if (!measures.cut_short && measure::rolls_incomplete(measures, 0) > 0) {
     result.observed = "no violation, but the rolling restart did not complete";
   }

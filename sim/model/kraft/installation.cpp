@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "core/metadata/feature_control.hpp"
 #include "sim/model/spec/keys/keys.hpp"
@@ -49,13 +50,23 @@ bool release_enables_elr(std::string_view version) {
   return is_default_at(keys::kEligibleLeaderReplicasVersion.name, kraft::metadata::metadata_version_level(version));
 }
 
+std::int32_t brokers_min_isr(const cluster::ClusterSpec& spec) {
+  std::map<std::int64_t, int> counts;
+  for (const cluster::NodeSpec& broker : spec.brokers) ++counts[keys::kMinInsyncReplicas.number(broker.config)];
+  const auto commonest = std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; });
+  return static_cast<std::int32_t>(commonest == counts.end() ? keys::kMinInsyncReplicas.number({}) : commonest->first);
+}
+
 /// A scenario with ELR that sets it only on the brokers means the whole cluster. Kafka's controller would use 1, so the
 /// reader warns and `import` writes the controller's value explicitly. A combined node has one file.
 std::int32_t controller_min_isr(const cluster::ClusterSpec& spec, const cluster::NodeSpec& controller) {
-  const bool of_brokers = !controller.config.contains(keys::kMinInsyncReplicas.name) && !spec.brokers.empty() &&
-                          (cluster::partner_of(spec, controller.id) || starts_with_elr(spec, controller));
-  return static_cast<std::int32_t>(
-      keys::kMinInsyncReplicas.number((of_brokers ? spec.brokers.front() : controller).config));
+  const keys::Declaration& key = keys::kMinInsyncReplicas;
+  if (controller.config.contains(key.name)) return static_cast<std::int32_t>(key.number(controller.config));
+  if (const auto partner = cluster::partner_of(spec, controller.id)) {
+    return static_cast<std::int32_t>(
+        key.number(std::ranges::find(spec.brokers, *partner, &cluster::NodeSpec::id)->config));
+  }
+  return starts_with_elr(spec, controller) ? brokers_min_isr(spec) : static_cast<std::int32_t>(key.number({}));
 }
 
 }  // namespace kraftsim::kraft_host

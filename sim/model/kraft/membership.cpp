@@ -23,7 +23,7 @@ std::string metadata_version_of(const kraft::metadata::Image& image) {
 std::int32_t default_min_isr(const kraft::metadata::Image& image, const ClusterSpec& spec) {
   const std::string* const dynamic =
       image.settings.config({kraft::metadata::ResourceType::kBroker, ""}, keys::kMinInsyncReplicas.name);
-  std::int64_t value = spec.brokers.empty() ? 1 : keys::kMinInsyncReplicas.number(spec.brokers.front().config);
+  std::int64_t value = brokers_min_isr(spec);
   if (dynamic != nullptr) std::from_chars(dynamic->data(), dynamic->data() + dynamic->size(), value);
   return static_cast<std::int32_t>(value);
 }

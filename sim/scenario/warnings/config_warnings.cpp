@@ -47,7 +47,8 @@ std::string broker_conflict(const Configured& broker, std::string_view key) {
   if (!refusal.empty()) return refusal;
   const cluster::ClusterSpec& spec = *broker.spec;
   if (key == keys::kMinInsyncReplicas.name && broker.value(key) > 1 && !spec.combined &&
-      has_eligible_leader_replicas(spec) && !spec.coordinators.front().config.contains(key)) {
+      broker.value(key) == kraft_host::brokers_min_isr(spec) && has_eligible_leader_replicas(spec) &&
+      !spec.coordinators.front().config.contains(key)) {
     return "simulated as the cluster-wide value. With eligible leader replicas (new clusters since Kafka 4.1), Kafka "
            "takes that value from the controllers, not from the brokers' files; set it in /cluster/controllers/config "
            "too";
@@ -259,7 +260,7 @@ void warn_of_config(const ObjectView& root, const Scenario& scenario, std::span<
 
 std::string min_isr_hazard(const cluster::ClusterSpec& spec) {
   if (spec.coordination != cluster::Coordination::kKraft || spec.brokers.empty()) return {};
-  const std::int64_t present = keys::kMinInsyncReplicas.number(spec.brokers.front().config);
+  const std::int64_t present = kraft_host::brokers_min_isr(spec);
   for (const cluster::NodeSpec& controller : spec.coordinators) {
     const std::int32_t later = kraft_host::controller_min_isr(spec, controller);
     if (kraft_host::starts_with_elr(spec, controller) || later >= present) continue;

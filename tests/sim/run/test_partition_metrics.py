@@ -72,3 +72,18 @@ def test_the_lower_bound_of_an_outage_does_not_exceed_the_simulated_outage(mode,
     simulated, _ = run(cut_between(*cut, recovery={}))
     assert longest_outage(bounded) == cut[-1] * 10**6 <= longest_outage(simulated)
     assert "no effect" not in warnings
+
+
+@pytest.mark.parametrize("broker", [1, 2, 3])
+def test_with_eligible_leader_replicas_one_broker_does_not_set_the_minimum_isr(broker):
+    def case(nodes):
+        cluster = {
+            "brokers": {"config": {"min.insync.replicas": 2}},
+            "nodes": nodes,
+            "topics": [{"partitions": 3, "replication": 3}],
+        }
+        faults = [{"at": "1s", "stop": {"node": "broker:2"}}]
+        return {"duration": "20s", "cluster": cluster, "workload": [{"clients": {"producers": 1}}], "faults": faults}
+
+    stricter = case({f"broker:{broker}": {"config": {"min.insync.replicas": 3}}})
+    assert run(stricter)[0]["metrics"] == run(case({}))[0]["metrics"]

@@ -90,8 +90,9 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
   const Configured controller = first_node_of(spec, KeyRole::kController);
   if (key == keys::kMinInsyncReplicas.name) {
     if (!has_eligible_leader_replicas(spec)) return {};
+    if (spec.combined && !controller.values.contains(key)) return {};  // the active controller's broker decides
     const std::int64_t applies =
-        controller.values.contains(key) ? controller.value(key) : first_node_of(spec, KeyRole::kBroker).value(key);
+        controller.values.contains(key) ? controller.value(key) : kraft_host::brokers_min_isr(spec);
     if (broker.value(key) == applies) return {};
     return fmt::format("with eligible leader replicas, the cluster-wide value of {} overrides it", applies);
   }
