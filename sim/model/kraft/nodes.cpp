@@ -19,6 +19,7 @@ namespace {
 
 std::vector<raft::ReplicaKey> first_voters(const ClusterSpec& spec) {
   std::vector<raft::ReplicaKey> keys;
+  keys.reserve(spec.coordinators.size());
   for (const auto& controller : spec.coordinators) keys.push_back(key_of(controller.id, 0));
   keys.resize(keys.size() - static_cast<std::size_t>(spec.observers));
   return keys;
@@ -109,14 +110,14 @@ raft::VoterSet Nodes::configured_voters() const {
   if (spec_->kraft_version > 0) return {};
   std::vector<raft::ReplicaKey> keys = first_voters(*spec_);
   for (raft::ReplicaKey& key : keys) key.directory_id = {};
-  return raft::VoterSet(std::move(keys));
+  return raft::VoterSet(keys);
 }
 
 raft::VoterSet Nodes::configured_voters(const cluster::NodeSpec& node) const {
   if (!node.voters || spec_->kraft_version > 0) return configured_voters();
   std::vector<raft::ReplicaKey> keys;
   for (const cluster::VoterAddress& voter : *node.voters) keys.push_back({.id = voter.id, .directory_id = {}});
-  return raft::VoterSet(std::move(keys));
+  return raft::VoterSet(keys);
 }
 
 Host& Nodes::touch(NodeId id) {

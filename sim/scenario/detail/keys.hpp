@@ -40,6 +40,7 @@ template <class T>
 /// Sets only the stated values, for an object that overrides another.
 template <class T> void overlay(const ObjectView& view, Declare<T> declare, T& object);
 /// The keys whose members have a value other than their default. Unbound keys are left out.
+// NOLINTNEXTLINE(performance-unnecessary-value-param): `declare` takes a mutable object
 template <class T> [[nodiscard]] Document write(Declare<T> declare, std::type_identity_t<T> object);
 
 /// Describes, reads or writes an object. It reports no errors: the checker has done that, and the member of a
@@ -190,6 +191,7 @@ template <class T> void overlay(const ObjectView& view, Declare<T> declare, T& o
   declare(keys, object);
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): `declare` takes a mutable object
 template <class T> Document write(Declare<T> declare, std::type_identity_t<T> object) {
   Document written = Document::object();
   Keys keys(written);
