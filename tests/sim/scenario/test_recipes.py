@@ -51,11 +51,11 @@ INSERTIONS = {
         "#pragma once\n": '#include "sim/model/faults/fault_name.hpp"\n',
         "ReplaceFault, BlockPortFault": ", LostNameFault",
     },
-    "sim/scenario/scenario.hpp": {"  bool skip_settled = false;\n": "Duration overtime{};\n"},
-    "sim/scenario/detail/scenario_keys.cpp": {
-        '"Version of the scenario format.");\n': 'keys.duration({.name = "overtime"}, scenario.overtime, "Added.");\n'
+    "sim/model/spec/spec.hpp": {"struct CreateTopicsLoad {\n": "std::int32_t surplus = 0;\n"},
+    "sim/scenario/detail/cluster_keys.cpp": {
+        '"Creates topics at a constant rate.");\n': 'keys.integer({.name = "surplus"}, load.surplus, "More.");\n'
     },
-    "sim/run/run.cpp": {"ends_at_ = start + scenario_->duration": " + scenario_->overtime"},
+    "sim/run/client_load.cpp": {".partitions = what.partitions": " + what.surplus"},
 }
 CLUSTER = {"version": 1, "description": "d", "duration": "2s", "cluster": {"brokers": {"count": 1}}}
 FAULT = {"lost_name": {"node": "broker:1", "for": "1s"}}
@@ -78,7 +78,7 @@ def test_the_additions_apply(name):
 @pytest.fixture(scope="module")
 def program(tmp_path_factory):
     tree = tmp_path_factory.mktemp("recipes")
-    for folder in ("cmake", "core", "sim", "engines", "scenarios", "tools"):
+    for folder in ("cmake", "core", "sim", "engines", "scenarios", "python", "data", "tools"):
         shutil.copytree(ROOT / folder, tree / folder)
     shutil.copy(ROOT / "CMakeLists.txt", tree)
     for name, text in (NEW_FILES | {name: edited(name) for name in INSERTIONS}).items():
@@ -106,11 +106,20 @@ def test_the_additions_reach_every_command(program, tmp_path):
     assert "lost_name" in output("explore", "s.json", "--faults", "lost_name", duration="100ms")
     assert "lost name" in output("forecast", "s.json", "--episodes", "20", failure_rates=[{"rate": "1/year"} | FAULT])
 
-    assert '"overtime"' in output("schema")
-    run = json.loads(output("run", "s.json", "--format", "json", "--quiet", overtime="3s"))["runs"][0]
-    assert run["ended_ns"] == 5_000_000_000
-    assert "'overtime'" in output("run", "s.json", code=INVALID_SCENARIO, overtim="3s")
-    assert "/overtime" in output("run", "s.json", code=INVALID_SCENARIO, overtime=True)
+    def load(**keys):
+        return [{"create_topics": {"every": "500ms"} | keys}]
+
+    def digest(**keys):
+        return json.loads(output("run", "s.json", "--format", "json", "--quiet", workload=load(**keys)))["runs"][0][
+            "digest"
+        ]
+
+    assert '"surplus"' in output("schema")
+    assert digest(surplus=2) == digest(partitions=3) != digest()
+    assert "'surplus'" in output("run", "s.json", code=INVALID_SCENARIO, workload=load(surpls=2))
+    assert "/surplus" in output("run", "s.json", code=INVALID_SCENARIO, workload=load(surplus=True))
     crash = {"at": "1900ms", "crash": {"node": "coordinator:leader", "restart_after": "10s"}}
-    output("shrink", "s.json", "--out", "small.json", overtime="1ms", faults=[crash], liveness={"bound": "1ms"})
-    assert "overtime" not in json.loads((tmp_path / "small.json").read_text())
+    output(
+        "shrink", "s.json", "--out", "small.json", workload=load(surplus=2), faults=[crash], liveness={"bound": "1ms"}
+    )
+    assert "surplus" not in (tmp_path / "small.json").read_text()
