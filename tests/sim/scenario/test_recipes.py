@@ -59,7 +59,7 @@ INSERTIONS = {
 }
 CLUSTER = {"version": 1, "description": "d", "duration": "2s", "cluster": {"brokers": {"count": 1}}}
 FAULT = {"lost_name": {"node": "broker:1", "for": "1s"}}
-INVALID_SCENARIO = 3
+FAILED, INVALID_SCENARIO = 1, 3
 
 
 def edited(name):
@@ -119,7 +119,6 @@ def test_the_additions_reach_every_command(program, tmp_path):
     assert "'surplus'" in output("run", "s.json", code=INVALID_SCENARIO, workload=load(surpls=2))
     assert "/surplus" in output("run", "s.json", code=INVALID_SCENARIO, workload=load(surplus=True))
     crash = {"at": "1900ms", "crash": {"node": "coordinator:leader", "restart_after": "10s"}}
-    output(
-        "shrink", "s.json", "--out", "small.json", workload=load(surplus=2), faults=[crash], liveness={"bound": "1ms"}
-    )
+    failing = {"workload": load(surplus=2), "faults": [crash], "liveness": {"bound": "1ms"}}
+    output("shrink", "s.json", "--out", "small.json", code=FAILED, **failing)
     assert "surplus" not in (tmp_path / "small.json").read_text()

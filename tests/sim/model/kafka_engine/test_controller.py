@@ -100,6 +100,7 @@ def test_administration_survives_a_failover_and_a_restart_from_a_snapshot(kafka_
 
 
 @pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.filterwarnings("ignore:.*determines when a broker is fenced")
 def test_only_the_crashed_broker_is_fenced_by_its_session(kafka_engine: Install, release: str) -> None:
     kafka_engine(release)
     heartbeats = {"broker.heartbeat.interval.ms": 500}
@@ -160,6 +161,7 @@ def test_an_overloaded_controller_does_not_fence_brokers_whose_heartbeats_wait(k
 
 
 @pytest.mark.nightly
+@pytest.mark.filterwarnings("ignore:.*RecordBatchTooLargeException")
 def test_a_batch_that_is_too_large_makes_the_controller_resign(kafka_engine: Install) -> None:
     kafka_engine(NEWEST)
     run = simulate(
