@@ -257,6 +257,9 @@ bool Run::go_on(Time until) {
   ENSURE_LE(at_once_, kAtOnce, "simulated time is not advancing: each event schedules another at the same instant");
   if (world.has_name_failures()) note_name_failures();
   if (!world.obstructions().empty()) note_obstructions();
+  if (skipper_.is_control_suspended()) recorder_.skipped_until(world.now());
+  // Skipping would leave out the late commits that follow.
+  if (recorder_.notice_late_commit(world.now()) && skipper_.is_active()) skipper_.disturb(cluster_);
   if (world.has_process_changes()) note_processes();  // a pause may have ended, of which nobody is told
   if (happening == nullptr) return ran_out_of_events(until);
   const auto* const due_now = get_if<world::Due>(&happening->what);

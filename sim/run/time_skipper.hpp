@@ -30,6 +30,7 @@ class TimeSkipper {
   void begin(const Scenario& scenario, const cluster::ClusterSpec& spec, world::World& world, Time start,
              std::uint64_t seed);
   [[nodiscard]] bool is_active() const { return spec_ != nullptr; }
+  [[nodiscard]] bool is_control_suspended() const { return !gaps_.empty() && gaps_.back().to == kraft::kNever; }
   void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
   // These require that it is active.
@@ -55,7 +56,6 @@ class TimeSkipper {
   };
 
   [[nodiscard]] bool is_data_suspended() const { return !data_gaps_.empty() && data_gaps_.back().to == kraft::kNever; }
-  [[nodiscard]] bool is_control_suspended() const { return !gaps_.empty() && gaps_.back().to == kraft::kNever; }
   [[nodiscard]] std::vector<world::ThreadOf> control_threads() const;
   void check_at(world::World& world, Time at);
   /// These return the time of the next check.

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/model/spec/keys/keys.hpp"
+
 namespace kraftsim::measure {
 namespace {
 
@@ -11,6 +13,10 @@ namespace {
 constexpr Duration kMoment = std::chrono::milliseconds(20);
 // An idle leader may commit nothing. If it has stayed active for this long, it has recovered all the same.
 constexpr Duration kProbation = std::chrono::seconds(5);
+// A commit that is overdue by less is ordinary jitter, such as one retransmission.
+constexpr Duration kLateAfter = std::chrono::milliseconds(500);
+// With fewer NoOpRecords, an outage could pass between two of them.
+constexpr Duration kLongestIdleInterval = std::chrono::seconds(1);
 
 /// Whether a loss of the controller at this time belongs to the outage before it. Retransmissions and timeouts prolong
 /// an outage by at most its own duration, so a brief one never absorbs a later failure.
@@ -29,7 +35,25 @@ Command::Command(const cluster::ClusterSpec& spec)
     follow(cluster::Coordination::kZookeeper);
   }
   first_voters_ = voters_;
+  for (const cluster::NodeSpec& node : spec.coordinators) {
+    if (cluster::is_zookeeper_server(node.id, mode_)) continue;
+    configured({{keys::kMetadataMaxIdleInterval.name, keys::kMetadataMaxIdleInterval.number(node.config)},
+                {keys::kQuorumAppendLinger.name, keys::kQuorumAppendLinger.number(node.config)}});
+  }
   set_files(spec, {}, Time{});
+}
+
+void Command::configured(const cluster::ConfigValues& config) {
+  if (config.contains(keys::kMetadataMaxIdleInterval.name)) {
+    const Duration interval = keys::kMetadataMaxIdleInterval.duration(config);
+    idle_interval_ = std::max(idle_interval_, interval == Duration{} ? Duration::max() : interval);
+  }
+  if (config.contains(keys::kQuorumAppendLinger.name))
+    linger_ = std::max(linger_, keys::kQuorumAppendLinger.duration(config));
+}
+
+bool Command::measures_commits() const {
+  return coordination_ == cluster::Coordination::kKraft && idle_interval_ <= kLongestIdleInterval;
 }
 
 void Command::set_files(const cluster::ClusterSpec& spec, const Presence& presence, Time at) {
@@ -70,7 +94,10 @@ void Command::set_active(std::optional<NodeId> controller, const Presence& prese
     unproven_ = false;
   }
   const std::optional<NodeId> before = std::exchange(active_, controller);
+  is_late_ = false;
+  if (controller) committed_at_ = at;
   look(presence, at);
+  await_commit(at);
   if (lost_ && !outages_.back().before) outages_.back().before = before;
   unproven_ = false;  // a new controller has committed: it is not active before
 }
@@ -99,7 +126,41 @@ void Command::finish(Time end) {
   last.provisional = !lost_ && (is_unproven(end) || (last.before == active_ && end - *last.to < kMoment));
 }
 
-void Command::committed() { unproven_ = false; }
+bool Command::committed(const Presence& presence, Time at) {
+  unproven_ = false;
+  committed_at_ = at;
+  const bool was_late = std::exchange(is_late_, false);
+  if (was_late) look(presence, at);
+  await_commit(at);
+  return was_late;
+}
+
+void Command::await_commit(Time from) {
+  waits_since_ = from;
+  late_after_ = !lost_ && measures_commits() ? from + idle_interval_ + linger_ + kLateAfter : kraft::kNever;
+}
+
+void Command::fault_started(Time at) {
+  if (at <= late_after_ - kLateAfter) waits_since_ = at;
+}
+
+void Command::skipped_until(Time at) { await_commit(at); }
+
+/// Each late commit is an outage of its own. An outage that has ended without a commit continues.
+bool Command::begin_late(const Presence& presence, Time at) {
+  if (outages_.back().to == waits_since_ && committed_at_ != waits_since_) {
+    outages_.back().to.reset();
+  } else {
+    outages_.push_back({.from = waits_since_, .to = {}, .before = active_, .why = {}});
+  }
+  lost_ = is_late_ = true;
+  unproven_ = false;
+  late_after_ = kraft::kNever;
+  looked_ = waits_since_;
+  look(presence, waits_since_);
+  count_reason(at);
+  return true;
+}
 
 void Command::stands() {
   if (lost_) ++outages_.back().attempts;
@@ -118,12 +179,14 @@ void Command::look(const Presence& presence, Time at) {
   const bool ensemble_serves =
       coordination_ == cluster::Coordination::kKraft || (ensemble_leader_ && has_majority(*ensemble_leader_, presence));
   ensemble_lost_ = ensemble_serves ? std::nullopt : std::optional(ensemble_lost_.value_or(at));
-  const bool can = can_commit(presence);
-  if (can && presence.has_slow_parts() && !can_commit(presence.without_slow_parts())) needed_slow_parts_ = true;
+  const bool can = !is_late_ && can_commit(presence);
+  if (can && !measures_commits() && presence.has_slow_parts() && !can_commit(presence.without_slow_parts()))
+    needed_slow_parts_ = true;
   if (can && lost_) {
     outages_.back().to = at;
     lost_ = false;
     unproven_ = coordination_ == cluster::Coordination::kKraft;
+    await_commit(at);
   } else if (!can && !lost_) {
     if (continues(outages_.back(), at, kMoment)) {
       outages_.back().to.reset();
@@ -132,6 +195,7 @@ void Command::look(const Presence& presence, Time at) {
     }
     lost_ = true;
     unproven_ = false;
+    await_commit(at);
   }
   majority_ = !lost_ || could_have_majority(presence);
   why_ = lost_ ? why_nobody(presence) : "";
@@ -179,6 +243,7 @@ bool Command::could_have_majority(const Presence& presence) const {
 /// Empty if a majority could come about, and somebody should be elected soon.
 std::string Command::why_nobody(const Presence& presence) const {
   if (!majority_) return no_majority(presence);
+  if (is_late_ && can_commit(presence)) return "the commits of " + cluster::name(*active_, naming()) + " are late";
   if (coordination_ == cluster::Coordination::kKraft) return {};
   if (!ensemble_leader_ || !has_majority(*ensemble_leader_, presence)) {
     return "the ZooKeeper ensemble has no available leader";

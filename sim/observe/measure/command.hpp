@@ -1,6 +1,7 @@
 // Command: who is the active controller, and whether it can commit. A leader that is paused, or cut off from the
 // majority whose acknowledgements it needs, commands nothing, whatever it believes; so the time without a controller
-// counts from the moment of the fault and not from when the leader gives up.
+// counts from the moment of the fault and not from when the leader gives up. A KRaft controller also commits a
+// NoOpRecord at a fixed interval, so whatever else keeps it from committing shows as a late commit.
 //
 // Under ZooKeeper the active controller is a broker, and needs an ensemble with a leader and a quorum that it reaches.
 #pragma once
@@ -47,8 +48,16 @@ class Command {
   void set_ensemble_leader(std::optional<NodeId> server, const Presence& presence, Time at);
   /// Processes or links have changed.
   void look(const Presence& presence, Time at);
-  /// Who leads has shown that it can.
-  void committed();
+  /// Some controllers get these settings.
+  void configured(const cluster::ConfigValues& config);
+  /// The active controller has committed. Returns whether that ends an outage.
+  bool committed(const Presence& presence, Time at);
+  /// The wait for the next commit counts from here, unless that commit is due already.
+  void fault_started(Time at);
+  /// The controller was not simulated until now, so it owes no commit.
+  void skipped_until(Time at);
+  /// Begins an outage, backdated to the start of the wait, if the next commit is late. Returns whether it has.
+  bool notice_late_commit(const Presence& presence, Time at) { return at > late_after_ && begin_late(presence, at); }
   /// A voter stands for election.
   void stands();
   /// Counts up to the end of the run.
@@ -58,7 +67,10 @@ class Command {
   [[nodiscard]] bool is_voter(NodeId node) const { return std::ranges::count(voters_, node) > 0; }
   /// A majority of the voters is running and connected.
   [[nodiscard]] bool could_elect() const { return majority_; }
-  /// At some time, the active controller could commit only over a slow link or disk.
+  /// The active controller writes NoOpRecords often enough for its commits to show every outage.
+  [[nodiscard]] bool measures_commits() const;
+  [[nodiscard]] bool is_late() const { return is_late_; }
+  /// At some time, a controller whose commits are not measured could commit only over a slow link or disk.
   [[nodiscard]] bool needed_slow_parts() const { return needed_slow_parts_; }
   /// The broker runs, and reaches the nodes that keep its session alive.
   [[nodiscard]] bool keeps_session(NodeId broker, const Presence& presence) const;
@@ -73,6 +85,8 @@ class Command {
 
  private:
   void follow(cluster::Coordination coordination);
+  void await_commit(Time from);
+  bool begin_late(const Presence& presence, Time at);
   [[nodiscard]] bool is_unproven(Time at) const;
   [[nodiscard]] bool can_commit(const Presence& presence) const;
   [[nodiscard]] bool has_majority(NodeId leader, const Presence& presence) const;
@@ -103,6 +117,13 @@ class Command {
   bool majority_ = true;  // one could come about since then
   bool needed_slow_parts_ = false;
   Time looked_{};
+  // ---- the wait for a KRaft controller's next commit ----
+  Duration idle_interval_{};  // the longest that any controller has had; Duration::max() without NoOpRecords
+  Duration linger_{};         // likewise
+  Time committed_at_{};
+  Time waits_since_{};
+  Time late_after_ = kraft::kNever;  // never during an outage
+  bool is_late_ = false;             // until the controller commits or is replaced
 };
 
 }  // namespace kraftsim::measure

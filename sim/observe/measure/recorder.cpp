@@ -55,7 +55,8 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
 }
 
 void Recorder::note_slow_configuration(const cluster::ClusterSpec& spec) {
-  inputs_.has_slow_quorum_network = delays_severely(spec.link) && spec.coordinators.size() > 1;
+  inputs_.has_slow_quorum_network =
+      delays_severely(spec.link) && spec.coordinators.size() > 1 && !command_.measures_commits();
   for (const auto& [from, to, link] : spec.links) {
     if (delays_severely(link)) presence_.set_slow({from, to}, true);
   }
@@ -98,6 +99,8 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
                                .clients = fault.clients,
                                .reachable = fault.reachable});
   causes_.fault_started(fault, at);
+  command_.fault_started(at);
+  if (const cluster::NodeChange* const change = cluster::node_change(fault.action)) command_.configured(change->config);
   if (inputs_.faults.back().is_of_roll()) inputs_.faults.back().lasts = true;
   const cluster::FaultTraits traits = cluster::traits(fault.action);
   if (cluster::wipes_disks(fault.action) && !inputs_.faults.back().is_of_roll()) {

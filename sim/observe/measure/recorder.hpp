@@ -71,6 +71,14 @@ class Recorder {
   void supervised(const SupervisorEvent& event) { causes_.supervised(event); }
   /// The world's report of links and disks. Call it after telling of the fault that has changed them.
   void impairments_changed(const world::Impairments& changes, Time at);
+  /// To be called before each event. Returns whether the active controller's next commit has just become late.
+  bool notice_late_commit(Time at) {
+    if (!command_.notice_late_commit(presence_, at)) return false;
+    causes_.command_changed(command_, at);
+    return true;
+  }
+  /// The control plane was suspended until now.
+  void skipped_until(Time at) { command_.skipped_until(at); }
   /// DNS keeps a node from connecting to another.
   void name_failure(const world::NameFailure& failure);
   /// A client asks for a change of the metadata.

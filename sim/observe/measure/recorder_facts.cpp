@@ -198,7 +198,8 @@ template <> void Recorder::on(const Observation& observation, const cluster::Ses
 
 template <> void Recorder::on(const Observation& observation, const cluster::CommitAdvanced&) {
   failovers_.committed(observation.node);
-  if (observation.node == command_.active()) command_.committed();
+  if (observation.node == command_.active() && command_.committed(presence_, observation.at))
+    causes_.command_changed(command_, observation.at);
 }
 
 template <> void Recorder::on(const Observation&, const cluster::PartitionStands& stands) { data_flow_.stands(stands); }

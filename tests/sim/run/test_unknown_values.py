@@ -31,7 +31,9 @@ LOSSY_LINK = with_fault({"bad_link": {"from": "broker:1", "to": "brokers", "both
 SLOW_LINK = with_fault(
     {"bad_link": {"from": "active_controller", "to": "*", "both": True, "latency": "30s"}}, coordination="zookeeper"
 )
-SLOW_FSYNC = with_fault({"slow_disk": {"node": "coordinators", "fsync": "60s", "for": "200s"}})
+SLOW_FSYNC = with_fault(
+    {"slow_disk": {"node": "coordinators", "fsync": "60s", "for": "200s"}}, coordination="zookeeper"
+)
 ALWAYS_SLOW_DISK = {
     "duration": "20s",
     "cluster": {"topics": TOPICS, "nodes": {"broker:1": {"disk": {"write": "2s", "fsync": "2s"}}}},

@@ -242,7 +242,8 @@ constexpr std::array kMetrics{
            Kind::kControllerLost,
            Unit::kNanoseconds,
            "run",
-           "total time without a controller that can commit: none is active, or it is paused or has no majority",
+           "total time without a controller that can commit: none is active, or it is paused, has no majority or "
+           "commits late",
            "kafka.controller:type=KafkaController,name=ActiveControllerCount",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.controller.count()); }}
         .open_if(so_far::controller)

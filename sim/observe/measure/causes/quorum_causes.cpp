@@ -24,15 +24,16 @@ void CauseTracker::command_changed(const Command& command, Time at) {
     // A controller that recovers only for a moment continues the same outage.
     const EpisodeId last = episodes_.latest(Kind::kControllerLost, kWholeCluster).front();
     no_controller_ = episodes_[last].at == *lost ? last : record(Kind::kControllerLost, kWholeCluster, *lost, {});
-    log_.add({Blocked::kNoController}, *no_controller_, at);
+    log_.add({Blocked::kNoController}, *no_controller_, command.is_late() ? *lost : at);
   }
   Causes causes;
-  if (begins) causes = log_.at(at, of_quorum, /*since=*/at);
+  if (command.is_late()) causes = behind_quorum(controller_, std::nullopt, *lost, at);
+  if (begins && causes.empty()) causes = log_.at(at, of_quorum, /*since=*/at);
   if (begins && causes.empty()) causes = behind_resignation(at);
   const std::optional<NodeId> awaited = command.active() ? command.active() : elected_;
   const Causes own = log_.at(at, [&](const Track& track) { return track.node == awaited && is_unable(track); });
   merge(causes, own);
-  if (!command.could_elect() || (command.active() && own.empty())) {
+  if (!command.could_elect() || (command.active() && own.empty() && !command.is_late())) {
     merge(causes, log_.at(at, of_quorum));
     for (const NodeId voter : command.replaced_disks()) merge(causes, nodes_[voter].lost_writes);
   }

@@ -27,7 +27,8 @@ constexpr std::array kRows{
     Gap{kDataDiskErrors, "data_disk_errors", kAvailability, "a broker keeps running with fail_disk"},
     Gap{kRequestCpu, "request_cpu", kData, "results saved by kraftsim 0.5.0 or earlier have a broker with slow_cpu"},
     Gap{kSlowCommits, "slow_commits", Subjects{kController},
-        "the active controller can commit only over a severely slow link or disk"},
+        "in ZooKeeper mode, or without a NoOpRecord every second, the controller can commit only over a severely slow "
+        "link or disk"},
     Gap{kSlowReplication, "slow_replication", Subjects{kPartitions},
         "results saved by kraftsim 0.5.0 or earlier have a severely slow link between two brokers"},
     Gap{kPendingFault, "pending_fault", kNothing,

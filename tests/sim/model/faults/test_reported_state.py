@@ -33,7 +33,8 @@ def test_only_the_latest_slowdown_of_a_disk_counts(tmp_path: Path) -> None:
     crash = {"at": "10s", "crash": {"node": "controller:3"}}
 
     def has_gap(faults: list[Json]) -> bool:
-        path = write(tmp_path, faults, cluster={"controllers": {"count": 3}, "brokers": {"count": 1}})
+        controllers = {"count": 3, "config": {"metadata.max.idle.interval.ms": 0}}
+        path = write(tmp_path, faults, cluster={"controllers": controllers, "brokers": {"count": 1}})
         return "slow_commits" in kraftsim("run", path, "--format", "json").stdout
 
     assert has_gap([severe, crash])

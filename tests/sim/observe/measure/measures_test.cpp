@@ -26,7 +26,7 @@ struct Commanded {
   explicit Commanded(cluster::Coordination coordination = cluster::Coordination::kKraft) : command(spec(coordination)) {
     if (coordination == cluster::Coordination::kZookeeper) command.set_ensemble_leader(NodeId(3), presence, Time(1s));
     command.set_active(coordination == cluster::Coordination::kKraft ? NodeId(1) : NodeId(101), presence, Time(1s));
-    command.committed();
+    command.committed(presence, Time(1s));
   }
   void set(int node, ProcessState state, Time at) {
     presence.set(NodeId(node), state);
@@ -86,7 +86,7 @@ TEST_CASE("a leader that wakes up and resigns was no controller in between; one 
     CHECK(story.command.outages()[1].to == Time(13100ms));
   }
   SUBCASE("it goes on") {
-    story.command.committed();
+    story.command.committed(story.presence, Time(13s));
     story.command.set_active(std::nullopt, story.presence, Time(60s));
     REQUIRE(story.command.outages().size() == 3);
     CHECK(story.command.outages()[1].to == Time(13s));

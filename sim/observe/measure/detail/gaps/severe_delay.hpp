@@ -1,5 +1,5 @@
-// A controller's availability follows from which processes run and which links are cut, not from a link or a disk that
-// is merely slow. This decides when one is so slow that the difference can amount to an outage.
+// Without idle writes to measure, a controller's availability follows from which processes run and which links are cut,
+// not from a link or a disk that is merely slow. This decides when the difference can amount to an outage.
 #pragma once
 
 #include "sim/model/faults/fault.hpp"
