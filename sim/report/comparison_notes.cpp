@@ -63,12 +63,6 @@ std::string failed_operations_sentence(const std::vector<Summary>& sides) {
       fmt::join(parts, "; "));
 }
 
-bool changes_configs_in_zookeeper(const Summary& summary) {
-  const Side& side = *summary.side;
-  return side.coordination == Coordination::kZookeeper &&
-         !side.scenario->spec(side.coordination).workload.administration.empty();
-}
-
 }  // namespace
 
 std::vector<std::string> comparison_notes(const std::vector<Summary>& sides, const Comparison& comparison) {
@@ -77,12 +71,6 @@ std::vector<std::string> comparison_notes(const std::vector<Summary>& sides, con
   if (std::ranges::any_of(comparison.metrics, is_of_commits)) notes.push_back(commit_sentence(sides));
   if (std::ranges::count(comparison.metrics, measure::find_metric("operation_latency")) > 0) {
     if (std::string failed = failed_operations_sentence(sides); !failed.empty()) notes.push_back(std::move(failed));
-  }
-  if (std::ranges::count(comparison.metrics, measure::find_metric("metadata_propagation")) > 0 &&
-      std::ranges::any_of(sides, changes_configs_in_zookeeper)) {
-    notes.emplace_back(
-        "In ZooKeeper mode, metadata propagation omits configuration and ACL changes, which brokers read from "
-        "ZooKeeper.");
   }
   return notes;
 }

@@ -82,11 +82,12 @@ struct BatchCommitted {
   Time leader_durable{};  // on the leader's disk
   Time committed{};       // on a majority's, and known to be
 };
-/// Every live broker has applied a committed metadata change: a KRaft batch with records other than NoOpRecord, or a
-/// ZooKeeper transaction that writes a partition's state. A broker is live while its process exists and it is
-/// registered and unfenced.
+/// Every live broker has applied a committed change of partitions to its metadata cache and its replicas: a KRaft batch
+/// or a ZooKeeper transaction that creates or changes a partition's state. A broker is live while its process exists
+/// and it is registered and unfenced.
 struct MetadataPropagated {
-  Duration took{};  // since the commit
+  Time committed{};
+  Duration took{};  // it can end after this observation, if the last broker has only begun its work
 };
 /// The broker has learned its leaderships from the controller, and serves accordingly even if it is fenced.
 struct MetadataApplied {};

@@ -55,7 +55,7 @@ std::optional<MetadataPropagated> Propagation::take() {
   if (changes_.empty() || changes_.front().lacking > 0) return std::nullopt;
   const Change change = changes_.front();
   changes_.pop_front();
-  return MetadataPropagated{.took = change.done - change.committed};
+  return MetadataPropagated{.committed = change.committed, .took = change.done - change.committed};
 }
 
 std::vector<Time> Propagation::pending() const {

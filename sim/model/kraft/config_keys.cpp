@@ -74,6 +74,8 @@ const std::vector<cluster::ServiceName>& service_names() {
       {"broker.lead", "become the leader of one partition, including the leader epoch checkpoint (broker)"},
       {"broker.publish", "publish committed leader or ISR changes to the local replicas (broker)"},
       {"raft.first_use", "load and link JVM classes when a process first enters a Raft role"},
+      {"broker.create_log", "create the log of a new replica (broker); it counts only in metadata_propagation"},
+      {"broker.create_logs", "the same for each change that creates logs, excluding the work per replica"},
   };
   return kNames;
 }

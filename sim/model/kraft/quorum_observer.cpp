@@ -160,11 +160,10 @@ void QuorumObserver::observe(Host& host, const node::Notice& notice) {
 }
 
 /// The batches that a leader has committed.
-void QuorumObserver::note_commits(const node::RaftNews& news) {
-  const auto is_no_op = [](const auto& record) { return holds_alternative<kraft::records::NoOpRecord>(record); };
+void QuorumObserver::note_commits(const node::RaftNews& news, bool is_setup) {
   for (const kraft::records::BatchRef& batch : news.committed) {
-    const auto* const records = get_if<kraft::records::MetadataRecords>(&batch->records);
-    if (records != nullptr && !std::ranges::all_of(*records, is_no_op)) {
+    if (is_setup) setup_end_ = batch->end_offset();
+    if (batch->has<kraft::records::PartitionRecord>() || batch->has<kraft::records::PartitionChangeRecord>()) {
       propagation_.committed(world_->now(), batch->end_offset().value());
     }
   }
@@ -309,13 +308,38 @@ void QuorumObserver::note_uncounted_voter(const Host& host, NodeId leader) {
 
 void QuorumObserver::process_ended(const Host& host) {
   if (active_ == host.id) set_active(std::nullopt);
+  replicas_ready_.erase(host.id);
   if (cluster::is_broker(host.id)) propagation_.set_running(host.id, false, world_->now());
   report_propagation();
   note_served();
 }
 
-void QuorumObserver::metadata_applied(const Host& broker) {
-  propagation_.applied(broker.id, broker.image()->end_offset.value(), world_->done_at({broker.id, kLoaderThread}));
+/// A broker that starts has its logs already, and one beside ZooKeeper creates them for LeaderAndIsr.
+kraft::Duration QuorumObserver::log_creation_time(const Host& broker, const node::RaftNews& news) const {
+  if (broker.beside_zookeeper || broker.broker()->state() == node::BrokerState::kStarting) return {};
+  std::int64_t created = 0;
+  std::int64_t led = 0;
+  for (const kraft::records::BatchRef& batch : news.committed) {
+    if (batch->end_offset() <= setup_end_ || !batch->has<kraft::records::PartitionRecord>()) continue;
+    for (const auto& record : get<kraft::records::MetadataRecords>(batch->records)) {
+      const auto* const partition = get_if<kraft::records::PartitionRecord>(&record);
+      if (partition == nullptr) continue;
+      created += std::ranges::count(partition->replicas, broker.id);
+      if (partition->leader == broker.id) ++led;
+    }
+  }
+  if (created == 0) return {};
+  const ServiceTimer& service = broker.service;
+  return world_->at_its_pace(broker.id, service.median(Service::kCreateLogs) +
+                                            created * service.median(Service::kCreateLog) +
+                                            led * service.median(Service::kLead));
+}
+
+/// No simulated client uses a new partition, so the creation of its log is queued here instead of on the loader.
+void QuorumObserver::metadata_applied(const Host& broker, const node::RaftNews& news) {
+  Time& ready = replicas_ready_[broker.id];
+  ready = std::max(ready, world_->done_at({broker.id, kLoaderThread})) + log_creation_time(broker, news);
+  propagation_.applied(broker.id, broker.image()->end_offset.value(), ready);
   report_propagation();
 }
 
@@ -328,6 +352,7 @@ void QuorumObserver::forget_quorum() {
   active_epoch_ = writable_epoch_ = served_epoch_ = kraft::Epoch(-1);
   partition_events_ = {};
   propagation_.restart_positions();
+  setup_end_ = kraft::Offset(0);
 }
 
 }  // namespace kraftsim::kraft_host

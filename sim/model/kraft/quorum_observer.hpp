@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -29,13 +30,15 @@ class QuorumObserver : public NodesPart {
   /// `effects` are those of the step that handled the request.
   [[gnu::noinline]] void observe_vote(const Host& voter, NodeId candidate, const kraft::raft::VoteRequest& request,
                                       const kraft::raft::Effects& effects);
-  void note_commits(const kraft::node::RaftNews& news);
+  /// `is_setup`: the initial topics do not all exist yet.
+  void note_commits(const kraft::node::RaftNews& news, bool is_setup);
   /// Reports what the active controller has committed since the last call.
   void note_leaderships(bool directory_failed = false);
   void note_loss_on_disks(const Host& starting);
   void broker_started(NodeId broker) { propagation_.set_running(broker, true, world_->now()); }
   void process_ended(const Host& host);
-  void metadata_applied(const Host& broker);
+  /// The broker's loader has been charged for applying the news.
+  void metadata_applied(const Host& broker, const kraft::node::RaftNews& news);
   void log_dir_failed(const Host& broker);
   /// The controllers have been formatted, so epochs and offsets begin again.
   void forget_quorum();
@@ -59,6 +62,7 @@ class QuorumObserver : public NodesPart {
   [[nodiscard]] bool has_metadata_version() const;
   void note_features(NodeId controller, const kraft::metadata::Image& before, const kraft::metadata::Image& after);
   void note_loss_on_leader(const Host& leader);
+  [[nodiscard]] kraft::Duration log_creation_time(const Host& broker, const kraft::node::RaftNews& news) const;
   void report_propagation();
   void set_active(std::optional<NodeId> controller);
 
@@ -74,6 +78,8 @@ class QuorumObserver : public NodesPart {
   PartitionEvents partition_events_;
   FenceChanges fence_changes_;
   cluster::Propagation propagation_;
+  kraft::Offset setup_end_{0};             // of the initial topics, whose logs exist already
+  std::map<NodeId, Time> replicas_ready_;  // when each broker has created the logs that it knows of
 };
 
 }  // namespace kraftsim::kraft_host

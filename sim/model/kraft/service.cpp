@@ -2,6 +2,7 @@
 #include "sim/model/kraft/service.hpp"
 
 #include "sim/model/kraft/config_keys.hpp"
+#include "sim/model/spec/log_creation.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -32,6 +33,8 @@ constexpr Pair kPair<raft::EndQuorumEpochRequest>{Service::kEndEpoch, Service::k
 ServiceTimer::ServiceTimer(const cluster::ServiceTimes& times, kraft::Rng rng) : rng_(rng) {
   const auto& names = service_names();
   ENSURE_EQ(names.size(), kServices);
+  times_[static_cast<std::size_t>(Service::kCreateLog)] = engine::Quantiles(cluster::kCreateLogTime);
+  times_[static_cast<std::size_t>(Service::kCreateLogs)] = engine::Quantiles(cluster::kCreateLogsTime);
   for (std::size_t i = 0; i < kServices; ++i) {
     if (const auto found = times.find(names[i].name); found != times.end()) times_[i] = found->second;
   }

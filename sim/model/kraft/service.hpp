@@ -36,8 +36,10 @@ enum class Service : std::uint8_t {
   kLead,
   kPublish,
   kFirstUse,
+  kCreateLog,
+  kCreateLogs,
 };
-inline constexpr std::size_t kServices = 20;
+inline constexpr std::size_t kServices = 22;
 
 class ServiceTimer {
  public:
@@ -50,6 +52,10 @@ class ServiceTimer {
   /// `count` times one sample: what is counted in records is charged by the record.
   [[nodiscard]] kraft::Duration sample(Service service, std::int64_t count) {
     return count == 0 ? kraft::Duration{} : sample(service) * count;
+  }
+  /// For a measurement, which must not draw from the node's stream.
+  [[nodiscard]] kraft::Duration median(Service service) const {
+    return times_[static_cast<std::size_t>(service)].quantile(500'000);
   }
   void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 

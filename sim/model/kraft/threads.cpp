@@ -225,7 +225,7 @@ void KraftCluster::settle_raft(Host& host) {
   world_->note_digest(position ^ (committed << 20U) ^ role);
   world_->set_timer({host.id, kRaftThread}, end_of_poll(replica, world_->local_now(host.id), effects.wake_at));
   std::optional<node::RaftNews> news = std::move(raft_effects_.news);
-  if (news && news->leads) observer_.note_commits(*news);
+  if (news && news->leads) observer_.note_commits(*news, !clients_.initial_topics_exist());
   if (effects.persist) perform(host, std::move(*effects.persist));
   if (releases_.is_active() && !nodes_.is_gone(host)) installer_.check_leader(host);
   if (!news && !ended) return;
@@ -487,8 +487,6 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   settle(host, kLoaderThread);
   if (releases_.is_active() && !nodes_.is_gone(host)) releases_.check_levels(host);
   if (nodes_.is_gone(host)) return;  // Raft's answer ended the process, or its disk did
-  // The metadata cache has it now; the replicas follow.
-  observer_.metadata_applied(host);
   if (const auto state = host.broker()->state();
       state == node::BrokerState::kRunning || state == node::BrokerState::kPendingControlledShutdown) {
     // A broker keeps leading its partitions until it learns that it is fenced or in controlled shutdown.
@@ -498,6 +496,7 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   if (host.broker()->state() != node::BrokerState::kStarting) {
     world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kLead, begins_to_lead(host.id, news)));
   }
+  observer_.metadata_applied(host, news);
   if (host.process.logs == Host::Logs::kUnloaded) continue_startup(host);
   if (host.broker()->state() == node::BrokerState::kStarting) follow_unregistered(host);
   if (!data_->exists() && !host.replicas) return;

@@ -3,6 +3,7 @@
 #include "sim/model/zookeeper/service_costs.hpp"
 
 #include "core/base/check.hpp"
+#include "sim/model/spec/log_creation.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -85,9 +86,8 @@ cluster::ServiceTimes default_service_times() {
       {"broker.stop", Quantiles(90ms)},
       {"broker.close_log", Quantiles(1250us)},
       {"broker.exit", Quantiles(250ms)},
-      // From LeaderAndIsr for new topics of one and of ten partitions; see the profile loopback-kafka-3.9.1.
-      {"broker.create_log", Quantiles(6700us)},
-      {"broker.create_logs", Quantiles(4900us)},
+      {"broker.create_log", Quantiles(cluster::kCreateLogTime)},
+      {"broker.create_logs", Quantiles(cluster::kCreateLogsTime)},
       // Measured by tools/real_cluster/migration with 40 and with 1,200 partitions: taking /controller and nothing else
       // took 0.15 s to 0.19 s. Copying took 4.1 ms for each further topic of four partitions, 1.7 ms of which are its
       // requests.

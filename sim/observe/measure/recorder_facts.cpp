@@ -99,8 +99,8 @@ template <> void Recorder::on(const Observation& observation, const cluster::Bat
   commit.at.push_back(observation.at);
 }
 
-template <> void Recorder::on(const Observation& observation, const cluster::MetadataPropagated& propagated) {
-  const Time committed = observation.at - propagated.took;
+template <> void Recorder::on(const Observation&, const cluster::MetadataPropagated& propagated) {
+  const Time committed = propagated.committed;
   if (committed >= began_) measures_.propagations.push_back({.committed = committed, .took = propagated.took});
 }
 

@@ -204,7 +204,8 @@ constexpr std::array kMetrics{
         .open_if(in_tail<&CommitStages::replicated_tail>).stage_of("commit_latency"),
     Metric{"metadata_propagation", "metadata propagation", kLatency, kLatencies, kNoEvent,
            Unit::kNanoseconds, "propagation",
-           "time from the commit of a metadata change until every live broker has applied it", "",
+           "time from the commit of a new or changed partition until every live broker has applied it to its metadata "
+           "cache and its replicas", "",
            [](const Measures& m, std::size_t i) { return Value(m.propagations[i].took.count()); }}
         .open_if(so_far::propagation),
     Metric{"operation_latency", "metadata operation latency", kLatency, kLatencies, kNoEvent,

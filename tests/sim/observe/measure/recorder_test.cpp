@@ -523,8 +523,8 @@ TEST_CASE("operations that time out do not raise the threshold of a metadata out
 TEST_CASE("propagation is timed from the commit, for commits after measuring begins") {
   Story story(kKraft);
   story.start();
-  story.at(10200ms).tell(1, cluster::MetadataPropagated{.took = 300ms});
-  story.at(12500ms).tell(1, cluster::MetadataPropagated{.took = 500ms});
+  story.at(10200ms).tell(1, cluster::MetadataPropagated{.committed = Time(9900ms), .took = 300ms});
+  story.at(12500ms).tell(1, cluster::MetadataPropagated{.committed = Time(12s), .took = 500ms});
   const Measures measures = story.recorder.finish(Time(20s)).measures;
   CHECK(measure::find_metric("metadata_propagation")->samples(measures) == std::vector<std::int64_t>{500'000'000});
   CHECK(measures.propagations.at(0).committed == Time(2s));
