@@ -453,6 +453,10 @@ void Run::observe() {
     if (fault_schedule_.watchers().is_active()) fault_schedule_.watchers().observe(observation, cluster_.world());
     if (actions_.is_active()) actions_.observe(observation, cluster_.world());
     judge_.observed(observation.fact, cluster_);
+    if (const auto* reason = get_if<cluster::Reason>(&observation.fact);
+        reason != nullptr && reason->kind == cluster::Reason::Kind::kExit) {
+      supervisor_.exit_reported(observation.node, *reason, cluster_.world(), recorder_);
+    }
     if (const auto* entered = get_if<cluster::MigrationEntered>(&observation.fact)) {
       fault_schedule_.reached(cluster_.world(), entered->state);
     }

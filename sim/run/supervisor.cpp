@@ -27,6 +27,13 @@ bool uses_kraft(const cluster::ControlPlane& plane, NodeId broker) {
                              [&](const auto& state) { return state.node == broker && state.has_raft; });
 }
 
+/// The process has given up waiting for other nodes while it started, so another attempt can succeed. A wrong
+/// configuration or a corrupt disk would fail every attempt.
+bool is_transient_start_failure(const cluster::Reason& reason) {
+  return reason.key == keys::kZookeeperSessionTimeout.name || reason.key == keys::kZookeeperConnectionTimeout.name ||
+         reason.key == keys::kInitialBrokerRegistrationTimeout.name || reason.key == keys::kElectionPortBindRetry.name;
+}
+
 /// None: the check passes.
 std::optional<ProbeObstacle> probe_obstacle(const cluster::ControlPlane& plane, NodeId node,
                                             cluster::ProbeSpec::Check check, bool binds_early) {
@@ -63,6 +70,7 @@ SupervisorEvent Supervisor::Unit::event(SupervisorEvent::Type type, Time at) con
 void Supervisor::attach(const cluster::ClusterSpec& spec, world::World& world) {
   for (const auto* role : {&spec.coordinators, &spec.brokers}) {
     for (const cluster::NodeSpec& node : *role) {
+      if (node.retries_restarts) retried_.try_emplace(node.id);
       if (!node.supervision) continue;
       world.set_supervised(node.id, true);
       const std::vector<NodeId>& nodes = world.sharing(node.id);
@@ -85,6 +93,7 @@ void Supervisor::begin(world::World& world, Time start, std::uint64_t seed) {
 }
 
 void Supervisor::detach(world::World& world) {
+  retried_.clear();
   for (Unit& unit : std::exchange(units_, {})) {
     world.cancel(unit.timer);
     for (const NodeId node : unit.nodes) world.set_supervised(node, false);
@@ -101,14 +110,47 @@ void Supervisor::plan(Unit& unit, world::World& world, Task task, Time at) {
 
 void Supervisor::process_changed(const world::ProcessChange& change, world::World& world, measure::Recorder& recorder) {
   using Change = world::ProcessChange::Kind;
+  const auto retried = retried_.find(change.node);
+  if (retried != retried_.end() && change.kind == Change::kState) {
+    const bool is_down = change.state == world::ProcessState::kDown;
+    if (std::exchange(retried->second.is_down, is_down) && !is_down) retried->second.restarted = change.at;
+  }
   if (change.state != world::ProcessState::kDown || !world.is_supervised(change.node)) return;
   const NodeId first = world.sharing(change.node).front();
   Unit& unit = *std::ranges::find(units_, first, [](const Unit& each) { return each.nodes.front(); });
-  if (change.kind == Change::kLaunched) {
+  if (change.kind == Change::kLaunched && retried != retried_.end()) {
+    world.cancel(unit.timer);
+    for (const NodeId node : unit.nodes) world.set_supervised(node, false);
+  } else if (change.kind == Change::kLaunched) {
     if (unit.live_nodes++ == 0) launched(unit, world);
   } else if (--unit.live_nodes == 0) {
     exited(unit, change.kind == Change::kStartFailed, world, recorder);
   } else if (!unit.terminating) {
+    plan(unit, world, Task::kStopRemainder, world.now() + kCombinedExitDelay);
+  }
+}
+
+void Supervisor::exit_reported(NodeId node, const cluster::Reason& reason, world::World& world,
+                               measure::Recorder& recorder) {
+  const auto retried = retried_.find(node);
+  if (retried == retried_.end() || !retried->second.restarted || !is_transient_start_failure(reason)) return;
+  if (world.is_supervised(node) || world.is_held(node)) return;
+  const std::vector<NodeId>& nodes = world.sharing(node);
+  if (std::ranges::count(units_, nodes, &Unit::nodes) == 0) {
+    const cluster::SupervisionSpec spec = cluster::default_supervision(cluster::ServiceManager::kDefault);
+    units_.push_back({.index = units_.size(), .nodes = nodes, .spec = std::make_shared<decltype(spec)>(spec)});
+  }
+  Unit& unit = *std::ranges::find(units_, nodes, &Unit::nodes);
+  unit.launched = *retried->second.restarted;
+  unit.terminating = false;
+  unit.live_nodes = 0;
+  for (const NodeId each : nodes) {
+    world.set_supervised(each, true);
+    if (world.exists(each)) ++unit.live_nodes;
+  }
+  if (unit.live_nodes == 0) {
+    exited(unit, /*unreadable_disk=*/false, world, recorder);
+  } else if (unit.live_nodes < nodes.size()) {
     plan(unit, world, Task::kStopRemainder, world.now() + kCombinedExitDelay);
   }
 }

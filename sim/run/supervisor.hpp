@@ -1,9 +1,11 @@
 // Supervisor: the service manager of a run. It restarts processes that exit and terminates those that fail a probe.
-// A copyable value; without supervised nodes it is empty and schedules nothing.
+// A process with NodeSpec::retries_restarts is supervised only from a failed restart until its next start.
+// A copyable value; it schedules nothing while no process is supervised.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -27,6 +29,9 @@ class Supervisor {
   void detach(world::World& world);
 
   void process_changed(const world::ProcessChange& change, world::World& world, measure::Recorder& recorder);
+  /// The node has given the reason for its exit, which may still be ahead.
+  void exit_reported(kraft::NodeId node, const cluster::Reason& reason, world::World& world,
+                     measure::Recorder& recorder);
   /// If the fault has sent SIGTERM, kills the processes that outlast their grace period.
   void fault_injected(const cluster::Injected& fault, world::World& world);
   /// Handles Due::kSupervisor.
@@ -59,6 +64,12 @@ class Supervisor {
     [[nodiscard]] measure::SupervisorEvent event(measure::SupervisorEvent::Type type, kraft::Time at) const;
   };
 
+  /// A node whose failed restarts are retried.
+  struct Retried {
+    bool is_down = false;
+    std::optional<kraft::Time> restarted{};  // none: it has not been down
+  };
+
   static void plan(Unit& unit, world::World& world, Task task, kraft::Time at);
   void launched(Unit& unit, world::World& world) const;
   static void exited(Unit& unit, bool unreadable_disk, world::World& world, measure::Recorder& recorder);
@@ -69,6 +80,7 @@ class Supervisor {
   static void terminate(Unit& unit, cluster::ControlPlane& plane, kraft::Duration grace);
 
   std::vector<Unit> units_;
+  std::map<kraft::NodeId, Retried> retried_;
   std::optional<kraft::Time> probes_from_;
 };
 

@@ -134,8 +134,9 @@ struct NodeSpec {
   std::string release{};                     // empty: the newest
   std::vector<std::string> release_keys{};  // the keys of `config` whose values come from the release
   // ---- its service manager ----
-  std::shared_ptr<const SupervisionSpec> supervision{};  // null: nothing restarts the process
+  std::shared_ptr<const SupervisionSpec> supervision{};  // null: it has none
   bool new_address = false;                              // its IP address changes when it is started again
+  bool retries_restarts = false;                         // it has none only because the scenario does not mention one
 };
 
 [[nodiscard]] std::vector<NodeId> ids_of(const std::vector<NodeSpec>& nodes);
@@ -305,6 +306,7 @@ struct ClusterSpec {
   std::int32_t observers = 0;      // KRaft: the last so many controllers do not vote at first
   std::int16_t kraft_version = 0;  // KRaft: 0: configured voters; 1: voters in the log
   std::vector<NodeSpec> brokers;
+  std::int32_t role_min_isr = 1;      // min.insync.replicas of the brokers' role, before the exceptions of single nodes
   bool combined = false;              // KRaft: controller N and broker N live in one process
   std::vector<MachineSpec> machines;  // whoever is on none has one of its own
   std::vector<TopicSpec> topics;

@@ -16,18 +16,19 @@ template <class T> bool have_equal_values(const std::shared_ptr<const T>& a, con
 
 auto unshared_members(const NodeSpec& node) {
   const auto& [id, rack, config, disk, service, log_dirs, clock_skew, clock_drift_ppm, engine, disk_size, voters,
-               cluster_id, release, release_keys, supervision, new_address] = node;
+               cluster_id, release, release_keys, supervision, new_address, retries_restarts] = node;
   return std::tie(id, rack, config, disk, service, log_dirs, clock_skew, clock_drift_ppm, engine, disk_size, voters,
-                  cluster_id, release, release_keys, new_address);
+                  cluster_id, release, release_keys, new_address, retries_restarts);
 }
 
 auto unshared_members(const ClusterSpec& spec) {
-  const auto& [coordination, coordinators, migration, observers, kraft_version, brokers, combined, machines, topics,
-               link, links, connection, pauses, workload, raft_paper, availability, release, metadata_version, uptime,
-               recovery, ids, engine_releases, added_brokers, rejected_setting, kafka_replication] = spec;
+  const auto& [coordination, coordinators, migration, observers, kraft_version, brokers, role_min_isr, combined,
+               machines, topics, link, links, connection, pauses, workload, raft_paper, availability, release,
+               metadata_version, uptime, recovery, ids, engine_releases, added_brokers, rejected_setting,
+               kafka_replication] = spec;
   return std::tie(coordination, coordinators, migration, observers, kraft_version, brokers, combined, machines, topics,
                   link, links, connection, pauses, workload, raft_paper, availability, release, metadata_version,
-                  uptime, ids, engine_releases, added_brokers, rejected_setting, kafka_replication);
+                  uptime, ids, engine_releases, added_brokers, rejected_setting, kafka_replication, role_min_isr);
 }
 
 }  // namespace

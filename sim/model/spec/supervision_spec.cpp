@@ -8,6 +8,7 @@ std::string_view title(ServiceManager manager) {
     case ServiceManager::kKubernetes: return "Kubernetes";
     case ServiceManager::kSystemd: return "systemd";
     case ServiceManager::kDocker: return "Docker";
+    case ServiceManager::kDefault: return "the default supervisor";
   }
   return {};
 }
@@ -46,6 +47,8 @@ SupervisionSpec default_supervision(ServiceManager manager) {
               .restart_delay_max = minutes(1),
               .restart_delay_reset = seconds(10),
               .grace = seconds(10)};
+    case ServiceManager::kDefault:  // it needs no back-off, because each failure that it retries takes seconds
+      return {.manager = manager, .restart_delay = seconds(1), .restart_delay_max = seconds(1), .grace = seconds(90)};
   }
   return {};
 }

@@ -18,7 +18,8 @@ inline constexpr std::string_view kStartLimitKey = "supervision.start_limit";
 /// The limit of `failure_threshold` and `start_limit`.
 inline constexpr std::int64_t kLargestSupervisionCount = 10'000;
 
-enum class ServiceManager : std::uint8_t { kKubernetes, kSystemd, kDocker };
+/// kDefault only retries a restart that fails; see NodeSpec::retries_restarts.
+enum class ServiceManager : std::uint8_t { kKubernetes, kSystemd, kDocker, kDefault };
 [[nodiscard]] std::string_view title(ServiceManager manager);  // "Kubernetes"
 
 /// The defaults are those of a Kubernetes probe.

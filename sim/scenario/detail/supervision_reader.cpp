@@ -70,11 +70,13 @@ void supervision_keys(Keys& keys, StatedSupervision& stated) {
   SupervisionSpec& spec = stated.spec;
   keys.type("supervision",
             "The service manager of a process. It restarts a process that exits by itself, fails a probe or is killed "
-            "by `crash` without `restart_after`. It does not undo `stop`, a rolling restart or a power loss.");
+            "by `crash` without `restart_after`. It does not undo `stop`, a rolling restart or a power loss. "
+            "Without this object, only a restart that fails while it waits for the cluster is retried.");
   keys.choice(
       {.name = "manager", .fallback = "kubernetes"}, stated.manager,
       {{"kubernetes", kKubernetes}, {"systemd", kSystemd}, {"docker", kDocker}, {"none", std::nullopt}},
-      "Sets the defaults of the other keys. systemd stands for Restart=always, and docker for --restart=always.");
+      "Sets the defaults of the other keys. systemd stands for Restart=always, and docker for --restart=always. With "
+      "none, a process that exits stays down, even after a failed restart.");
   keys.duration({.name = "restart_delay", .min = kShortestDelayNs}, spec.restart_delay,
                 "Delay before a restart, which doubles each time. Defaults to 10s for kubernetes, whose first restart "
                 "is immediate, and otherwise to 100ms.");
@@ -200,6 +202,7 @@ void read_supervision(const ObjectView& cluster, cluster::ClusterSpec& spec, Pro
       for (const kraft::NodeId each : process) {
         for (auto [it, end] = node_objects.equal_range(each); it != end; ++it) add_layer(it->second);
       }
+      node.retries_restarts = layers.empty();
       if (layers.empty()) continue;
       const supervision::StatedSupervision stated = supervision::read_layers(layers, {});
       const auto manager = stated.manager;

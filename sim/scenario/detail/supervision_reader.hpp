@@ -13,7 +13,7 @@ namespace kraftsim::scenario {
 
 [[nodiscard]] std::vector<ObjectType> supervision_objects();
 
-/// Sets NodeSpec::supervision and NodeSpec::new_address. `cluster` is the scenario's object of that name.
+/// Sets the members of each NodeSpec that concern its service manager. `cluster` is the scenario's object of that name.
 void read_supervision(const ObjectView& cluster, cluster::ClusterSpec& spec, Problems& problems);
 
 }  // namespace kraftsim::scenario

@@ -182,7 +182,7 @@ def test_a_zookeeper_mode_broker_loops_until_its_old_session_expires():
 
 
 def test_without_supervision_the_first_pod_stays_down():
-    result = run(first_pod_waits_alone(None, duration="75s"))
+    result = run(first_pod_waits_alone({"manager": "none"}, duration="75s"))
     assert REGISTRATION_TIMEOUT in entries(result, "process_ended")[0]["text"]
     assert down_times(result, "broker 1")[-1] == (pytest.approx(70, abs=0.1), None)
 

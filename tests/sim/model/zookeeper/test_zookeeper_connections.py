@@ -83,8 +83,9 @@ def test_a_server_exits_if_its_own_name_does_not_resolve(config, exits):
         {"at": "6s", "dns_failure": {"node": "coordinators", "for": "12s"}},
     ]
     result = zookeeper({"cluster": {"zookeeper": {"config": config}}, "faults": faults})
-    down = [row for row in result["tables"]["processes"] if row["to_ns"] is None]
-    assert [row["from_ns"] for row in down] == [13 * SECOND] * exits
+    down = result["tables"]["processes"]
+    assert [row["from_ns"] for row in down].count(13 * SECOND) == exits
+    assert all(row["to_ns"] is not None for row in down)  # the starts are retried
 
 
 def test_the_connection_timeout_applies_to_restarts_but_not_to_the_start_of_the_cluster():
