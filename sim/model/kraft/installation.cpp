@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "core/metadata/feature_control.hpp"
 #include "sim/model/spec/keys/keys.hpp"
@@ -51,10 +50,10 @@ bool release_enables_elr(std::string_view version) {
 }
 
 std::int32_t brokers_min_isr(const cluster::ClusterSpec& spec) {
-  std::map<std::int64_t, int> counts;
-  for (const cluster::NodeSpec& broker : spec.brokers) ++counts[keys::kMinInsyncReplicas.number(broker.config)];
-  const auto commonest = std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; });
-  return static_cast<std::int32_t>(commonest == counts.end() ? keys::kMinInsyncReplicas.number({}) : commonest->first);
+  if (spec.brokers.empty()) return spec.role_min_isr;
+  const auto value = [](const cluster::NodeSpec& broker) { return keys::kMinInsyncReplicas.number(broker.config); };
+  const auto [lowest, highest] = std::ranges::minmax_element(spec.brokers, {}, value);
+  return value(*lowest) == value(*highest) ? static_cast<std::int32_t>(value(*lowest)) : spec.role_min_isr;
 }
 
 /// A scenario with ELR that sets it only on the brokers means the whole cluster. Kafka's controller would use 1, so the

@@ -46,7 +46,7 @@ struct Installation {
 [[nodiscard]] bool has_consumer_protocol(const cluster::ClusterSpec& spec);
 /// Whether `kafka-features.sh upgrade --release-version` with this version enables ELR and a dynamic quorum.
 [[nodiscard]] bool release_enables_elr(std::string_view version);
-/// The static min.insync.replicas that most brokers have; of equally common values, the lowest.
+/// The static min.insync.replicas of the brokers: their common value, or that of their role if they differ.
 [[nodiscard]] std::int32_t brokers_min_isr(const cluster::ClusterSpec& spec);
 /// The controller's static min.insync.replicas, which becomes the cluster's when ELR is enabled.
 [[nodiscard]] std::int32_t controller_min_isr(const cluster::ClusterSpec& spec, const cluster::NodeSpec& controller);

@@ -123,6 +123,8 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   for (std::int32_t number = 1; number <= initial_brokers() + spec.added_brokers; ++number) {
     spec.brokers.push_back(node(stated_.brokers, coordination, KeyRole::kBroker, number));
   }
+  if (!spec.brokers.empty())
+    spec.role_min_isr = static_cast<std::int32_t>(keys::kMinInsyncReplicas.number(spec.brokers.front().config));
   exceptions(spec);
   spec.kafka_replication = coordination == Coordination::kKraft && root_.engine == cluster::Engine::kKafkaFull;
   if (spec.kafka_replication) {

@@ -87,3 +87,15 @@ def test_with_eligible_leader_replicas_one_broker_does_not_set_the_minimum_isr(b
 
     stricter = case({f"broker:{broker}": {"config": {"min.insync.replicas": 3}}})
     assert run(stricter)[0]["metrics"] == run(case({}))[0]["metrics"]
+
+
+@pytest.mark.parametrize("lenient", [["broker:2"], ["broker:1"], ["broker:2", "broker:3"]])
+def test_with_eligible_leader_replicas_the_role_sets_the_minimum_isr(lenient):
+    def case(nodes):
+        brokers = {"count": len(lenient) + 1, "config": {"min.insync.replicas": 2}}
+        cluster = {"brokers": brokers, "nodes": nodes, "topics": [{"partitions": 6, "replication": 2}]}
+        faults = [{"at": "1s", "stop": {"node": "broker:2"}}]
+        return {"duration": "20s", "cluster": cluster, "workload": [{"clients": {"producers": 1}}], "faults": faults}
+
+    exceptions = {node: {"config": {"min.insync.replicas": 1}} for node in lenient}
+    assert run(case(exceptions))[0]["metrics"] == run(case({}))[0]["metrics"]
