@@ -137,6 +137,7 @@ Json kinds() {
       {"pattern", R"(^((controller|zookeeper|coordinator|broker):[1-9][0-9]{0,8}|(coordinator|zookeeper):leader|)"
                   R"((controller|zookeeper|broker):id=(0|[1-9][0-9]{0,9})|)"
                   R"(active_controller|follower:any|controller:any|coordinator:any|broker:any|majority|minority|)"
+                  R"((coordinator:leader|active_controller|follower:any|broker:any) as .+|group_coordinator:.+|)"
                   R"(brokers|coordinators|rack:.+|partition_leader:.+-[0-9]+|\*)$)"},
       {"description", "A node by number, or a role that is resolved when the fault is injected."}};
   result["targets"] = one_or_list(ref("target"));

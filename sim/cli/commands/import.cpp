@@ -96,7 +96,7 @@ Command import_command() {
           "  kafka-metadata-quorum describe\n\n"
           "Writes a scenario with the same Kafka release, the same number of controllers, brokers, racks and\n"
           "topics, and the settings that kraftsim models. With --out, the replica placement is kept too. The\n"
-          "scenario kills the active controller after 10 s; replace that fault with the failure that you want\n"
+          "scenario kills a broker after 10 s; replace that fault with the failure that you want\n"
           "to test.\n\n"
           "The report on stderr lists each value that was read with its origin, then the assumed and the\n"
           "ignored parts, then problems, including settings that cannot survive one failure. Problems do not\n"

@@ -91,8 +91,10 @@ Importer::Document Importer::scenario_document() {
   write_dns_cache(document);
   document["cluster"] = std::move(cluster);
   if (broker_count_.value > 0) document["workload"] = Document::array({{{"create_topics", new_topics()}}});
-  document["faults"] =
-      Document::array({{{"at", "10s"}, {"crash", {{"node", "active_controller"}, {"restart_after", "20s"}}}}});
+  // A labelled target avoids the active controller, which leads partitions in ZooKeeper mode but not in every KRaft
+  // cluster. The fault therefore does the same damage in both.
+  const char* const target = broker_count_.value > 0 ? "broker:any as killed" : "active_controller";
+  document["faults"] = Document::array({{{"at", "10s"}, {"crash", {{"node", target}, {"restart_after", "20s"}}}}});
   printable_scenario::make_printable(document);
   check_scenario(scenario::text_of(without_broker_sessions(document)));
   check_broker_sessions();

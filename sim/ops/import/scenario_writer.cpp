@@ -263,14 +263,10 @@ Document Importer::new_topics() {
 }
 
 std::string Importer::description() const {
-  if (state_ == nullptr || options_.anonymous)
-    return "Imported from an existing cluster. The active controller is killed.";
-  if (zookeeper_) {
-    return fmt::format("Imported from ZooKeeper data up to zxid {:#x}. The active controller is killed.",
-                       zookeeper_->last_zxid);
-  }
-  return fmt::format("Imported from a metadata log that ends at offset {}. The active controller is killed.",
-                     state_->end_offset);
+  const char* const fault = broker_count_.value > 0 ? "A broker is killed." : "The active controller is killed.";
+  if (state_ == nullptr || options_.anonymous) return fmt::format("Imported from an existing cluster. {}", fault);
+  if (zookeeper_) return fmt::format("Imported from ZooKeeper data up to zxid {:#x}. {}", zookeeper_->last_zxid, fault);
+  return fmt::format("Imported from a metadata log that ends at offset {}. {}", state_->end_offset, fault);
 }
 
 }  // namespace kraftsim::tools
