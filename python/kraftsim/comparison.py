@@ -143,7 +143,7 @@ def compare(baseline: Source, variants: Source | Mapping[str, Source] | None = N
             resume: Comparison | FilePath | None = None, save: FilePath | None = None) -> Comparison:
     """Compares variants with a baseline over the same seeds, as `kraftsim compare` does.
 
-        kraftsim.compare("demo")["controller_failover"].mean
+        kraftsim.compare("demo_like_for_like")["controller_failover"].mean
         kraftsim.compare(scenario, scenario.with_({"/cluster/controllers/count": 5}), coordination="kraft")
         kraftsim.compare(scenario, {"five": scenario.with_({"/cluster/controllers/count": 5}), "seven": ...})
 

@@ -89,7 +89,7 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
           shuffle_ties: bool = False) -> Sweep:
     """Runs a scenario with many seeds, optionally for every combination of values in a parameter grid.
 
-        kraftsim.sweep("demo", "1-200", grid={"/cluster/controllers/count": [3, 5]})
+        kraftsim.sweep("demo_like_for_like", "1-200", grid={"/cluster/controllers/count": [3, 5]})
 
     These arguments select the runs:
 

@@ -570,7 +570,7 @@ async function open() {
     const {change} = await ask({do: "replay", text});
     return say(`Loaded a shared run. ${change && `Note: ${change}. `}Press Play.`, change ? "shared-changed" : "shared");
   }
-  await choose("demo");
+  await choose("demo_like_for_like");
 }
 
 at("timeline").querySelector(".card-title").after(document.querySelector(".tools"));

@@ -98,6 +98,12 @@ def test_the_help_the_tutorial_and_the_demo_use_one_scenario(command: Path, repo
         assert set(re.findall(r"kraftsim \w+ (demo\w*)", text)) == {"demo_like_for_like"}
 
 
+def test_the_notebooks_and_the_playground_use_that_scenario(repository: Path) -> None:
+    files = [*repository.glob("notebooks/*.ipynb"), *repository.glob("sim/web/playground.mjs")]
+    for path in [*files, repository / "sim/web/scenes.json"]:
+        assert not re.search(r'"demo\\?"', path.read_text()), path
+
+
 @pytest.mark.parametrize("mode", [[], ["--coordination", "kraft"], ["--coordination", "zookeeper"]])
 @pytest.mark.parametrize("scenario", ["demo", "demo_like_for_like"])
 def test_the_demos_run_without_warnings(command: Path, scenario: str, mode: list[str]) -> None:

@@ -74,6 +74,8 @@ try {
   const times = await page.evaluate(() => ({paint: performance.getEntriesByName("first-contentful-paint")[0]?.startTime,
                                             run: performance.getEntriesByName("first-run")[0]?.startTime}));
   console.log(`first paint after ${Math.round(times.paint)} ms, first run after ${Math.round(times.run)} ms`);
+  expect(await page.locator("#scenario").inputValue() === "demo_like_for_like", "the fair comparison opens first");
+  await select(page, "#scenario", "demo");  // it has dedicated controllers too
   expect((await names(page, "[data-rack=a] [data-node]")).join() === "broker 1,broker 4", "nodes are grouped by rack");
   expect(await figure(page, "offline") === "0" && await figure(page, "under_replicated") === "0",
          "the cluster starts healthy");
