@@ -46,6 +46,8 @@ Service = TypedDict("Service", {
     "broker.lead": Latency,
     "broker.publish": Latency,
     "raft.first_use": Latency,
+    "broker.create_log": Latency,
+    "broker.create_logs": Latency,
     "zookeeper.read": Latency,
     "zookeeper.write": Latency,
     "zookeeper.ping": Latency,
@@ -63,8 +65,6 @@ Service = TypedDict("Service", {
     "broker.stop": Latency,
     "broker.close_log": Latency,
     "broker.exit": Latency,
-    "broker.create_log": Latency,
-    "broker.create_logs": Latency,
     "broker.zookeeper_call": Latency,
     "broker.admin_request": Latency,
     "driver.state": Latency,
@@ -931,10 +931,12 @@ class Alert(SpecObject):
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Supervision(SpecObject):
     """The service manager of a process. It restarts a process that exits by itself, fails a probe or is killed by
-    `crash` without `restart_after`. It does not undo `stop`, a rolling restart or a power loss.
+    `crash` without `restart_after`. It does not undo `stop`, a rolling restart or a power loss. Without this
+    object, only a restart that fails while it waits for the cluster is retried.
 
     - manager: Sets the defaults of the other keys. systemd stands for Restart=always, and docker for
-      --restart=always. Default: "kubernetes".
+      --restart=always. With none, a process that exits stays down, even after a failed restart. Default:
+      "kubernetes".
     - restart_delay: Delay before a restart, which doubles each time. Defaults to 10s for kubernetes, whose first
       restart is immediate, and otherwise to 100ms.
     - restart_delay_max: Longest delay before a restart. Defaults to 5m for kubernetes, 1m for docker and
@@ -1633,7 +1635,8 @@ class CreateTopics(Workload):
 
     - every: Interval between topic creations.
     - partitions: Partitions per topic. Default: 1.
-    - replication: Replication factor. Default: 1.
+    - replication: Replication factor. Defaults to default.replication.factor if the brokers or the controllers set
+      it, or else to the highest of `cluster.topics`, or else to 3; at most to the number of brokers.
     - keep: Number of topics to keep. Beyond it, the oldest is deleted half an interval after each creation. With
       `clients`, deletions and creations alternate. Default: 100.
     - clients: Number of clients that share the load, each with one request in flight. With 0, one client sends

@@ -118,7 +118,10 @@ void Subject::assume_topics() {
   if (!assumes_topic_) return;
   std::int64_t replication = std::min<std::int64_t>(3, std::ssize(spec().brokers));
   for (const ObjectView& item : stated().objects("workload")) {
-    if (item.has("create_topics")) replication = item.object("create_topics").count("replication");
+    if (!item.has("create_topics")) continue;
+    const ObjectView load = item.object("create_topics");
+    replication = load.has("replication") ? load.count("replication")
+                                          : read({}).clusters.front().workload.create_topics.back().replication;
   }
   setup_.push_back(one_topic(replication));
   reread();

@@ -78,9 +78,12 @@ void add_replication(const Document& document, const cluster::ClusterSpec& spec,
       tried.push_back(key_change(document, spec, {spec.coordination, key}, raised));
   }
   for (const char* pattern : {"/cluster/topics/*", "/workload/*/create_topics"}) {
+    std::size_t load = 0;
     for (const Stated& topics : find_stated(document, pattern)) {
       if (!topics.value->is_object()) continue;
-      const std::int64_t factor = topics.value->value("replication", cluster::TopicSpec().replication);
+      const std::int64_t factor = topics.pointer.starts_with("/workload")
+                                      ? spec.workload.create_topics.at(load++).replication
+                                      : topics.value->value("replication", cluster::TopicSpec().replication);
       const auto raised = std::min<std::int64_t>(std::max(kUsualFactor, factor + 1), std::ssize(spec.brokers));
       if (raised <= factor || factor - lost >= topics.value->value("min_insync_replicas", min_isr)) continue;
       add_setting(tried, fmt::format("replication factor = {}", factor), fmt::format("replication factor = {}", raised),

@@ -260,11 +260,14 @@ class Builder {
     check_real_names(cluster_view(), problems_);
     check_clients(view_, problems_);
     for (const ObjectView& topics : cluster_view().objects("topics")) {
-      check_topics(topics, "count");
+      check_topics(topics, "count", topics.count("replication"));
       check_topic_records(topics);
     }
     for (const ObjectView& load : view_.objects("workload")) {
-      if (load.has("create_topics")) check_topics(load.object("create_topics"), "keep");
+      if (!load.has("create_topics")) continue;
+      const ObjectView topics = load.object("create_topics");
+      check_topics(topics, "keep", std::max(clusters_.created_replication(topics, Coordination::kKraft),
+                                            clusters_.created_replication(topics, Coordination::kZookeeper)));
     }
     if (const Value* nodes = cluster_view().find("nodes"); nodes != nullptr) {
       for (const Member& member : nodes->members) {
@@ -383,12 +386,11 @@ class Builder {
   }
 
   /// `number` names the field that says how many of them there are at a time.
-  void check_topics(const ObjectView& view, std::string_view number) {
-    const std::int64_t replicas = std::int64_t{view.count("partitions")} * view.count("replication");
+  void check_topics(const ObjectView& view, std::string_view number, std::int32_t replication) {
+    const std::int64_t replicas = std::int64_t{view.count("partitions")} * replication;
     if (replicas * std::max(1, view.count(number)) > kMostReplicas) {
       view.wrong(problems_, "partitions", fmt::format("expected at most {} replicas in total", kMostReplicas));
     }
-    const std::int32_t replication = view.count("replication");
     if (replication <= clusters_.initial_brokers()) return;
     view.wrong(problems_, "replication",
                fmt::format("replication factor {} exceeds the number of brokers ({})", replication,

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/model/spec/versions.hpp"
 #include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/detail/engine_checks.hpp"
@@ -284,13 +285,36 @@ cluster::Workload ClusterBuilder::workload(const ClusterSpec& spec) const {
     }
   }
   for (const ObjectView& item : scenario_.objects("workload")) {
-    if (item.has("create_topics")) load.create_topics.push_back(read(item.object("create_topics"), create_topics_keys));
+    if (item.has("create_topics")) {
+      const ObjectView view = item.object("create_topics");
+      load.create_topics.emplace_back(read(view, create_topics_keys)).replication = created_replication(view, mode);
+    }
     if (!item.has("administration")) continue;
     const cluster::AdministrationLoad administration = read(item.object("administration"), administration_keys);
     const bool applies = mode != Coordination::kZookeeper || administration.throttle_bytes == 0;
     if (applies) load.administration.push_back(administration);
   }
   return load;
+}
+
+/// The role that creates topics decides. Its value applies in the other metadata mode too, unless that has its own.
+std::int32_t ClusterBuilder::created_replication(const ObjectView& load, Coordination coordination) const {
+  constexpr std::int64_t kUsualReplication = 3;
+  if (load.has("replication")) return load.count("replication");
+  cluster::ConfigValues of_brokers;
+  cluster::ConfigValues of_controllers;
+  overlay_config(stated_.brokers.config, Coordination::kKraft, KeyRole::kBroker, of_brokers);
+  overlay_config(stated_.controllers.config, Coordination::kKraft, KeyRole::kController, of_controllers);
+  const keys::Declaration& key = keys::kDefaultReplicationFactor;
+  const bool asks_brokers =
+      of_brokers.contains(key.name) && (coordination != Coordination::kKraft || !of_controllers.contains(key.name));
+  const cluster::ConfigValues& config = asks_brokers ? of_brokers : of_controllers;
+  std::int64_t factor = 0;
+  for (const ObjectView& topics : cluster_.objects("topics"))
+    factor = std::max<std::int64_t>(factor, topics.count("replication"));
+  if (config.contains(key.name)) factor = key.number(config);
+  if (factor == 0) factor = kUsualReplication;
+  return static_cast<std::int32_t>(std::max<std::int64_t>(1, std::min<std::int64_t>(factor, initial_brokers())));
 }
 
 std::int32_t ClusterBuilder::brokers() const {

@@ -34,6 +34,9 @@ class ClusterBuilder {
   /// The same for one metadata mode. A Kafka engine's release that has no ZooKeeper mode applies only to KRaft.
   [[nodiscard]] std::string_view release(cluster::Coordination coordination) const;
 
+  /// Of the topics that this `create_topics` object creates.
+  [[nodiscard]] std::int32_t created_replication(const ObjectView& load, cluster::Coordination coordination) const;
+
   [[nodiscard]] cluster::ClusterSpec build(cluster::Coordination coordination, Problems& problems) const;
 
  private:

@@ -238,8 +238,9 @@ void create_topics_keys(Keys& keys, cluster::CreateTopicsLoad& load) {
   keys.type("create_topics", "Creates topics at a constant rate.");
   keys.duration({.name = "every", .required = true, .min = 1}, load.every, "Interval between topic creations.");
   partitions_key(keys, load.partitions);
-  keys.integer({.name = "replication", .fallback = "1", .min = 1, .max = cluster::kMostBrokers}, load.replication,
-               "Replication factor.");
+  keys.integer({.name = "replication", .min = 1, .max = cluster::kMostBrokers}, load.replication,
+               "Replication factor. Defaults to default.replication.factor if the brokers or the controllers set it, "
+               "or else to the highest of `cluster.topics`, or else to 3; at most to the number of brokers.");
   keys.integer({.name = "keep", .fallback = "100", .min = 1, .max = kLargestCount}, load.keep,
                "Number of topics to keep. Beyond it, the oldest is deleted half an interval after each creation. With "
                "`clients`, deletions and creations alternate.");

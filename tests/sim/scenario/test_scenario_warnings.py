@@ -54,14 +54,6 @@ def test_booleans_have_two_spellings():
         digest("true")
 
 
-def test_created_topics_with_the_default_replication():
-    def warned(topics, **load):
-        return warnings({"cluster": {"topics": topics}, "workload": [{"create_topics": {"every": "1s"} | load}]})
-
-    assert "1 replica by default" in warned(TOPICS)["/workload/0/create_topics"]
-    assert warned(TOPICS, replication=1) == warned(TOPICS, replication=3) == warned([{}]) == {}
-
-
 @pytest.mark.parametrize("metric", ["controller_failover", "unavailable_controller"])
 def test_a_quantile_of_a_single_sample(metric):
     def warned(**expected):

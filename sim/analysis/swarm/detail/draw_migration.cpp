@@ -49,7 +49,8 @@ class DrawnMove : private Dice {
                                                         {"partitions", one_to(8)},
                                                         {"replication", std::min(brokers, one_to(3))}}})}};
     document["migration"] = std::move(plan);
-    document["workload"] = Document::array({{{"create_topics", {{"every", "700ms"}, {"keep", 3}}}}});
+    document["workload"] =
+        Document::array({{{"create_topics", {{"every", "700ms"}, {"replication", 1}, {"keep", 3}}}}});
     if (chance(1, 3)) document["workload"].push_back({{"clients", {{"producers", 1}, {"partitions", 8}}}});
     if (chance(1, 2)) document["workload"].push_back({{"administration", {{"every", "300ms"}}}});
     document["faults"] = Document::array();

@@ -227,7 +227,7 @@ inline constexpr Declaration kReassignmentChecksRemaining{
 };
 
 inline constexpr std::string_view kDefaultReplicationText =
-    "The replication factor of a create_topic that states none. It does not apply to cluster.topics.";
+    "The replication factor of a create_topic or create_topics that states none. It does not apply to cluster.topics.";
 inline constexpr Declaration kDefaultReplicationFactor{
     .name = "default.replication.factor",
     .type = Type::kCount,

@@ -134,8 +134,11 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
 
 std::string why_no_default_replication(const Configured& node) {
   const cluster::ClusterSpec& spec = *node.spec;
+  const std::int64_t factor =
+      std::min(node.value(keys::kDefaultReplicationFactor.name), std::int64_t{std::ssize(spec.initial_brokers())});
+  if (std::ranges::count(spec.workload.create_topics, factor, &cluster::CreateTopicsLoad::replication) > 0) return {};
   if (!spec.workload.has(cluster::OperatorAction::Kind::kCreateTopic)) {
-    return R"(it applies only to create_topic; cluster.topics have their own "replication")";
+    return R"(it applies only to a create_topic or create_topics without "replication"; cluster.topics have their own)";
   }
   const bool is_unread = node.role == KeyRole::kBroker && spec.coordination == Coordination::kKraft && !spec.combined;
   return is_unread ? "a KRaft controller creates topics with its own value" : "";

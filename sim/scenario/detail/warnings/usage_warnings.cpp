@@ -16,19 +16,6 @@
 namespace kraftsim::scenario {
 namespace {
 
-void warn_of_unreplicated_topics(const ObjectView& root, const Scenario& scenario, Problems& problems) {
-  std::int32_t replication = 1;
-  for (const auto& topics : scenario.clusters.front().topics) replication = std::max(replication, topics.replication);
-  for (const ObjectView& load : root.objects("workload")) {
-    if (replication == 1 || !load.has("create_topics") || load.object("create_topics").has("replication")) continue;
-    load.wrong(
-        problems, "create_topics",
-        fmt::format("the created topics have 1 replica by default and the initial topics have {0}, so a broker failure "
-                    "takes their partitions offline; set \"replication\": {0}, or 1 if that is intended",
-                    replication));
-  }
-}
-
 /// Whether one run can have enough failovers for a quantile.
 bool repeats_faults(const ObjectView& root) {
   constexpr std::int64_t kManyOccurrences = 10;
@@ -120,7 +107,6 @@ void warn_of_client_racks(const ObjectView& root, const Scenario& scenario, Prob
 }  // namespace
 
 void warn_of_usage(const ObjectView& root, const Scenario& scenario, Problems& problems) {
-  warn_of_unreplicated_topics(root, scenario, problems);
   warn_of_client_racks(root, scenario, problems);
   for (const ObjectView& expected : root.objects("expect")) {
     warn_of_expectation(root, expected, problems);
