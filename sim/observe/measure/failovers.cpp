@@ -94,8 +94,8 @@ void Failovers::served(NodeId broker, const cluster::BrokerServed& by, Time at) 
 void Failovers::excused(NodeId broker, bool excused) {
   if (excused) {
     excused_.insert(broker);
-  } else {
-    excused_.erase(broker);
+  } else if (excused_.erase(broker) > 0 && leader_ && cluster::is_broker(*leader_)) {
+    started_later_.insert(broker);  // a ZooKeeper-mode failover reaches only the brokers that were registered before
   }
   settle_brokers();
 }

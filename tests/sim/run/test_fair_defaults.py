@@ -59,6 +59,11 @@ def test_a_later_kill_is_not_undone(mode):
     assert is_down_at_the_end(run(scenario | {"coordination": mode}))
 
 
+def test_a_failover_does_not_wait_for_a_broker_that_registers_during_it():
+    scenario = json.loads(kraftsim("show", "election_leader_killed")) | {"coordination": "zookeeper", "expect": []}
+    assert samples(scenario, 100, "degraded_at_end") == [[[0]] * 100]
+
+
 # ---- created topics ----
 
 
