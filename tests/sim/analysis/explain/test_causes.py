@@ -102,7 +102,7 @@ def test_a_broker_that_cannot_register_exits_with_its_timeout():
         ]
     )
     scenario["duration"] = "200s"
-    scenario["cluster"]["combined"] = True
+    scenario["cluster"] |= {"combined": True, "supervision": {"manager": "none"}}
     scenario["cluster"]["topics"] = [{"partitions": 6, "replication": 1}]  # broker 1's partitions need broker 1
     key = "initial.broker.registration.timeout.ms"
     result = run(scenario)
@@ -140,7 +140,7 @@ def test_a_roll_that_outruns_replication_names_the_last_in_sync_replica():
 
 def test_partitions_with_one_replica_are_named():
     scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1"}}])
-    scenario["workload"].append({"create_topics": {"every": "500ms"}})
+    scenario["workload"].append({"create_topics": {"every": "500ms", "replication": 1}})
     assert "have a replication factor of 1" in entries(run(scenario), "isr_shrunk")[0]["text"]
 
 
@@ -251,7 +251,7 @@ def overlapping_outages(*faults):
     return {
         "duration": "60s",
         "cluster": {"topics": [{"partitions": 6, "replication": 3}]},
-        "workload": [{"create_topics": {"every": "2s"}}],
+        "workload": [{"create_topics": {"every": "2s", "replication": 1}}],
         "faults": [{"at": "3s", "slow_cpu": {"node": "brokers", "percent": 120, "for": "50s"}}, *faults],
     }
 

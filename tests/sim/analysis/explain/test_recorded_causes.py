@@ -104,7 +104,7 @@ def test_a_broker_that_cannot_reach_the_new_controller_is_fenced_because_of_its_
     assert fenced["faults"] == [1, 0]
 
 
-@pytest.mark.parametrize(("at", "step", "causes"), [("8s", {"back": "10s"}, [1, 0]), ("10.2s", {"forward": "1s"}, [0])])
+@pytest.mark.parametrize(("at", "step", "causes"), [("8s", {"back": "10s"}, [0, 1]), ("10.2s", {"forward": "1s"}, [0])])
 def test_a_clock_step_is_a_cause_only_if_it_prolongs_the_failover(command, at, step, causes):
     clock = {"at": at, "clock": {"node": "coordinators"} | step}
     crash = {"at": "10s", "crash": {"node": "active_controller"}}

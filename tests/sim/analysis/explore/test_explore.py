@@ -207,7 +207,8 @@ def test_a_failure_without_a_placed_fault_is_named_as_such():
 
 
 def test_a_broker_that_exits_for_good_is_never_a_silent_pass():
-    scenario = {"duration": "2s", "coordination": "zookeeper", "cluster": {"brokers": {"count": 2}}}
+    cluster = {"brokers": {"count": 2}, "supervision": {"manager": "none"}}
+    scenario = {"duration": "2s", "coordination": "zookeeper", "cluster": cluster}
     report = explore(scenario, "--faults", "crash", "--to", "1ns")
     assert any("exited by itself and was not restarted" in caveat for caveat in report["caveats"])
     scenario["cluster"]["topics"] = [{"partitions": 2, "replication": 1}]

@@ -210,7 +210,8 @@ def test_a_placement_that_is_repeated_with_longer_faults_counts_once():
 
 
 def test_a_run_continues_until_an_alert_is_decided():
-    report = explore(scenario(UNDER_REPLICATED, coordination="zookeeper"), "crash")
+    unsupervised = {"supervision": {"manager": "none"}}
+    report = explore(scenario(UNDER_REPLICATED, coordination="zookeeper", cluster=unsupervised), "crash")
     failure = failure_of(report)
     assert "restart after 500ms" in failure["faults"][0] and "fired at 77 s" in failure["detail"]
     assert (report["failed"], report["inconclusive"]) == (9, 0)
