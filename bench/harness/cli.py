@@ -14,7 +14,19 @@ from dataclasses import asdict, dataclass
 from functools import partial
 from pathlib import Path
 
-from . import cpp_programs, growth, importing, instructions, jobs, kafka, partitions, python_sweep, results, speed
+from . import (
+    cpp_programs,
+    data_path,
+    growth,
+    importing,
+    instructions,
+    jobs,
+    kafka,
+    partitions,
+    python_sweep,
+    results,
+    speed,
+)
 from .options import Options, ProgramError
 from .output import Record, notice, show
 from .process import INTERRUPTS, BenchError
@@ -48,6 +60,7 @@ BENCHMARKS = {
     "growth": Benchmark("CPU time and peak memory at ten times the size", growth.run, growth.ROWS),
     "jobs": Benchmark("speed-up of a sweep with --jobs 2; needs two idle cores", jobs.run),
     "partitions": Benchmark("clusters with 2,000,000 partitions", partitions.run, partitions.ROWS),
+    "data_path": Benchmark("clusters without clients against a base commit", data_path.run, data_path.ROWS, False),
     "import": Benchmark("`kraftsim import` of ten times the partitions or brokers", importing.run),
     "python": Benchmark(
         "Python's sweep against the command; needs a --program that pip installed",

@@ -12,10 +12,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <utility>
-#include <vector>
 
 #include "core/base/check.hpp"
 #include "core/metadata/apply.hpp"
@@ -44,23 +42,6 @@ class ApplyCache {
     ENSURE_EQ(ahead->end_offset, batch->end_offset());
     ENSURE_EQ(ahead->epoch, batch->epoch);
     return keep({.history = history, .batch = batch, .after = with_history(std::move(ahead), extend(history, *batch))});
-  }
-  struct UnderReplicated {
-    TopicPartition id;
-    NodeId leader;
-  };
-  /// The partitions with a replica on `broker` whose ISR lacks any replica, in order. Valid until the next call.
-  [[nodiscard]] const std::vector<UnderReplicated>& under_replicated_on(const Image& image, NodeId broker) {
-    if (under_replicated_for_ == std::pair(image.history, broker)) return under_replicated_;
-    under_replicated_for_ = {image.history, broker};
-    under_replicated_.clear();
-    for (const auto& [topic_id, topic] : image.topics) {
-      for (const auto& [partition_id, partition] : topic.partitions) {
-        if (!partition.is_under_replicated() || !contains(partition.replicas, broker)) continue;
-        under_replicated_.push_back({{topic_id, partition_id}, partition.leader});
-      }
-    }
-    return under_replicated_;
   }
   /// `load(*snapshot)`.
   [[nodiscard]] Ref<Image> load(const records::SnapshotRef& snapshot) {
@@ -109,8 +90,6 @@ class ApplyCache {
 
   std::array<Entry, kCapacity> entries_{};
   std::size_t next_ = 0;
-  std::optional<std::pair<std::uint64_t, NodeId>> under_replicated_for_;  // history and broker
-  std::vector<UnderReplicated> under_replicated_;
   records::SnapshotRef loaded_from_;
   Ref<Image> loaded_;
   records::SnapshotRef saved_;

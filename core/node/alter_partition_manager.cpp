@@ -13,10 +13,6 @@ constexpr Duration kNextFetch = std::chrono::milliseconds(500);
 
 }  // namespace
 
-void AlterPartitionManager::look_at(const std::vector<metadata::TopicPartition>& partitions) {
-  for (const metadata::TopicPartition& id : partitions) wanted_[id].clear();
-}
-
 void AlterPartitionManager::want(std::vector<Wanted>&& isrs) {
   for (auto& [id, isr] : isrs) wanted_[id] = std::move(isr);
 }
@@ -28,9 +24,7 @@ std::optional<Body> AlterPartitionManager::next_request(Time now, const metadata
   for (auto& [id, wanted] : std::exchange(wanted_, {})) {
     const metadata::Partition* partition = image.partition(id);
     if (partition == nullptr || partition->leader != self_) continue;
-    const auto is_wanted = [&, &members = wanted](NodeId replica) {
-      return members.empty() || std::ranges::find(members, replica) != members.end();
-    };
+    const auto is_wanted = [&members = wanted](NodeId replica) { return metadata::contains(members, replica); };
     metadata::Replicas isr;
     std::ranges::copy_if(partition->isr, std::back_inserter(isr), is_wanted);
     bool changes = isr.size() < partition->isr.size();
@@ -58,12 +52,7 @@ std::optional<Body> AlterPartitionManager::next_request(Time now, const metadata
 void AlterPartitionManager::responded(Time now, const Body& response) {
   for (const auto& topic : get<AlterPartitionResponse>(response).topics) {
     for (const auto& altered : topic.partitions) {
-      const auto asked = asked_.find({topic.topic_id, altered.partition_index});
-      if (asked == asked_.end()) continue;
-      // Who is fenced at the controller cannot be in sync. Its return is news of its own.
-      const bool whoever_is_active = asked->second.empty();
-      const bool is_hopeless = altered.error_code == Error::kIneligibleReplica && whoever_is_active;
-      if (altered.error_code == Error::kNone || is_hopeless) asked_.erase(asked);
+      if (altered.error_code == Error::kNone) asked_.erase({topic.topic_id, altered.partition_index});
     }
   }
   if (!asked_.empty()) ask_at_ = now + kNextFetch;

@@ -20,10 +20,8 @@ class AlterPartitionManager {
  public:
   explicit AlterPartitionManager(NodeId self) : self_(self) {}
 
-  using Wanted = std::pair<metadata::TopicPartition, std::vector<NodeId>>;
+  using Wanted = std::pair<metadata::TopicPartition, metadata::Replicas>;
 
-  /// These may lack a replica that could be in sync: whoever is active is to be in their ISRs.
-  void look_at(const std::vector<metadata::TopicPartition>& partitions);
   /// These are to have these ISRs, as far as their members may be in one.
   void want(std::vector<Wanted>&& isrs);
   /// What is to be asked now, by what the broker has applied; none if nothing is, or a request is under way.
@@ -33,9 +31,9 @@ class AlterPartitionManager {
 
  private:
   NodeId self_;
-  std::map<metadata::TopicPartition, std::vector<NodeId>> wanted_;  // an empty ISR: all that are active
-  std::map<metadata::TopicPartition, std::vector<NodeId>> asked_;   // by the request under way
-  Time ask_at_{};                                                   // nothing before
+  std::map<metadata::TopicPartition, metadata::Replicas> wanted_;
+  std::map<metadata::TopicPartition, metadata::Replicas> asked_;  // by the request under way
+  Time ask_at_{};                                                 // nothing before
 };
 
 }  // namespace kraft::node

@@ -51,7 +51,6 @@ void Broker::step(Time now, Input&& input, const Surroundings& known, Effects& e
                           altering_.disconnected(now, in);
                           assigning_.disconnected(now, in);
                         },
-                        [&](Returned&& in) { isrs_.look_at(in.partitions); },
                         [&](IsrsWanted&& in) { isrs_.want(std::move(in.partitions)); },
                         [&](Shutdown&&) { lifecycle().shut_down(now); },
                         [&](Placed&& in) {

@@ -54,7 +54,6 @@ void Controller::step(Time now, Input&& input, metadata::ApplyCache& cache, Effe
                         [&](Migrate&& in) { migrate(step, std::move(in)); },
                         [&](Tick&& in) { fence_after_pause(step, in.resumed); },
                         [](Disconnected&&) {},  // what a controller asks for, it asks for again
-                        [](Returned&&) { ENSURE(false, "a controller leads no partitions"); },
                         [](IsrsWanted&&) { ENSURE(false, "a controller leads no partitions"); },
                         [](Placed&&) { ENSURE(false, "a controller has no replicas"); },
                         [](LogDirFailed&&) { ENSURE(false, "a controller ends with its log directory"); },

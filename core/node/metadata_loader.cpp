@@ -20,7 +20,6 @@ void MetadataLoader::step(Time now, const RaftNews& news, metadata::ApplyCache& 
   }
   if (news.quorum) quorum_ = *news.quorum;
   if (generator_.is_due(now)) make_snapshot(now, cache, effects);
-  if (broker_) find_returned(news, cache, effects);
   if (broker_) find_placed(news, effects);
 }
 
@@ -50,35 +49,6 @@ void MetadataLoader::find_placed(const RaftNews& news, Effects& effects) const {
       if (change->directories) look(*change);
       if (change->replicas && !metadata::contains(*change->replicas, *broker_)) {
         effects.placed.push_back({change->topic_id, change->partition_id});  // it may have left this broker
-      }
-    }
-  }
-}
-
-/// Whoever is unfenced is as far as its leader at once: there are no data to fetch. So a partition may lack a replica
-/// that could be in its ISR once that broker is unfenced, once this one leads, or once the partition has new replicas.
-void MetadataLoader::find_returned(const RaftNews& news, metadata::ApplyCache& cache, Effects& effects) const {
-  const auto look = [&](const metadata::TopicPartition& id) {
-    const metadata::Partition* partition = image_->partition(id);
-    if (partition == nullptr || partition->leader != *broker_) return;
-    if (partition->is_under_replicated()) effects.returned.push_back(id);
-  };
-  const auto look_at_all_on = [&](NodeId broker) {
-    for (const auto& [id, leader] : cache.under_replicated_on(*image_, broker)) {
-      if (leader == *broker_) effects.returned.push_back(id);
-    }
-  };
-  if (news.snapshot != nullptr) look_at_all_on(*broker_);
-  for (const records::BatchRef& batch : news.committed) {
-    if (!batch->has<records::PartitionChangeRecord>() && !batch->has<records::BrokerRegistrationChangeRecord>()) {
-      continue;
-    }
-    for (const records::MetadataRecord& record : get<records::MetadataRecords>(batch->records)) {
-      if (const auto* change = get_if<records::PartitionChangeRecord>(&record)) {
-        const bool placed = change->replicas || change->directories;
-        if (change->leader == *broker_ || placed) look({change->topic_id, change->partition_id});
-      } else if (const auto* broker = get_if<records::BrokerRegistrationChangeRecord>(&record)) {
-        if (broker->fenced == records::kUnfence) look_at_all_on(broker->broker_id);
       }
     }
   }

@@ -2,8 +2,8 @@
 // controller and a broker have in common; on a broker it is a thread of its own.
 //
 // It applies each committed batch, loads a snapshot where the log no longer reaches back, and makes one when that is
-// due. On a broker it also tells which of the partitions that this one leads may have replicas back (what of Kafka's
-// ReplicaManager is left where no data flow). It must not know what anybody does with the image.
+// due. On a broker it also reports the replicas that need a log directory. It must not know what anybody does
+// with the image.
 #pragma once
 
 #include <optional>
@@ -31,7 +31,6 @@ class MetadataLoader {
 
  private:
   void make_snapshot(Time now, metadata::ApplyCache& cache, Effects& effects);
-  void find_returned(const RaftNews& news, metadata::ApplyCache& cache, Effects& effects) const;
   void find_placed(const RaftNews& news, Effects& effects) const;
 
   std::optional<NodeId> broker_;

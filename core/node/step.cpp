@@ -60,7 +60,6 @@ void Effects::clear() {
   answers.clear();
   hang_ups.clear();
   to_raft.clear();
-  returned.clear();
   placed.clear();
   migrated.reset();
   notices.clear();
@@ -76,7 +75,6 @@ std::string line(const Effects& effects, std::optional<Time> now) {
   for (const Outgoing& request : effects.requests) add(line(request.rpc));
   for (const Rpc& answer : effects.answers) add(line(answer));
   for (const raft::Input& input : effects.to_raft) add("raft " + raft::line(input));
-  if (!effects.returned.empty()) add(fmt::format("replicas back in {} partitions", effects.returned.size()));
   if (!effects.placed.empty()) add(fmt::format("replicas placed in {} partitions", effects.placed.size()));
   const bool from_now = now && effects.wake_at != kNever;
   add(from_now ? "wake in " + kraft::line(effects.wake_at - *now) : "wake " + kraft::line(effects.wake_at));

@@ -7,8 +7,7 @@
 //
 // The duties of the host, beside those of raft/step.hpp towards the replica:
 //  1. It takes `RaftNews` from the Raft thread to the thread above, and `Effects::to_raft` back, each in order. A
-//     `raft::Append` does not wait for the Raft thread's turn. `returned` and `placed` go from a broker's loader to its
-//     Broker.
+//     `raft::Append` does not wait for the Raft thread's turn. `placed` goes from a broker's loader to its Broker.
 //  2. It sends `requests` on the node's own connection of that channel, and each answer by the connection that brought
 //     its request.
 //  3. It closes the connections in `hang_ups`, but none that is younger than `waited`.
@@ -53,10 +52,6 @@ struct Disconnected {
   NodeId peer;
   Channel channel = Channel::kHeartbeat;
 };
-/// Partitions that this broker leads may have replicas back (`Effects::returned` of its metadata loader).
-struct Returned {
-  std::vector<metadata::TopicPartition> partitions;
-};
 /// This broker has got replicas of these partitions, or has them in other log directories (`Effects::placed` of its
 /// metadata loader).
 struct Placed {
@@ -68,7 +63,7 @@ struct LogDirFailed {
 };
 /// For partitions that this broker leads, the ISRs that their followers' fetches ask for.
 struct IsrsWanted {
-  std::vector<std::pair<metadata::TopicPartition, std::vector<NodeId>>> partitions;
+  std::vector<std::pair<metadata::TopicPartition, metadata::Replicas>> partitions;
 };
 /// Records that a controller moves from ZooKeeper into the metadata log (`MigrationDriver`).
 struct Migrate {
@@ -82,7 +77,7 @@ struct Migrated {
 struct Shutdown {};
 
 using Input =
-    Variant<Receive, RaftNews, Tick, Disconnected, Returned, IsrsWanted, Shutdown, Placed, LogDirFailed, Migrate>;
+    Variant<Receive, RaftNews, Tick, Disconnected, IsrsWanted, Shutdown, Placed, LogDirFailed, Migrate>;
 
 /// What was asked of `peer` has taken too long, or was answered by one that is not the controller. A connection that
 /// has stood for less than `waited` is not to blame.
@@ -182,7 +177,6 @@ struct Effects {
   std::vector<Rpc> answers;
   std::vector<HangUp> hang_ups;
   std::vector<raft::Input> to_raft;
-  std::vector<metadata::TopicPartition> returned;
   std::vector<metadata::TopicPartition> placed;
   std::optional<Migrated> migrated;
   std::vector<Notice> notices;

@@ -6,7 +6,7 @@
 #include "python/bindings/engine.hpp"
 #include "python/bindings/result.hpp"
 #include "sim/analysis/experiment/summary.hpp"
-#include "sim/report/assumptions.hpp"
+#include "sim/scenario/assumptions.hpp"
 #include "sim/support/build.hpp"
 #include "sim/report/data/run_result.hpp"
 #include "sim/report/html/events.hpp"
@@ -47,7 +47,7 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
   for (const measure::TableCard& table : measure::tables()) frames.push_back(report::frame(table, result));
   if (result.trace.enabled()) frames.push_back(report::trace_frame(result));
   const py::tuple sections = py::make_tuple(
-      report::paragraph(report::assumptions_text(scenario)) + report::not_modelled_text(result.measures.not_modelled),
+      report::paragraph(assumptions_of(scenario).text) + report::not_modelled_text(result.measures.not_modelled),
       report::story_text(result.measures.story), report::elections_text(result.measures, {}),
       report::expectations_text(result, report::Paint(false)));
   const std::vector runs{result};

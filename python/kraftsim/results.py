@@ -140,7 +140,7 @@ class Run(Result):
 
     @property
     def assumptions(self) -> list[str]:
-        """The sizes and rates that the recovery model assumed, as sentences. Empty if the model is off."""
+        """The sizes and rates that the recovery model assumed, as sentences."""
         return list(self._facts["scenario"]["assumptions"])
 
     @property

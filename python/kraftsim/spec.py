@@ -548,7 +548,7 @@ class Topics(SpecObject):
     - assignment: The numbers of the brokers that hold each partition, with the preferred leader first, such as
       "1:2,2:3" (kafka-topics.sh --replica-assignment). By default the controller chooses.
     - size: Size of one copy of each topic, such as "10GB", divided evenly among its partitions. Retention keeps it
-      constant. Turns the recovery model on.
+      constant.
     """
 
     count: int | None = None
@@ -857,8 +857,8 @@ class Expectation(SpecObject):
     - coordination: The metadata mode that the expectation applies to. Defaults to all modes of the scenario.
     - over: The samples that a metric's bounds apply to: those of each run, or those of all seeds of a sweep
       together. Default: "run".
-    - clients: The name of the clients entry that a limit on produce_latency, end_to_end_latency, failed_writes_ppm
-      or consumer_lag applies to. By default every entry must meet it.
+    - clients: The name of the clients entry that a limit on produce_latency, end_to_end_latency, late_writes_ppm,
+      failed_writes_ppm or consumer_lag applies to. By default every entry must meet it.
     - min: Bounds on this quantile.
     - p50: Bounds on this quantile.
     - p90: Bounds on this quantile.
@@ -876,7 +876,7 @@ class Expectation(SpecObject):
     - after: The event from which `within` is measured. Default: "last_fault".
     """
 
-    metric: Literal["controller_failover", "detected", "pre_vote", "candidate", "session_expired", "ephemeral_deleted", "elected", "established", "writable", "state_loaded", "active", "last_broker_told", "brokers_served", "election_latency", "epochs", "split_votes", "failovers", "commit_latency", "commit_lingered", "commit_leader_durable", "commit_replicated", "metadata_propagation", "operation_latency", "operations_ok", "operations_failed", "admin_changes_failed", "commit_latency_before", "commit_latency_during", "commit_latency_after", "unavailable_controller", "unavailable_controller_longest", "unavailable_changes", "unavailable_changes_longest", "write_gap", "unavailable_partitions_longest", "unavailable_partitions_most", "unavailable_acks_all", "unavailable_acks_all_longest", "partitions_with_loss", "unavailable_writing", "unavailable_writing_longest", "unavailable_reading_longest", "records_lost", "records_failed", "produce_latency", "end_to_end_latency", "failed_writes_ppm", "consumer_lag", "group_rebalances", "records_reread", "unavailable_offset_commits_longest", "reassignment", "brokers_fenced", "heartbeats_found", "forwarding_found", "fenced_after", "back_after", "shutdown", "voters_behind", "sessions_expired", "connects_per_second", "zookeeper_writes", "zookeeper_write_latency", "zookeeper_write_gap", "ensemble_failover", "metadata_lost", "log_recovery", "catch_up", "supervisor_restarts", "probe_kills", "metadata_disk_peak_bytes", "metadata_disk_time_to_full", "rolling_restart_duration", "rolling_restarts_incomplete", "degraded_at_end", "zookeeper_behind", "topics_lost"] | None = None
+    metric: Literal["controller_failover", "detected", "pre_vote", "candidate", "session_expired", "ephemeral_deleted", "elected", "established", "writable", "state_loaded", "active", "last_broker_told", "brokers_served", "election_latency", "epochs", "split_votes", "failovers", "commit_latency", "commit_lingered", "commit_leader_durable", "commit_replicated", "metadata_propagation", "operation_latency", "operations_ok", "operations_failed", "admin_changes_failed", "commit_latency_before", "commit_latency_during", "commit_latency_after", "unavailable_controller", "unavailable_controller_longest", "unavailable_changes", "unavailable_changes_longest", "write_gap", "unavailable_partitions_longest", "unavailable_partitions_most", "unavailable_acks_all", "unavailable_acks_all_longest", "partitions_with_loss", "unavailable_writing", "unavailable_writing_longest", "unavailable_reading_longest", "records_lost", "records_failed", "produce_latency", "end_to_end_latency", "late_writes_ppm", "failed_writes_ppm", "consumer_lag", "group_rebalances", "records_reread", "unavailable_offset_commits_longest", "reassignment", "brokers_fenced", "heartbeats_found", "forwarding_found", "fenced_after", "back_after", "shutdown", "voters_behind", "sessions_expired", "connects_per_second", "zookeeper_writes", "zookeeper_write_latency", "zookeeper_write_gap", "ensemble_failover", "metadata_lost", "log_recovery", "catch_up", "supervisor_restarts", "probe_kills", "metadata_disk_peak_bytes", "metadata_disk_time_to_full", "rolling_restart_duration", "rolling_restarts_incomplete", "degraded_at_end", "zookeeper_behind", "topics_lost"] | None = None
     coordination: Literal["kraft", "zookeeper", "migration"] | None = None
     over: Literal["run", "sweep"] | None = None
     clients: str | None = None
@@ -993,8 +993,8 @@ class Probe(SpecObject):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Recovery(SpecObject):
-    """The recovery model: process start-up, log recovery and replica catch-up take time. Constants default to the
-    profile's, and every report states the values in use.
+    """The sizes, rates and hardware that determine how long process start-up, log recovery and replica catch-up take.
+    Constants default to the profile's, and every report states the values in use.
 
     - partition_size: Size of each partition of the topics that have no `size`, including those of a checkpoint.
       Defaults to 100MB.
@@ -1584,24 +1584,28 @@ class Clients(Workload):
       include them, and they lose power with it.
     - library: The client library, which determines the configuration keys and the timeouts. java has the release of
       the cluster. librdkafka (2.16) is the base of Confluent's Python, Go and .NET clients. Default: "java".
-    - producers: Number of producers. Each repeatedly writes a record to every partition in use. Default: 0.
+    - producers: Number of producers. Each repeatedly writes a record to each of its partitions. Default: 0.
     - acks: The acknowledgements that producers wait for: none, the leader's, or those of all in-sync replicas. As
       in Kafka, -1 means all. Default: "all".
-    - every: Interval between a producer's records. This is also the resolution of outage measurements. Default:
-      "250ms".
-    - rate: Total rate at which these producers write, such as "10MB/s", spread evenly over all partitions of the
-      initial topics. The rates of several groups add up. It fills the producers' buffers during an outage, and
-      turns the recovery model on.
-    - record_size: Size of the records that make up `rate`; 1kB by default. Counts of records depend on it.
-    - consumers: Number of consumers. Together they read every partition in use. Default: 0.
+    - every: Interval between a producer's records to one partition. This is also the resolution of outage
+      measurements. With a `rate`, it is at most 250ms. Default: "250ms".
+    - rate: Total rate at which these producers write, such as "10MB/s", spread evenly over their partitions. The
+      rates of several entries add up. It fills the producers' buffers during an outage, and the logs that a
+      returning broker has to copy.
+    - record_size: Size of the records that make up `rate`; 1kB by default. Counts of records depend on it. Without
+      a `rate`, the rate follows from this size and `every`.
+    - objective: The time within which a record must be acknowledged. The metric late_writes_ppm counts the others.
+      Default: "1s".
+    - consumers: Number of consumers. Together they read all partitions of the entry. Default: 0.
     - keyed: Whether the records have keys, which fix their partitions. Without keys, a producer avoids partitions
       that have no leader, and a Java producer also those with a long queue. Default: true.
     - commit: Makes the consumers a consumer group, which commits its offsets periodically (auto) or after every
       poll, before the next (sync). By default they assign their partitions themselves, and need no group
       coordinator.
-    - partitions: Number of partitions that these producers and consumers use, starting with the first partition of
-      the initial topics. If it is not stated, they also use one partition per broker of each combination of
-      replication factor and min.insync.replicas. Default: 24.
+    - topics: The initial topics that these producers and consumers use. By default they use all except Kafka's
+      internal topics.
+    - partitions: Limits them to the first so many partitions of their topics, each of which is simulated. By
+      default they use all, and a weighted sample that covers every leader and follower is simulated.
     - config: Producer and consumer configuration keys of the library, such as request.timeout.ms for java or
       socket.timeout.ms for librdkafka (`kraftsim list config`).
     - zookeeper_sessions: Number of ZooKeeper sessions of clients other than brokers. Ignored in KRaft mode.
@@ -1619,9 +1623,11 @@ class Clients(Workload):
     every: Duration | None = None
     rate: str | None = None
     record_size: str | None = None
+    objective: Duration | None = None
     consumers: int | None = None
     keyed: bool | None = None
     commit: Literal["auto", "sync"] | None = None
+    topics: Sequence[str] | None = None
     partitions: int | None = None
     config: ClientConfig | None = None
     zookeeper_sessions: int | None = None
@@ -1757,7 +1763,7 @@ class Unregister(Workload):
 class Reassign(Workload):
     """Moves replicas from one broker to another, or changes the replication factor, as kafka-reassign-partitions.sh
     does. Partitions that already have a replica on the destination stay as they are, and so do the topics of
-    `create_topics`. Copying takes time only with the recovery model.
+    `create_topics`.
 
     - at: Time of the request, or the start of the wait for `when`. Required without `when`.
     - when: A condition that the request waits for.
@@ -2679,8 +2685,7 @@ class ScenarioFields(TypedDict, total=False):
     - disk: Overrides the profile's disk settings.
     - service: Overrides the profile's service times (CPU time per operation).
     - pauses: Background GC pauses of every process. `kraftsim calibrate` derives them from a GC log.
-    - recovery: Turns the recovery model on and overrides its constants. {} assumes typical sizes and rates. Without
-      the model, topics are empty and processes start instantly.
+    - recovery: The sizes, rates and hardware from which start-up, log recovery and catch-up times follow.
     - raft_paper: Uses the election algorithm of the Raft papers instead of Kafka's (kraft only).
     - workload: Client and administrative load.
     - faults: Faults to inject.

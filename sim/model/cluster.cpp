@@ -27,7 +27,7 @@ world::WorldOptions options_for(const cluster::ClusterSpec& spec, const world::W
 /// Exactly one control plane is present. A migration contains those of both metadata modes.
 struct Cluster::Parts {
   Parts(const cluster::ClusterSpec& spec, const world::WorldOptions& options)
-      : world(options_for(spec, options)), data(spec, options.seed), has_recovery(spec.recovery != nullptr) {
+      : world(options_for(spec, options)), data(spec, options.seed) {
     switch (spec.coordination) {
       case Coordination::kKraft: kraft.emplace(spec, options.seed, world, data); break;
       case Coordination::kZookeeper: zookeeper.emplace(spec, options.seed, world, data); break;
@@ -44,7 +44,6 @@ struct Cluster::Parts {
 
   world::World world;
   data::DataPlane data;
-  bool has_recovery;
   std::optional<kraft_host::KraftCluster> kraft;
   std::optional<zookeeper::ZookeeperCluster> zookeeper;
   std::optional<migration::MigrationCluster> migration;
@@ -105,7 +104,7 @@ void Cluster::reseed(const engine::Reseed& reseed) {
 void Cluster::take_observations(std::vector<cluster::Observation>& out) {
   const std::size_t earlier = out.size();
   control_->take_observations(out);
-  if (parts_->has_recovery) parts_->data.observe(std::span(out).subspan(earlier));
+  parts_->data.observe(std::span(out).subspan(earlier));
 }
 
 }  // namespace kraftsim::model

@@ -8,8 +8,8 @@
 
 #include "sim/analysis/experiment/label_list.hpp"
 #include "sim/analysis/experiment/missing_metrics.hpp"
-#include "sim/report/assumptions.hpp"
 #include "sim/run/sweep_expect.hpp"
+#include "sim/scenario/assumptions.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
@@ -64,7 +64,7 @@ std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
 }
 
 std::string assumptions_sentence(const std::vector<Summary>& sides) {
-  const auto assumed = [](const Summary& summary) { return assumptions_text(*summary.side->scenario); };
+  const auto assumed = [](const Summary& summary) { return assumptions_of(*summary.side->scenario).text; };
   const auto first = std::ranges::find_if(sides, [&](const Summary& summary) { return !assumed(summary).empty(); });
   if (first == sides.end()) return {};
   const std::string text = assumed(*first);

@@ -240,7 +240,8 @@ void OperatorActions::observe(const cluster::Observation& observation, world::Wo
   } else if (const auto* const catch_up = get_if<cluster::CatchUp>(&observation.fact)) {
     catch_ups_.erase(observation.node);
     if (catch_up->stage == cluster::RecoveryStage::kUnderWay) catch_ups_.emplace(observation.node, *catch_up);
-  } else if (holds_alternative<cluster::LeadershipsChanged>(observation.fact) && !targets_.empty()) {
+  } else if (!targets_.empty() && (holds_alternative<cluster::ClassesChanged>(observation.fact) ||
+                                   holds_alternative<cluster::TopicsCounted>(observation.fact))) {
     schedule_check(world);
   }
 }

@@ -43,7 +43,6 @@ kraft::Time next_journal_commit(kraft::Time now, kraft::Duration phase) {
 }  // namespace
 
 void PageCaches::begin(const cluster::ClusterSpec& spec, const cluster::ControlPlane& plane) {
-  if (!spec.recovery) return;
   capacity_ = spec.recovery->page_cache;
   for (const cluster::NodeSpec& broker : spec.brokers) {
     caches_[broker.id].disk_rate = spec.recovery->disk_bandwidth_of(broker) * broker.log_dirs;
@@ -58,7 +57,7 @@ void PageCaches::begin(const cluster::ClusterSpec& spec, const cluster::ControlP
 
 void PageCaches::stalled(const cluster::ClusterSpec& spec, kraft::NodeId node, std::uint64_t seed) {
   if (!cluster::is_broker(node) || (spec.topics.empty() && spec.workload.create_topics.empty())) return;
-  if (spec.recovery && spec.recovery->file_system != cluster::FileSystem::kExt4) return;
+  if (spec.recovery->file_system != cluster::FileSystem::kExt4) return;
   std::optional<kraft::Duration>& phase = caches_[node].journal_phase;
   if (!phase)
     phase = kraft::Rng::stream(seed, node.value(), "disk.journal").between({}, cluster::kJournalCommitInterval);

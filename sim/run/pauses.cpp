@@ -29,12 +29,13 @@ void Pauses::begin(world::World& world) {
   }
 }
 
-void Pauses::strike(std::size_t player, world::World& world) {
+Duration Pauses::strike(std::size_t player, world::World& world) {
   Player& at = players_[player];
   const Duration length = (*recording_)[at.next].length;
   world.pause(at.node, length);
   at.next = (at.next + 1) % recording_->size();
   schedule(world, world.now() + length + (*recording_)[at.next].after, Due::kPause, player);
+  return length;
 }
 
 }  // namespace kraftsim::scenario

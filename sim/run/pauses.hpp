@@ -21,7 +21,8 @@ class Pauses {
   /// Schedules the first pause of every process.
   void begin(world::World& world);
   /// One of them, by the number that was scheduled; and the next.
-  void strike(std::size_t player, world::World& world);
+  /// Returns the length of the pause.
+  Duration strike(std::size_t player, world::World& world);
 
  private:
   struct Player {

@@ -123,7 +123,7 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
     cluster_.control().remove_member(added.id);
   }
   cluster_.control().boot();
-  if (spec_->recovery) cluster_.world().set_start_delay(spec_->recovery->process_start);
+  cluster_.world().set_start_delay(spec_->recovery->process_start);
   if (starts_cold()) begin();
 }
 
@@ -147,9 +147,9 @@ void Run::continue_as(const Scenario& variant) {
   scenario_ = &variant;
   if (!variant.expect.empty()) cluster_.world().note_obstructions();
   ends_at_ = *began_ + variant.duration;
-  FaultSchedule strokes(variant.faults, *spec_, stream_seed_);
-  strokes.begin_in_place_of(fault_schedule_, cluster_.world());
-  fault_schedule_ = std::move(strokes);
+  FaultSchedule faults(variant.faults, *spec_, stream_seed_);
+  faults.begin_in_place_of(fault_schedule_, cluster_.world());
+  fault_schedule_ = std::move(faults);
 }
 
 void Run::set_duration(Duration duration) {
@@ -165,7 +165,7 @@ void Run::begin() {
   ends_at_ = start + scenario_->duration;
   recorder_.begin(start);
   cluster_.data().measure_from(start);
-  cluster_.data().probe_replication(cluster_.world());
+  cluster_.data().note_impairments(world);
   world.age_lookups(start, spec_->uptime);
   // Connections that are in regular use but happen to be idle then are reopened in the rest of the warm-up.
   world.age_connections(world.now() + (start - world.now()) / 2, spec_->uptime);
@@ -267,6 +267,7 @@ bool Run::go_on(Time until) {
   if (due_now != nullptr && due_now->kind < cluster::kFirstCoordinationDue) {
     due(static_cast<Due>(due_now->kind), static_cast<std::size_t>(due_now->value));
     page_caches_.update(cluster_.control(), observations_);
+    if (!observations_.empty()) cluster_.data().note_impairments(world);  // appends may block
   } else {
     try {
       cluster_.control().handle(*happening);
@@ -356,10 +357,7 @@ void Run::due(Due what, std::size_t value) {
     case Due::kFault:
       if (const cluster::Injected* injected = fault_schedule_.strike(value, cluster_.control(), recorder_)) {
         note_impairments();
-        const cluster::FaultTraits traits = cluster::traits(injected->action);
-        if (traits.persistence == cluster::Persistence::kDegradation)
-          cluster_.data().probe_replication(cluster_.world());
-        if (traits.mechanism == world::Mechanism::kDiskStall) {
+        if (cluster::traits(injected->action).mechanism == world::Mechanism::kDiskStall) {
           for (const kraft::NodeId node : injected->nodes) page_caches_.stalled(*spec_, node, stream_seed_);
         }
         supervisor_.fault_injected(*injected, cluster_.world());
@@ -373,13 +371,12 @@ void Run::due(Due what, std::size_t value) {
       fault_schedule_.end(value, cluster_.control(), recorder_);
       note_impairments();
       break;
-    case Due::kFaultToggle:
-      fault_schedule_.toggle(value, cluster_.control(), recorder_);
-      note_impairments();
-      return cluster_.data().probe_replication(cluster_.world());
+    case Due::kFaultToggle: fault_schedule_.toggle(value, cluster_.control(), recorder_); return note_impairments();
     case Due::kSupervisor: supervisor_.timer_fired(value, cluster_.control(), recorder_); return;
     case Due::kPageCache: return;  // page caches are updated after every Due
-    case Due::kPause: pauses_.strike(value, cluster_.world()); return;
+    case Due::kPause:
+      if (pauses_.strike(value, cluster_.world()) >= data::kShortestNoticedPause) note_impairments();
+      return;
     case Due::kQuorumChange:
     case Due::kOperatorAction: return request_due(what, value);
     case Due::kKraftVersion:
@@ -445,6 +442,7 @@ void Run::note_processes() {
 
 void Run::note_impairments() {
   recorder_.impairments_changed(cluster_.world().take_impairments(), cluster_.world().now());
+  cluster_.data().note_impairments(cluster_.world());
 }
 
 void Run::observe() {
@@ -473,6 +471,8 @@ void Run::observe() {
     }
   }
 }
+
+bool Run::recovery_makes_progress() const { return cluster_.data().recovery_makes_progress(); }
 
 std::vector<cluster::WriteStatistics> Run::write_statistics() const {
   return cluster_.data().write_statistics(cluster_.world().now());

@@ -101,6 +101,8 @@ class Run {
   /// No fault is in effect, due or waiting, and every rolling restart has completed or given up. Faults without an end
   /// count as over once they are injected.
   [[nodiscard]] bool faults_are_over() const { return fault_schedule_.over(); }
+  /// A broker loads its logs, or its backlog shrinks.
+  [[nodiscard]] bool recovery_makes_progress() const;
   /// For each of the producers and consumers, as if the run ended now.
   [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics() const;
   /// What the cluster has not finished; empty once it has settled. Requires that the run has begun.

@@ -36,7 +36,8 @@ constexpr Duration kRetryPeriods = 30s;  // likewise of the attempts to reach a 
 /// The other Dues only observe, and what they start shows as a fault or a process change.
 bool is_change(std::uint32_t kind) {
   constexpr std::array kObserving{Due::kSkip, Due::kSupervisor, Due::kWatch, Due::kReassignmentCheck};
-  return kind != data::kDueRecovery && std::ranges::count(kObserving, static_cast<Due>(kind)) == 0;
+  return kind != data::kDueRecovery && kind != data::kDueCanaries &&
+         std::ranges::count(kObserving, static_cast<Due>(kind)) == 0;
 }
 
 template <class... Facts> bool is_one_of(const cluster::Fact& fact) { return (holds_alternative<Facts>(fact) || ...); }
@@ -228,7 +229,7 @@ Time TimeSkipper::suspend_data(model::Cluster& cluster, const RunState& run) {
   Duration commit_interval{};
   Duration write_interval{};
   for (std::int32_t index = 0; const cluster::DataClients& clients : cluster.control().data_clients()) {
-    if (data.exists()) nodes.push_back(cluster::data_client_id(index++));
+    nodes.push_back(cluster::data_client_id(index++));
     if (clients.commit == cluster::OffsetCommit::kAuto) {
       commit_interval = std::max(commit_interval, data::client_config(clients).group.auto_commit_interval);
     }

@@ -135,14 +135,6 @@ void add_checkpoint(const Value& root, const std::filesystem::path& folder, cons
       for (cluster::ClusterSpec& spec : scenario.clusters) spec.topics.push_back(added);
     }
   }
-  for (cluster::ClusterSpec& spec : scenario.clusters) {
-    std::int64_t partitions = 0;
-    for (const cluster::TopicSpec& topics : spec.topics) partitions += std::int64_t{topics.count} * topics.partitions;
-    for (cluster::DataClients& clients : spec.workload.data_clients) {
-      clients.partitions = static_cast<std::int32_t>(std::min<std::int64_t>(clients.partitions, partitions));
-    }
-    if (partitions == 0) spec.workload.data_clients.clear();
-  }
   problems.add_source({.path = path.string(), .text = std::move(file.text)});  // the scenario's hash covers it
 }
 

@@ -7,8 +7,10 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/model/spec/client_topics.hpp"
 #include "sim/model/spec/keys/client_libraries.hpp"
 #include "sim/model/spec/keys/keys.hpp"
+#include "sim/model/spec/recovery_costs.hpp"
 #include "sim/model/spec/versions.hpp"
 #include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/scenario/detail/keys.hpp"
@@ -21,6 +23,7 @@ using cluster::OffsetCommit;
 
 constexpr std::int64_t kOldConsumerRequestTimeoutMs = 305'000;
 constexpr std::int64_t kDefaultRecordSize = 1000;
+constexpr kraft::Duration kLongestIntervalWithRate = std::chrono::milliseconds(250);
 constexpr std::int64_t kMostPartitionsInUse = 10'000;
 
 void clients_keys(Keys& keys, StatedClients& stated) {
@@ -39,21 +42,25 @@ void clients_keys(Keys& keys, StatedClients& stated) {
               "The client library, which determines the configuration keys and the timeouts. java has the release of "
               "the cluster. librdkafka (2.16) is the base of Confluent's Python, Go and .NET clients.");
   keys.integer({.name = "producers", .fallback = "0", .max = kLargestCount}, stated.producers,
-               "Number of producers. Each repeatedly writes a record to every partition in use.");
+               "Number of producers. Each repeatedly writes a record to each of its partitions.");
   keys.choice({.name = "acks", .synonyms = {"-1"}, .fallback = "all"}, clients.acks,
               {{"0", Acks::kNone}, {"1", Acks::kLeader}, {"all", Acks::kAll}},
               "The acknowledgements that producers wait for: none, the leader's, or those of all in-sync replicas. As "
               "in Kafka, -1 means all.");
   keys.duration({.name = "every", .fallback = "250ms", .min = 1}, clients.every,
-                "Interval between a producer's records. This is also the resolution of outage measurements.");
+                "Interval between a producer's records to one partition. This is also the resolution of outage "
+                "measurements. With a `rate`, it is at most 250ms.");
   keys.rate({.name = "rate"}, clients.rate,
-            "Total rate at which these producers write, such as \"10MB/s\", spread evenly over all partitions of the "
-            "initial topics. The rates of several groups add up. It fills the producers' buffers during an outage, and "
-            "turns the recovery model on.");
+            "Total rate at which these producers write, such as \"10MB/s\", spread evenly over their partitions. The "
+            "rates of several entries add up. It fills the producers' buffers during an outage, and the logs that a "
+            "returning broker has to copy.");
   keys.size({.name = "record_size", .min = 1, .max = 1'000'000'000}, clients.record_size,
-            "Size of the records that make up `rate`; 1kB by default. Counts of records depend on it.");
+            "Size of the records that make up `rate`; 1kB by default. Counts of records depend on it. Without a "
+            "`rate`, the rate follows from this size and `every`.");
+  keys.duration({.name = "objective", .fallback = "1s", .min = 1}, clients.objective,
+                "The time within which a record must be acknowledged. The metric late_writes_ppm counts the others.");
   keys.integer({.name = "consumers", .fallback = "0", .max = kLargestCount}, stated.consumers,
-               "Number of consumers. Together they read every partition in use.");
+               "Number of consumers. Together they read all partitions of the entry.");
   keys.boolean({.name = "keyed", .fallback = "true"}, clients.has_keys,
                "Whether the records have keys, which fix their partitions. Without keys, a producer avoids partitions "
                "that have no leader, and a Java producer also those with a long queue.");
@@ -61,11 +68,13 @@ void clients_keys(Keys& keys, StatedClients& stated) {
       {.name = "commit"}, clients.commit, {{"auto", OffsetCommit::kAuto}, {"sync", OffsetCommit::kSync}},
       "Makes the consumers a consumer group, which commits its offsets periodically (auto) or after every poll, before "
       "the next (sync). By default they assign their partitions themselves, and need no group coordinator.");
-  keys.integer({.name = "partitions", .fallback = "24", .min = 1, .max = kMostPartitionsInUse}, clients.partitions,
-               "Number of partitions that these producers and consumers use, starting with the first partition of the "
-               "initial topics. If it is not stated, they also use one partition per broker of each combination of "
-               "replication factor and min.insync.replicas.");
-  clients.samples_classes = !keys.is_stated("partitions");
+  keys.texts({.name = "topics"}, clients.topics,
+             "The initial topics that these producers and consumers use. By default they use all except Kafka's "
+             "internal topics.");
+  keys.integer({.name = "partitions", .min = 1, .max = kMostPartitionsInUse}, clients.partitions,
+               "Limits them to the first so many partitions of their topics, each of which is simulated. By default "
+               "they use all, and a weighted sample that covers every leader and follower is simulated.");
+  clients.is_sampled = !keys.is_stated("partitions");
   stated.config = keys.unbound({.name = "config", .kind = Kind::kConfig, .role = cluster::KeyRole::kClient},
                                "Producer and consumer configuration keys of the library, such as request.timeout.ms "
                                "for java or socket.timeout.ms for librdkafka (`kraftsim list config`).");
@@ -136,6 +145,7 @@ std::vector<cluster::DataClients> data_clients_of(const ClientsEntry& entry, std
     clients.reads = reads;
     clients.count = reads ? stated.consumers : stated.producers;
     clients.name = entry.name;
+    if (clients.rate > 0) clients.every = std::min(clients.every, kLongestIntervalWithRate);
     if (!reads) clients.commit = OffsetCommit::kNone;
     if (reads && fetch_rack != nullptr) clients.fetch_rack = fetch_rack->text;
     clients.config = release_defaults(clients, release, mode);
@@ -167,6 +177,38 @@ std::string mistake_in_entry_target(const ObjectView& scenario, const cluster::T
   const char* const kind = needs_group ? R"(with "commit")" : "with producers or consumers";
   if (names.empty()) return fmt::format("'{}' matches nothing: there is no clients entry {}", line(target), kind);
   return fmt::format("'{}' matches nothing: the clients entries {} are {}", line(target), kind, fmt::join(names, ", "));
+}
+
+void assign_client_topics(const ObjectView& root, Scenario& scenario, Problems& problems) {
+  if (scenario.clusters.empty() || scenario.clusters.front().workload.data_clients.empty()) return;
+  const std::vector<ClientsEntry> entries = clients_entries(root);
+  const cluster::ClusterSpec& first = scenario.clusters.front();
+  const std::vector<cluster::InitialTopic> topics = cluster::lasting_topics(first);
+  const bool names_topics = std::ranges::any_of(entries, [](const auto& entry) { return entry.view.has("topics"); });
+  const bool has_default = std::ranges::any_of(topics, [](const auto& topic) { return cluster::uses({}, topic); });
+  for (const auto& [view, name] : entries) {
+    for (const ObjectView::Item& item : view.items("topics")) {
+      if (std::ranges::count(topics, item.value->text, &cluster::InitialTopic::name) > 0) continue;
+      const std::string example = topics.empty() ? "" : ", such as '" + topics.front().name + "'";
+      problems.add(item.value->place, item.pointer,
+                   fmt::format("expected an initial topic that the scenario does not delete{}, got '{}'", example,
+                               shown(item.value->text)));
+    }
+    const bool is_mistake = names_topics || first.workload.has(cluster::OperatorAction::Kind::kDeleteTopic);
+    if (has_default || !is_mistake || !has_data_clients(view) || !view.items("topics").empty()) continue;
+    view.wrong(problems, view.count("producers") > 0 ? "producers" : "consumers",
+               "clients of a deleted or internal topic are not modelled by default, and no other topic remains for "
+               "them; add one, or remove the clients");
+  }
+  for (cluster::ClusterSpec& spec : scenario.clusters) {
+    cluster::count_client_partitions(spec);
+    for (cluster::DataClients& clients : spec.workload.data_clients) {
+      const ObjectView& view = std::ranges::find(entries, clients.name, &ClientsEntry::name)->view;
+      if (clients.reads || clients.rate > 0 || !view.has("record_size")) continue;
+      const std::int64_t bytes = cluster::scaled(clients.record_size, std::int64_t{clients.count} * clients.partitions);
+      clients.rate = cluster::scaled(bytes, cluster::kNanosPerSecond, clients.every.count());
+    }
+  }
 }
 
 void add_offsets_topic(const ObjectView& root, Scenario& scenario, Problems& problems) {

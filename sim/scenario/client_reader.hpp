@@ -49,4 +49,7 @@ void add_offsets_topic(const ObjectView& root, Scenario& scenario, Problems& pro
 /// Replaces the expectations from `first` on, which `view` states, by one for each clients entry that they apply to.
 void apply_to_clients(const ObjectView& view, std::size_t first, Scenario& scenario, Problems& problems);
 
+/// Counts the partitions of each entry's topics, which must all be known by now, and derives the rates that follow.
+void assign_client_topics(const ObjectView& root, Scenario& scenario, Problems& problems);
+
 }  // namespace kraftsim::scenario

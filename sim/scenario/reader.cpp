@@ -9,7 +9,6 @@
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
-#include "sim/model/spec/sampled_partitions.hpp"
 #include "sim/model/kafka_engine/releases.hpp"
 #include "sim/scenario/detail/builder.hpp"
 #include "sim/scenario/built_in.hpp"
@@ -102,11 +101,11 @@ Scenario assemble(const Value& root, const Value* surroundings, const std::strin
   Scenario scenario = build(root, surroundings, options.only, problems);
   if (options.side_files) add_checkpoint(root, file.parent_path(), options.checkpoint.get(), scenario, problems);
   if (options.side_files) check_partition_targets(root, scenario, problems);
-  read_recovery(root, surroundings, scenario, problems);
   const ObjectView view(object_type("scenario"), &root, {}, root.place);
+  if (options.side_files || !view.object("cluster").has("checkpoint")) assign_client_topics(view, scenario, problems);
+  read_recovery(root, surroundings, scenario, problems);
   add_offsets_topic(view, scenario, problems);
   if (options.side_files) check_action_topics(view, scenario, problems);
-  for (cluster::ClusterSpec& spec : scenario.clusters) cluster::sample_every_class(spec);
   if (!problems.any()) find_rejected_settings(scenario);
   if (!problems.any() && view.has("deployment")) {
     scenario.doubts = doubts_of(read_deployment_facts(view, options.overrides), scenario.clusters.front(),

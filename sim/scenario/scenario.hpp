@@ -66,6 +66,12 @@ struct LivenessDemand {
   std::optional<Duration> bound;  // none: computed from the time-outs
 };
 
+/// What a report says about the sizes and rates of the recovery model.
+struct AssumedValues {
+  std::vector<std::string> sentences{};
+  std::string text{};  // one paragraph, which is short if the values are the defaults
+};
+
 struct Scenario {
   std::string name;
   std::string description;
@@ -94,6 +100,7 @@ struct Scenario {
   std::vector<FailureRate> failure_rates;  // for a forecast
   bool skip_settled = false;
   std::vector<std::string> doubts;  // about the real cluster that it was imported from (deployment_facts.hpp)
+  std::optional<AssumedValues> saved_assumptions;  // from a results file, which is read without the side files
 
   [[nodiscard]] const cluster::ClusterSpec& spec(Coordination coordination) const;
 };

@@ -83,7 +83,7 @@ TEST_CASE("variants that share a warm-up have the results of fresh runs") {
       {},
       {{"/jmx", "500ms"}, {"/availability", "true"}},
       {{"/warm_up", R"({"uniform": ["0s", "2s"]})"}, {"/stop_at_first_failover", "true"}},
-      {{"/recovery", "{}"},
+      {{"/recovery", R"({"process_start": "1s"})"},
        {"/cluster/supervision", R"({"manager": "kubernetes", "liveness_probe": {"period": "1s"}})"}},
       {{"/workload", R"([{"clients": {"producers": 1, "consumers": 1}}])"}, {"/liveness", "{}"}},
   };
@@ -119,7 +119,7 @@ TEST_CASE("a scenario that differs before its first fault starts from its seed")
       {"/faults/0/at", "0s"},
       {"/warm_up", "2s"},
       {"/jmx", "1s"},
-      {"/recovery", "{}"},
+      {"/recovery", R"({"process_start": "1s"})"},
       {"/cluster/brokers/count", "4"},
       {"/workload/0/create_topics/keep", "2"},
   };

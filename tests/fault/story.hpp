@@ -42,7 +42,7 @@ inline constexpr Setting kCombined{.more = R"("combined": true,)"};
 
 inline Scenario scene(std::string_view faults, const Setting& setting) {
   return read_text(fmt::format(R"({{"version": 1, "description": "d", "duration": "20s", "warm_up": "1s",
-    "coordination": "{0}",
+    "coordination": "{0}", "recovery": {{"process_start": "0s"}},
     "cluster": {{{2} "{3}": {{"count": {1}, "racks": ["a", "b", "c"]}},
                  "brokers": {{"count": 3, "log_dirs": {5}, "racks": ["a", "b", "c"]}}}},
     "workload": [{{"create_topics": {{"every": "100ms"}}}}], "faults": [{4}]}})",

@@ -87,9 +87,7 @@ def test_depth_2_is_the_same_on_an_executor():
 )
 def test_a_fault_type_that_reaches_no_broker_cannot_pass_a_property_of_partitions(metric, reasons):
     scenario = QUORUM | {"cluster": {"topics": [{"partitions": 3, "replication": 1}]}}
-    found = kraftsim.explore(
-        scenario, faults="stall_disk", end="1ns", holds=lambda run: max(run.samples(metric)) < 1e11
-    )
+    found = kraftsim.explore(scenario, faults="fail_disk", end="1ns", holds=lambda run: max(run.samples(metric)) < 1e11)
     assert [reason.code for reason in found.reasons] == reasons and found.passed == (not reasons)
 
 

@@ -29,6 +29,7 @@ def test_buttons(leader_killed):
     panel.asked = {"do": "crash", "node": leader, "for": "10s", "number": 3}
     assert panel.told["said"].startswith(f"{leader} is killed") and panel.told["active"] is None
     panel.asked = {"do": "crash", "node": leader, "for": "10s", "number": 4}  # who is down is started
+    panel.asked = {"do": "go", "to_s": 9, "number": 4.5}
     assert panel.told["nodes"][leader][0] == "up"
     other = next(name for name in panel.told["nodes"] if name.startswith("broker"))
     for number, deed in enumerate(("pause", "partition"), 5):

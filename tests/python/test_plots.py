@@ -45,7 +45,7 @@ def test_a_killed_leader(leader_killed):
     axes = run.plot(0, 25)
     assert lanes(axes) == ["controller 1", "controller 2", "controller 3", "controller unavailable",
                            "no metadata writes"]
-    assert bars(axes, f"{first}: down") == [(4, 19)]
+    assert bars(axes, f"{first}: down") == [(4, 22)]
     assert bars(axes, f"{first}: active") == [(0, 4)]
     assert bars(axes, f"{second}: active") == [(missed["controller"], 25)]
     assert bars(axes, "no metadata writes: missing") == [(pytest.approx(4, abs=0.5), missed["metadata_writes"])]

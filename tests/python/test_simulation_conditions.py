@@ -10,6 +10,7 @@ SCENARIO = {
     "version": 1,
     "description": "test",
     "duration": "100s",
+    "recovery": {"process_start": "0s", "partition_size": "0B"},
     "coordination": ["kraft", "zookeeper"],
     "cluster": {"topics": [{"count": 2, "partitions": 3, "replication": 3, "min_insync_replicas": 2}]},
 }

@@ -1,6 +1,6 @@
 """Scenarios with producers and consumers in racks, and access to their stalls."""
 
-from scenario_cli import run, table
+from scenario_cli import INSTANT_START, run, table
 
 MODES = ("kraft", "zookeeper")
 SECOND = 1_000_000_000
@@ -10,18 +10,22 @@ RACKS = ["a", "b", "c"]
 def scenario(clients, faults, seconds=60, replication=3, **more):
     """Three racks with one broker each, which leads two of the six partitions."""
     topic = {"names": ["orders"], "partitions": 6, "replication": replication}
-    return {
-        "duration": f"{seconds}s",
-        "timer_phase": "fixed",
-        "cluster": {
-            "controllers": {"racks": RACKS},
-            "zookeeper": {"racks": RACKS},
-            "brokers": {"racks": RACKS},
-            "topics": [topic | {"min_insync_replicas": min(2, replication)}],
-        },
-        "workload": [{"clients": {"producers": 1, "consumers": 2} | entry} for entry in clients],
-        "faults": faults,
-    } | more
+    return (
+        {
+            "duration": f"{seconds}s",
+            "timer_phase": "fixed",
+            "cluster": {
+                "controllers": {"racks": RACKS},
+                "zookeeper": {"racks": RACKS},
+                "brokers": {"racks": RACKS},
+                "topics": [topic | {"min_insync_replicas": min(2, replication)}],
+            },
+            "workload": [{"clients": {"producers": 1, "consumers": 2} | entry} for entry in clients],
+            "faults": faults,
+        }
+        | INSTANT_START
+        | more
+    )
 
 
 def stalls(case, *options):

@@ -13,6 +13,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
 ENDED_WITH_A_VERDICT = (0, 1, 4)
+# For tests of other mechanisms: a process starts at once, and has nothing to recover or to copy.
+INSTANT_START = {"recovery": {"process_start": "0s"}}
+NO_DATA = {
+    "recovery": INSTANT_START["recovery"]
+    | {"partition_size": "0B", "produce_rate": "1B/s", "log_load": "1us", "log_recovery": "1us"}
+}
 THREE_ZONES = {
     "cluster": {
         "controllers": {"count": 3, "racks": ["a", "b", "c"]},

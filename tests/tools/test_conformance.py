@@ -60,6 +60,6 @@ def test_the_median_trial_agrees_where_processing_time_dominates_an_election(tmp
 
 def test_a_slow_first_election_can_leave_a_broker_fenced_without_forcing_a_split_vote(tmp_path):
     """In the real trials of this scenario, two of three fenced a broker, and two of three had no split vote."""
-    runs = predict(tmp_path, 23, 100)
-    assert sum("broker fenced" in run for run in runs) >= 10
-    assert sum(run["controller elected"] < 2.6 for run in runs) >= 15
+    runs = predict(tmp_path, 23, 300)
+    assert sum("broker fenced" in run for run in runs) >= 30
+    assert sum(run["controller elected"] < 2.6 for run in runs) >= 45

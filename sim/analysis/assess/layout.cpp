@@ -9,9 +9,9 @@
 #include <set>
 
 #include "sim/model/host/control_plane.hpp"
+#include "sim/model/spec/client_topics.hpp"
 #include "sim/model/spec/partition_status.hpp"
 #include "sim/model/spec/recovery_spec.hpp"
-#include "sim/model/spec/sampled_partitions.hpp"
 
 namespace kraftsim::assess {
 namespace {
@@ -105,7 +105,15 @@ void read_placements(const cluster::ClusterSpec& spec, const cluster::ControlPla
       topics[cluster::initial_topic_name(spec, group, number)] = {group, topic_number++};
     }
   }
-  const std::vector<cluster::PartitionPlace> sampled = cluster::sampled_partitions(spec);
+  std::map<std::int32_t, std::int32_t> used;  // by topic: clients use its first so many partitions
+  const std::vector<cluster::InitialTopic> lasting = cluster::lasting_topics(spec);
+  for (const cluster::DataClients& clients : spec.workload.data_clients) {
+    for (std::int32_t left = clients.partitions; const cluster::InitialTopic& topic : lasting) {
+      const std::int32_t count = uses(clients, topic) ? std::min(left, topic.group->partitions) : 0;
+      used[topic.number] = std::max(used[topic.number], count);
+      left -= count;
+    }
+  }
 
   std::map<Placement, std::int64_t> counts;
   for (cluster::PartitionStatus& status : plane.partitions()) {
@@ -122,7 +130,7 @@ void read_placements(const cluster::ClusterSpec& spec, const cluster::ControlPla
               .leader = status.leader,
               .min_isr = status.min_isr,
               .bytes = group.is_implicit ? 0 : spec.recovery->partition_sizes.at(topic.group).bytes,
-              .is_sampled = std::ranges::binary_search(sampled, cluster::PartitionPlace{topic.number, status.index})}];
+              .is_used = status.index < used[topic.number]}];
   }
   for (const auto& [placement, count] : counts) {
     for (const NodeId broker : placement.replicas) layout.placements_of[broker].push_back(layout.placements.size());
@@ -191,7 +199,7 @@ Exposure exposure_of(const Subject& subject, const Layout& layout, const std::ve
     exposure.partitions += count;
     if (!placement.leader || !is_lost(*placement.leader)) continue;
     exposure.leaders += count;
-    if (placement.is_sampled) exposure.sampled_leaders += count;
+    if (placement.is_used) exposure.used_leaders += count;
   }
   return exposure;
 }

@@ -38,8 +38,8 @@ struct Placement {
   std::vector<NodeId> replicas{};  // ascending
   std::optional<NodeId> leader{};
   std::int32_t min_isr = 1;
-  std::int64_t bytes = 0;   // of each replica
-  bool is_sampled = false;  // by clients
+  std::int64_t bytes = 0;  // of each replica
+  bool is_used = false;    // by clients
   auto operator<=>(const Placement&) const = default;
 };
 
@@ -75,7 +75,7 @@ struct Exposure {
   bool loses_majority = false;
   std::int64_t partitions = 0;  // with a replica in the domains
   std::int64_t leaders = 0;
-  std::int64_t sampled_leaders = 0;
+  std::int64_t used_leaders = 0;
 
   [[nodiscard]] std::int64_t partitions_at_risk() const;
 };

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
+#include <map>
 #include <utility>
 
 #include "sim/run/runner.hpp"
@@ -72,15 +72,16 @@ class WatchedRun {
 
   void witness(const cluster::Observation& observation) {
     const cluster::Fact& fact = observation.fact;
-    if (const auto* changed = get_if<cluster::LeadershipsChanged>(&fact)) {
+    if (const auto* changed = get_if<cluster::ClassesChanged>(&fact)) {
       const bool was_degraded = !degraded_.empty();
-      changed->visit([&](const cluster::PartitionStatus& status) {
-        if (!status.replicas.empty() && (!status.leader || status.isr.size() < status.replicas.size())) {
-          degraded_.emplace(status.topic, status.index);
-        } else if (!degraded_.empty()) {
-          degraded_.erase({status.topic, status.index});
+      for (const cluster::ClassMove& move : changed->moves) {
+        if (const auto from = degraded_.find(move.from); from != degraded_.end()) {
+          from->second -= move.partitions;
+          if (from->second == 0) degraded_.erase(from);
         }
-      });
+        const bool is_whole = move.leader != cluster::kNoLeader && std::ssize(move.isr) >= move.replicas;
+        if (move.to != cluster::kNoClass && !is_whole) degraded_[move.to] += move.partitions;
+      }
       if (!was_degraded && !degraded_.empty()) witnessed_.degraded.emplace_back(observation.at, kraft::kNever);
       if (was_degraded && degraded_.empty()) witnessed_.degraded.back().second = observation.at;
     } else if (const auto* failed = get_if<cluster::RecordsFailed>(&fact)) {
@@ -105,7 +106,7 @@ class WatchedRun {
   Duration now_{};
   std::uint64_t steps_ = 0;
   bool cancelled_ = false;
-  std::set<std::pair<std::string, std::int32_t>> degraded_;  // partitions without a leader or a full ISR
+  std::map<cluster::ClassId, std::int64_t> degraded_;  // the number of partitions without a leader or a full ISR
   Witnessed witnessed_;
   scenario::Run run_;  // last, because its warm-up updates the members above
 };

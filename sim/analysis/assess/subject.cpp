@@ -46,7 +46,6 @@ Subject::Subject(Input input) : input_(std::move(input)), root_(tree_with_overri
   deployment_ = scenario::read_deployment_facts(stated(), input_.read.overrides);
   assume_topics();
   choose_workload();
-  if (!spec().recovery) setup_.push_back({"/recovery", "{}"});
   if (!stated().has("skip_settled")) setup_.push_back({"/skip_settled", "true"});
   if (!stated().boolean("availability")) setup_.push_back({"/availability", "true"});
   reread();
@@ -149,7 +148,7 @@ void Subject::choose_workload() {
     setup_.push_back(append("/workload", size++, scenario::Document{{"clients", entry}}.dump()));
   }
   assumptions_.emplace_back(
-      "The scenario has no acks=all producers, so producers and consumers sample the first partitions: those of the "
+      "The scenario has no acks=all producers, so producers and consumers use all topics: those of the "
       "Java client and of librdkafka, with their default settings, in each rack (workload[].clients).");
 }
 

@@ -249,8 +249,7 @@ std::vector<CaseClass> classify(const Subject& subject, const Layout& layout, co
   std::iota(heaviest_first.begin(), heaviest_first.end(), std::size_t{0});
   std::ranges::stable_sort(heaviest_first, std::greater{}, [&](std::size_t index) {
     const Exposure& exposure = signatures[index]->exposure;
-    return std::tuple(exposure.partitions_at_risk(), exposure.sampled_leaders > 0, exposure.partitions,
-                      exposure.leaders);
+    return std::tuple(exposure.partitions_at_risk(), exposure.used_leaders > 0, exposure.partitions, exposure.leaders);
   });
   std::map<std::size_t, std::set<std::size_t>> members;  // by representative
   for (const std::size_t index : heaviest_first) {

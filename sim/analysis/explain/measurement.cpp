@@ -31,15 +31,9 @@ bool has_undetected_failure(const Measures& measures) {
   return measures.unfinished.recent_fault || measures.unfinished.silent_broker;
 }
 
-/// The acks=all outage would end with an ISR shrink that this run does not simulate.
-bool lacks_its_end(const measure::Metric& metric, const Measures& measures) {
-  return metric.event == measure::Kind::kAcksAllUnavailable && measures.availability &&
-         measures.availability->longest_at_least;
-}
-
 /// Whether a longer run may raise a metric of the whole run.
 bool is_growing(const measure::Metric& metric, const Measures& measures) {
-  return metric.can_be_open() && metric.so_far(measures, 0) && !lacks_its_end(metric, measures);
+  return metric.can_be_open() && metric.so_far(measures, 0);
 }
 
 /// Undecided if the run has not checked its expectations.
@@ -139,7 +133,6 @@ Measurement of_events(const Effect& effect, const Entry& wanted, const Scenario&
     // The metric also knows of an outage or a loss that has not become an event yet.
     result.is_growing = result.is_growing || is_growing(*effect.metric, measures);
   }
-  if (effect.metric != nullptr && lacks_its_end(*effect.metric, measures)) result.is_growing = false;
   if (effect.metric == nullptr && result.value == 0) {
     result.may_follow = has_undetected_failure(measures) || std::ranges::any_of(measures.events, &Entry::open);
   }
@@ -165,9 +158,6 @@ Measurement of_measures(const Effect& effect, const Scenario& scenario, const Me
   }
   result.is_cut_short = result.is_cut_short || measures.cut_short;
   if (effect.subject) result.model_gap = hidden_by(measures, *effect.subject).value_or("");
-  if (effect.metric != nullptr && lacks_its_end(*effect.metric, measures)) {
-    result.model_gap += "the removal of a lagging follower from the ISR of a partition without producers.";
-  }
   for (const measure::Failover& failover : measures.failovers) {
     if (is_in(effect.scope, scenario, measures, failover))
       result.split_votes += std::max<std::int64_t>(0, failover.elections - 1);

@@ -90,7 +90,9 @@ std::vector<std::string> omitted_faults(const Catalog& catalog, const Settings& 
       if (!is_on(broker.id)) omitted.push_back(broker.id);
     }
     if (omitted.empty() || !catalog.has(type)) continue;
-    notes.push_back(fmt::format("{} is not placed on brokers, because its effect there is not modelled.", type));
+    notes.push_back(fmt::format("{} is not placed on brokers, {}.", type,
+                                settings.types.empty() ? "unless it is among the requested fault types"
+                                                       : "because its effect there is not modelled"));
   }
   if (catalog.has("cut") && !catalog.spec().topics.empty() && catalog.spec().workload.data_clients.empty()) {
     notes.emplace_back("The links of producers and consumers are not cut, because the scenario has none.");

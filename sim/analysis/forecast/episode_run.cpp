@@ -60,11 +60,10 @@ struct Writes {
   void add(const cluster::WriteStatistics& writes, Duration objective) {
     using enum cluster::WriteOutcome;
     all += static_cast<double>(writes.blocked());
-    late += static_cast<double>(writes.blocked());
+    late += static_cast<double>(writes.late(objective));
     for (const cluster::WriteOutcome outcome : {kCompleted, kPending, kFailed}) {
       for (const auto& [key, bucket] : writes.latencies(outcome).buckets()) {
         all += static_cast<double>(bucket.records);
-        if (outcome == kFailed || bucket.longest > objective) late += static_cast<double>(bucket.records);
         slowest = std::max(slowest, bucket.longest);
       }
     }
@@ -260,14 +259,15 @@ class Runner {
     for (std::size_t next = 0; const cluster::WriteStatistics& statistics : run_.write_statistics()) {
       const std::size_t client = next++;
       if (run_.plane().data_clients()[client].reads) continue;
-      together.add(statistics, model_.settings.objective);
+      const Duration objective = model_.settings.objective.value_or(run_.plane().data_clients()[client].objective);
+      together.add(statistics, objective);
       if (std::ranges::count(configuration_.clients, client) == 0) continue;
       Harm& harm = outcome_.clients.emplace_back();
       harm.growth[kWriting] = measures.data.impacts.at(client).open || run_.is_over() ? 1 : 0;
       for (const Duration length : lengths_of(stalls_of(measures, client, end)))
         harm.values[kWriting] += in_seconds(length);
       Writes own;
-      own.add(statistics, model_.settings.objective);
+      own.add(statistics, objective);
       add_late_writes(own, harm);
     }
     add_late_writes(together, outcome_);

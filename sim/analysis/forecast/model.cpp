@@ -132,10 +132,22 @@ class Reader {
       throw NoForecast(fmt::format(
           "failure_rates: expected a rate of at least {}/year for a part of this cluster, got none", kLeastPerYear));
     if (input_.import) assume("The cluster is imported; 'kraftsim import' lists what that assumes.");
+    if (!model_.settings.objective) model_.settings.objective = common_objective();
     return std::move(model_);
   }
 
  private:
+  [[nodiscard]] std::optional<Duration> common_objective() const {
+    std::set<Duration> objectives;
+    for (const Configuration& configuration : model_.configurations) {
+      for (const cluster::DataClients& clients : configuration.spec().workload.data_clients) {
+        if (!clients.reads) objectives.insert(clients.objective);
+      }
+    }
+    if (objectives.empty()) return cluster::DataClients{}.objective;
+    return objectives.size() == 1 ? std::optional(*objectives.begin()) : std::nullopt;
+  }
+
   void assume(const std::string& text) {
     if (std::ranges::count(model_.assumptions, text) == 0) model_.assumptions.push_back(text);
   }

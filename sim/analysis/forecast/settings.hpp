@@ -28,7 +28,7 @@ class NoForecast : public std::invalid_argument {
 struct Settings {
   std::int64_t seed = 1;
   std::int64_t episodes = 400;
-  Duration objective = std::chrono::seconds(1);
+  std::optional<Duration> objective{};  // in a Model, none only if the clients entries have different ones
   Duration long_outage = std::chrono::seconds(30);
   std::optional<Duration> repair_time{};
   std::vector<std::string> variants{};

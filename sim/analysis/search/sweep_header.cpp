@@ -10,6 +10,7 @@
 #include "core/base/digest.hpp"
 #include "sim/analysis/experiment/kept_runs.hpp"
 #include "sim/analysis/swarm/saved_part.hpp"
+#include "sim/scenario/assumptions.hpp"
 
 namespace kraftsim::search {
 namespace {
@@ -40,6 +41,22 @@ report::ScenarioSource parse_source(const Document& json) {
   return source;
 }
 
+/// A file without them is from a version whose recovery model ran only if the scenario asked for it.
+void restore_assumptions(const Document& json, std::size_t point, scenario::Scenario& scenario) {
+  if (json.contains("assumptions")) {
+    const Document& saved = json.at("assumptions").at(point);
+    scenario.saved_assumptions = {.sentences = saved.at("sentences"), .text = saved.at("text")};
+    return;
+  }
+  const auto asks_for_model = [](const auto& stated) {
+    const std::string& pointer = stated.first;
+    return pointer.starts_with("/recovery") || pointer.ends_with("/clients/rate") || pointer.ends_with("/size");
+  };
+  const bool has_key = json.at("text").get<std::string>().find(R"("recovery")") != std::string::npos;  // maybe empty
+  if (!has_key && std::ranges::none_of(scenario.stated, asks_for_model))
+    scenario.saved_assumptions = scenario::AssumedValues{};
+}
+
 }  // namespace
 
 Document sweep_keys(const report::Plan& plan, const std::vector<report::Point>& points,
@@ -62,6 +79,8 @@ Document sweep_keys(const report::Plan& plan, const std::vector<report::Point>& 
   Document scenarios = Document::array();
   for (const report::Point& point : points) {
     json["scenario_hashes"].push_back(kraft::hex(point.scenario.hash));
+    const scenario::AssumedValues assumed = assumptions_of(point.scenario);
+    json["assumptions"].push_back({{"sentences", assumed.sentences}, {"text", assumed.text}});
     std::string identity = kraft::hex(point.scenario.value_hash);
     for (const scenario::Coordination mode : point.scenario.coordination) identity += " " + line(mode);
     scenarios.push_back(identity);
@@ -125,6 +144,9 @@ std::vector<report::Point> saved_points(const Header& header, const report::Plan
   for (std::size_t i = 0; i < std::min(hashes.size(), points.size()); ++i) {
     std::from_chars(hashes[i].data(), hashes[i].data() + hashes[i].size(), points[i].scenario.hash, 16);
   }
+  header.with_json([&](const Document& json) {
+    for (std::size_t i = 0; i < points.size(); ++i) restore_assumptions(json, i, points[i].scenario);
+  });
   return points;
 }
 

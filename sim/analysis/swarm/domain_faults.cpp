@@ -27,11 +27,11 @@ std::vector<const FailureDomain*> DomainFaultType::suitable(const std::vector<Fa
                                                             const cluster::ClusterSpec& spec) const {
   using cluster::OnBrokers;
   const bool has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
-  const bool has_model = use.on_brokers == OnBrokers::kWithRecoveryModel && spec.recovery != nullptr;
+  const bool on_named_brokers = use.on_brokers == OnBrokers::kOnRequest && is_requested;
   std::vector<const FailureDomain*> found;
   for (const FailureDomain& domain : domains) {
     if (use.on_brokers == OnBrokers::kAlways || !domain.has_brokers || !has_topics ||
-        (has_model && !domain.has_unnamed_brokers)) {
+        (on_named_brokers && !domain.has_unnamed_brokers)) {
       found.push_back(&domain);
     }
   }
@@ -42,10 +42,11 @@ Document keys_of(const cluster::FaultAction& action) {
   return parse_document(to_json({.action = action})).at(std::string(info_of(action).name));
 }
 
-std::vector<DomainFaultType> domain_fault_types() {
+std::vector<DomainFaultType> domain_fault_types(bool are_requested) {
   std::vector<DomainFaultType> types;
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
-    if (use_of(kind).is_generated()) types.push_back({.name = info_of(kind).name, .use = use_of(kind), .blank = kind});
+    if (!use_of(kind).is_generated()) continue;
+    types.push_back({.name = info_of(kind).name, .use = use_of(kind), .blank = kind, .is_requested = are_requested});
   }
   const auto rank = [](const DomainFaultType& type) { return type.use.rank; };
   std::ranges::sort(types, {}, rank);

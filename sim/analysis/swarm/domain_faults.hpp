@@ -18,6 +18,7 @@ struct DomainFaultType {
   std::string_view name;  // in a scenario
   cluster::FaultUse use;
   cluster::FaultAction blank;  // with no key stated
+  bool is_requested = false;   // the user has named the types to generate
 
   /// A fault of this type, with random values for its other keys.
   [[nodiscard]] cluster::FaultAction generate(Dice& dice, const FailureDomain& domain, kraft::Duration length) const;
@@ -29,6 +30,6 @@ struct DomainFaultType {
 /// The object that a scenario has under the fault's name.
 [[nodiscard]] Document keys_of(const cluster::FaultAction& action);
 /// In the order of their ranks.
-[[nodiscard]] std::vector<DomainFaultType> domain_fault_types();
+[[nodiscard]] std::vector<DomainFaultType> domain_fault_types(bool are_requested = false);
 
 }  // namespace kraftsim::scenario

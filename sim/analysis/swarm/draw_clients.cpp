@@ -109,7 +109,7 @@ Document draw_entry(Dice& dice, const GeneratedScenario& scenario, const std::st
   if (!commit.empty()) entry["commit"] = commit;
   const Document racks = scenario.document["cluster"]["brokers"].value("racks", Document::array());
   if (dice.chance(2, 3)) entry["rack"] = racks[static_cast<std::size_t>(dice.one_to(std::ssize(racks)) - 1)];
-  if (scenario.document.contains("recovery") && dice.chance(1, 2)) {  // a rate would turn the recovery model on
+  if (scenario.document.contains("recovery") && dice.chance(1, 2)) {
     entry["rate"] = dice.weighted<const char*>({{"10kB/s", 1}, {"200kB/s", 1}});
     entry["record_size"] = dice.weighted<const char*>({{"100B", 1}, {"2kB", 1}});
   }

@@ -1,4 +1,4 @@
-// Turns the recovery model on, with times on the scale of the scenario's timeouts, and restarts brokers under it.
+// Draws recovery times on the scale of the scenario's timeouts, and restarts brokers under them.
 #include <chrono>
 #include <string>
 

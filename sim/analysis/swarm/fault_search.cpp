@@ -83,7 +83,7 @@ FaultSearch::Mode FaultSearch::prepare(const Document& document, Coordination co
     return settings_.types.empty() ? by_default : std::ranges::count(settings_.types, type) > 0;
   };
   Dice dice(0, "swarm file probe");
-  for (const DomainFaultType& type : domain_fault_types()) {
+  for (const DomainFaultType& type : domain_fault_types(!settings_.types.empty())) {
     const auto domains = type.suitable(mode.choices.domains, spec);
     if (!is_wanted(type.name, type.use.level >= cluster::UseLevel::kSwarmDefault) || domains.empty()) continue;
     const Document fields = keys_of(type.generate(dice, *domains.back(), std::chrono::seconds(1)));

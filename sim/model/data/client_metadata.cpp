@@ -66,8 +66,8 @@ void ClientMetadata::answered(ClientStep& step, NodeId broker, const MetadataRes
   }
   brokers_.update(response.brokers);
   bool news = false;
-  for (std::size_t i = 0; i < partitions_.size(); ++i) {  // the response also lists the partitions of other clients
-    const PartitionIndex index(static_cast<std::int32_t>(i));
+  for (const PartitionIndex index : used_) {  // the response also lists the partitions of other clients
+    const auto i = static_cast<std::size_t>(index.value());
     const NodeId previous = partitions_[i].leader;
     if (!hear(index, response.partitions[i])) continue;
     news = true;
@@ -82,7 +82,7 @@ void ClientMetadata::answered(ClientStep& step, NodeId broker, const MetadataRes
   asked_.reset();
   due_ = step.now + config_.backoff(fruitless_);
   if (!config_.behaviour.polls_metadata) expires_at_ = step.now + config_.metadata_max_age;
-  wanted_ = std::ranges::any_of(partitions_, [](const Leadership& known) { return known.leader == kNobody; });
+  wanted_ = std::ranges::any_of(used_, [&](PartitionIndex index) { return leadership(index).leader == kNobody; });
 }
 
 /// Any disconnect makes the Java client refresh, but librdkafka only the end of an established connection.

@@ -9,6 +9,7 @@
 
 #include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
+#include "sim/model/data/client_sample.hpp"
 #include "sim/model/host/known_brokers.hpp"
 #include "sim/model/data/client_connections.hpp"
 
@@ -17,16 +18,17 @@ namespace kraftsim::data {
 class ClientMetadata {
  public:
   ClientMetadata(std::int32_t client, const ClientConfig& config, const std::vector<NodeId>& bootstrap,
-                 std::size_t partitions)
+                 const ClientPartitions& partitions)
       : client_(client),
         config_(config),
         brokers_(bootstrap, config.rebootstraps, config.rebootstrap_trigger),
-        partitions_(partitions) {}
+        used_(partitions.used),
+        partitions_(partitions.indexes()) {}
 
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const {
     return partitions_.at(static_cast<std::size_t>(partition.value()));
   }
-  [[nodiscard]] std::int64_t partitions() const { return std::ssize(partitions_); }
+  [[nodiscard]] const std::vector<PartitionIndex>& partitions() const { return used_; }
   /// Rises whenever a leadership changes.
   [[nodiscard]] std::int64_t version() const { return version_; }
   /// Takes the current leader from an error response that can carry one (KIP-951). True if it is news.
@@ -63,6 +65,7 @@ class ClientMetadata {
   std::int32_t client_;
   ClientConfig config_;
   cluster::KnownBrokers brokers_;
+  std::vector<PartitionIndex> used_;
   std::vector<Leadership> partitions_;  // by index
   std::int64_t version_ = 0;
   bool wanted_ = true;

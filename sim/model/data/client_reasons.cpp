@@ -11,11 +11,11 @@ namespace kraftsim::data {
 
 using cluster::Reason;
 
-ClientReasons::ClientReasons(std::int32_t client, const cluster::DataClients& clients)
+ClientReasons::ClientReasons(std::int32_t client, const cluster::DataClients& clients, std::size_t partitions)
     : client_(client),
       request_(clients.reads ? "Fetch" : "Produce"),
       config_(client_config(clients)),
-      reported_(static_cast<std::size_t>(clients.partitions)) {}
+      reported_(partitions) {}
 
 bool ClientReasons::is_new(kraft::Time now, PartitionIndex partition, const Cause& cause) {
   Reported& causes = reported(partition);

@@ -14,7 +14,7 @@ namespace kraftsim::data {
 
 class ClientReasons {
  public:
-  ClientReasons(std::int32_t client, const cluster::DataClients& clients);
+  ClientReasons(std::int32_t client, const cluster::DataClients& clients, std::size_t partitions);
 
   /// A request for these partitions failed with its connection.
   void disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, Disconnect why, ClientStep& step);

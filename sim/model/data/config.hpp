@@ -14,7 +14,6 @@
 
 namespace kraftsim::data {
 
-/// The replica manager and the recovery model run the same check, so they use the same name for its phase.
 inline constexpr const char* kIsrCheckTask = "ISR check";
 /// A broker remembers this many batches of an idempotent producer, so no more may be in flight.
 inline constexpr std::int64_t kMostIdempotentRequests = 5;

@@ -16,16 +16,17 @@ constexpr Duration kLook = std::chrono::milliseconds(100);  // how often it is s
 
 }  // namespace
 
-Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, const ClientConfig& config,
+Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, const ClientPartitions& partitions,
+                     const ClientConfig& config,
                      const std::vector<NodeId>& brokers, std::uint64_t seed,
                      std::optional<PartitionIndex> offsets_partition, bool sends_epochs)
     : client_(client),
       config_(config),
       sends_epochs_(sends_epochs),
       connections_(client, config_, seed),
-      metadata_(client, config_, brokers, static_cast<std::size_t>(these.partitions)),
-      reasons_(client, these),
-      partitions_(static_cast<std::size_t>(these.partitions)),
+      metadata_(client, config_, brokers, partitions),
+      reasons_(client, these, partitions.indexes()),
+      partitions_(partitions.indexes()),
       positions_(partitions_.size(), Offset(0)) {
   for (const NodeId broker : brokers) {
     fetches_.push_back({.broker = broker});
@@ -35,8 +36,8 @@ Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, con
 }
 
 void Consumers::created(Time now, PartitionIndex index) {
-  const auto i = static_cast<std::size_t>(index.value());
-  if (i < partitions_.size()) partitions_[i].expected_at = now + kDiscoveryAllowance;
+  if (!std::ranges::binary_search(metadata_.partitions(), index)) return;
+  partitions_[static_cast<std::size_t>(index.value())].expected_at = now + kDiscoveryAllowance;
 }
 
 void Consumers::tick(ClientStep& step) {
@@ -118,9 +119,9 @@ void Consumers::group_by_source() {
   grouped_version_ = metadata_.version();
   leaderless_.clear();
   for (Fetch& fetch : fetches_) fetch.led.clear();
-  for (std::int32_t i = 0; i < std::ssize(partitions_); ++i) {
-    const NodeId source = source_of(PartitionIndex(i));
-    (source == kNobody ? leaderless_ : fetch_at(source).led).emplace_back(i);
+  for (const PartitionIndex index : metadata_.partitions()) {
+    const NodeId source = source_of(index);
+    (source == kNobody ? leaderless_ : fetch_at(source).led).push_back(index);
   }
 }
 
@@ -156,7 +157,8 @@ void Consumers::fetch_from(ClientStep& step, Fetch& fetch) {
 
 void Consumers::send_fetch(ClientStep& step, Fetch& fetch) {
   FetchRequest request{.partitions = fetch.asked, .max_wait = config_.fetch_max_wait};
-  if (request.max_wait > kStartupFetchWait && !std::ranges::all_of(partitions_, &Partition::known)) {
+  if (request.max_wait > kStartupFetchWait &&
+      std::ranges::count(partitions_, true, &Partition::known) < std::ssize(metadata_.partitions())) {
     request.max_wait = kStartupFetchWait;
   }
   const Duration timeout =

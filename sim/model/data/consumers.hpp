@@ -22,7 +22,8 @@ namespace kraftsim::data {
 class Consumers {
  public:
   /// `offsets_partition`: that of their group, if they are one. `sends_epochs`: see kFirstReleaseWithConsumerEpochs.
-  Consumers(std::int32_t client, const cluster::DataClients& these, const ClientConfig& config,
+  Consumers(std::int32_t client, const cluster::DataClients& these, const ClientPartitions& partitions,
+            const ClientConfig& config,
             const std::vector<NodeId>& brokers, std::uint64_t seed, std::optional<PartitionIndex> offsets_partition,
             bool sends_epochs);
 

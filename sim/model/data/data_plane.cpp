@@ -27,6 +27,10 @@ GroupCoordinator group_coordinator(const cluster::NodeSpec& broker, const std::s
   return {broker.id, broker.config, has_runtime};
 }
 
+world::PayloadRef of_canaries(Message&& message) {
+  return kraft::share<Payload>(std::move(message), Payload::OfClasses{});
+}
+
 }  // namespace
 
 void DataPlane::route(world::WorldOptions& options) {
@@ -35,58 +39,91 @@ void DataPlane::route(world::WorldOptions& options) {
   }
 }
 
-DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
-  PlacesInUse in_use = places_in_use(spec, seed);
-  places_ = std::move(in_use.all);
-  latest_.resize(places_.size());
-  if (spec.recovery) add_recovery_model(spec);
-  if (spec.topics.empty() && spec.workload.create_topics.empty() && !spec.kafka_replication) return;
+DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed)
+    : seed_(seed), classes_(spec), names_topics_(spec.availability) {
+  if (spec.kafka_replication) {
+    sample_.places = lasting_places(spec);
+    latest_.resize(sample_.places.size());
+  } else if (!spec.brokers.empty()) {
+    recovery_ = kraft::Boxed<RecoveryModel>(std::in_place, spec);
+  }
   const bool has_kraft = spec.coordination == cluster::Coordination::kKraft;
+  brokers_.reserve(spec.brokers.size());
   for (const cluster::NodeSpec& broker : spec.brokers) {
     const std::string release = has_kraft || !spec.release.empty() ? spec.release : "3.9";
-    brokers_.emplace(broker.id,
-                     Broker{.replicas = ReplicaManager(broker.id, replica_config(broker.config), places_.size()),
-                            .coordinator = group_coordinator(broker, release),
-                            .requests = RequestQueues(broker.id, seed),
-                            .monitor = FetchMonitor(broker.id),
-                            .page_cache = {places_.size(), kraft::Rng::stream(seed, broker.id.value(), "writeback")}});
+    brokers_.emplace(broker.id, Broker{.replicas = ReplicaManager(broker.id, replica_config(broker.config)),
+                                       .coordinator = group_coordinator(broker, release),
+                                       .requests = RequestQueues(broker.id, seed),
+                                       .page_cache = {0, kraft::Rng::stream(seed, broker.id.value(), "writeback")}});
     ENSURE_EQ(position_of(broker.id) + 1, brokers_.size());
   }
-  if (places_.empty()) return;
-  const std::vector<NodeId> brokers = cluster::ids_of(spec.brokers);
-  const bool sends_epochs = spec.release.empty() || cluster::version_number(spec.release) >=
-                                                        cluster::version_number(kFirstReleaseWithConsumerEpochs);
-  std::vector<cluster::DataClients> clients = spec.workload.data_clients;
-  for (cluster::DataClients& these : clients) {
-    these.partitions = std::min(these.partitions, static_cast<std::int32_t>(places_.size()));
+  const std::vector<cluster::DataClients>& clients = spec.workload.data_clients;
+  if (clients.empty()) return;
+  spec_ = std::make_shared<const cluster::ClusterSpec>(spec);
+  tracker_ = WriteTracker(clients, {});
+  for (std::int32_t number = 0; const cluster::DataClients& these : clients) {
+    limits_.push_back(connection_limits(spec, these));
+    if (these.is_group()) {
+      offsets_partitions_[these.name] =
+          std::string(cluster::kOffsetsTopic) + "-" + std::to_string(offsets_place(spec, number, seed).partition);
+    }
+    ++number;
   }
-  tracker_ = WriteTracker(clients, places_.size());
-  traffic_ = Traffic(spec, clients, places_.size());
+}
+
+void DataPlane::begin(world::World& world) {
+  has_begun_ = true;
+  if (spec_) add_clients();
+  for (ClassId id = 0; id < classes_.end(); ++id) {
+    if (classes_.key(id).isr.size() < classes_.key(id).replicas.size()) wake_class(world, id);
+  }
+  // Kafka's code has reported the first leaders already.
+  for (std::int32_t index = 0; index < std::ssize(latest_); ++index) {
+    if (latest_[static_cast<std::size_t>(index)].leader != kNobody) partition_created(world, PartitionIndex(index));
+  }
+}
+
+void DataPlane::add_clients() {
+  const cluster::ClusterSpec& spec = *spec_;
+  const std::vector<cluster::DataClients>& clients = spec.workload.data_clients;
+  std::vector<Place> others = std::move(sample_.places);
+  for (std::int32_t number = 0; number < std::ssize(clients); ++number) {
+    if (clients[static_cast<std::size_t>(number)].is_group()) others.push_back(offsets_place(spec, number, seed_));
+  }
+  sample_ = draw_sample(spec, classes_, others);
+  const std::size_t partitions = sample_.places.size();
+  latest_.resize(partitions);
+  behind_.resize(partitions);
+  tracker_ = WriteTracker(clients, sample_);
+  tracker_.measure_from(measured_from_);
+  traffic_ = Traffic(spec, sample_);
   const ReplicaSelector selector = replica_selector(spec);
   has_follower_reads_ = !selector.local_brokers.empty();
   for (auto& [id, broker] : brokers_) {
+    broker.replicas.use_partitions(static_cast<std::int32_t>(partitions));
     broker.replicas.limit_fetches(traffic_.fetch_limits());
     broker.replicas.select_replicas(selector);
+    broker.page_cache = {partitions, kraft::Rng::stream(seed_, id.value(), "writeback")};
   }
+  const std::vector<NodeId> brokers = cluster::ids_of(spec.brokers);
+  const bool sends_epochs = !cluster::is_before(spec.release, kFirstReleaseWithConsumerEpochs);
   for (const cluster::DataClients& these : clients) {
     const auto number = static_cast<std::int32_t>(clients_.size());
-    limits_.push_back(connection_limits(spec, these));
+    const ClientPartitions& used = sample_.clients[clients_.size()];
     const ClientConfig config = client_config(these);
     std::optional<PartitionIndex> offsets_partition;
     if (these.is_group()) {
-      const Place place = in_use.offsets.at(number);
-      offsets_partition = find(place);
+      offsets_partition = find(offsets_place(spec, number, seed_));
       groups_[number] = {.partition = *offsets_partition,
                          .classic_session = {config.group.session_timeout, config.group.heartbeat_interval},
                          .consumers = these.count,
                          .is_classic = config.group.is_classic,
                          .is_static = config.group.keeps_member_id};
-      offsets_partitions_[these.name] = std::string(cluster::kOffsetsTopic) + "-" + std::to_string(place.partition);
     }
     if (these.reads) {
-      clients_.emplace_back(Consumers(number, these, config, brokers, seed, offsets_partition, sends_epochs));
+      clients_.emplace_back(Consumers(number, these, used, config, brokers, seed_, offsets_partition, sends_epochs));
     } else {
-      clients_.emplace_back(Producers(number, these, places_, brokers, seed));
+      clients_.emplace_back(Producers(number, these, used, brokers, seed_));
     }
   }
 }
@@ -98,9 +135,10 @@ cluster::Target DataPlane::coordinator_target(const cluster::Target& group) cons
 }
 
 std::optional<PartitionIndex> DataPlane::find(const Place& place) const {
-  const auto found = std::ranges::lower_bound(places_, place);
-  if (found == places_.end() || *found != place) return std::nullopt;
-  return PartitionIndex(static_cast<std::int32_t>(found - places_.begin()));
+  const std::vector<Place>& places = sample_.places;
+  const auto found = std::ranges::lower_bound(places, place);
+  if (found == places.end() || *found != place) return std::nullopt;
+  return PartitionIndex(static_cast<std::int32_t>(found - places.begin()));
 }
 
 // ---- processes ----
@@ -115,7 +153,7 @@ void DataPlane::configure(NodeId broker, const cluster::ConfigValues& values) {
 
 void DataPlane::boot(world::World& world) {
   if (recovery_) recovery_->wake(world);
-  for (std::int32_t client = 0; client < std::ssize(clients_); ++client) {
+  for (std::int32_t client = 0; client < std::ssize(limits_); ++client) {
     const NodeId host = cluster::data_client_id(client);
     world.add_node(host, {});
     world.set_limits(host, limits_[static_cast<std::size_t>(client)]);
@@ -127,11 +165,12 @@ void DataPlane::started(world::World& world, NodeId node) {
   resume(world);
   if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.replicas.start(clock_of(world, node));
-    if (has_probed_) world.set_timer({node, kThread}, broker->second.wake_at());
+    if (has_begun_) wake_classes_on(world, node);
   }
 }
 
 template <class Act> void DataPlane::at_client(world::World& world, NodeId host, Act act) {
+  if (clients_.empty()) return;  // they have not begun
   ClientStep step{.world = world, .tracker = tracker_, .now = client_time(world.now())};
   Time wake = kraft::kNever;
   visit(
@@ -147,13 +186,20 @@ template <class Act> void DataPlane::at_client(world::World& world, NodeId host,
     lost(read_.acknowledged(records), records.partition, /*read=*/true);
   }
   if (!skipped_reads_.empty()) count_skipped_rereads(host.value() - cluster::kFirstDataClient, step.fx);
-  for (cluster::Fact& fact : step.fx.facts) to_world_time(facts_.emplace_back(std::move(fact)));
+  const ClientPartitions& used = sample_.clients[static_cast<std::size_t>(host.value() - cluster::kFirstDataClient)];
+  const auto weigh = [&](auto* stall) {
+    if (stall != nullptr) stall->weight = used.weight(PartitionIndex(stall->partition));
+  };
+  for (cluster::Fact& fact : step.fx.facts) {
+    weigh(get_if<cluster::PartitionStands>(&fact));
+    weigh(get_if<cluster::PartitionFlows>(&fact));
+    to_world_time(facts_.emplace_back(std::move(fact)));
+  }
   if (have_clients_begun_ && world.process(host) != world::ProcessState::kDown) world.set_timer({host, kThread}, wake);
 }
 
 void DataPlane::apply_phases(world::World& world, const cluster::TimerPhases& phases) {
-  if (recovery_) recovery_->apply_phases(world.now(), phases);
-  if (!exists()) return;
+  if (!has_begun_) return;
   for (auto& [id, broker] : brokers_) {
     if (world.process(id) == world::ProcessState::kDown) continue;
     broker.replicas.reschedule(clock_of(world, id), phases.tasks(id));
@@ -176,11 +222,15 @@ void DataPlane::stop_serving(world::World& world, NodeId broker) {
   const auto found = brokers_.find(broker);
   if (found == brokers_.end() || std::exchange(found->second.has_stopped, true)) return;
   world.stop_serving({broker, kThread});
+  wake_classes_on(world, broker);
 }
 
 void DataPlane::ended(world::World& world, NodeId node) {
   resume(world);
-  if (recovery_ && cluster::is_broker(node)) recovery_->ended(world, node);
+  if (recovery_ && cluster::is_broker(node)) {
+    recovery_->ended(world, node);
+    update_behind(world, recovery_->take_changed());
+  }
   const auto found = brokers_.find(node);
   if (found == brokers_.end()) return;
   Broker& broker = found->second;
@@ -198,16 +248,28 @@ void DataPlane::ended(world::World& world, NodeId node) {
   disks_forgot_ = disks_forgot_ || loses || how.wipe;
   broker.coordinator.end();
   broker.requests.clear();
-  broker.monitor.end();
-  if (broker.append_probe.due != kraft::kNever) broker.append_probe = {.due = Time{}};
+  broker.writes = {};
   broker.has_stopped = false;
   broker.inbox.clear();
+  wake_classes_on(world, node);
 }
 
 void DataPlane::lose(world::World& world, NodeId broker, const std::vector<PartitionIndex>& partitions) {
   ReplicaManager::Effects fx;
   ReplicaManager& replicas = at(broker).replicas;
-  for (const PartitionIndex partition : partitions) replicas.lose(clock_of(world, broker), partition, fx);
+  for (const PartitionIndex partition : partitions) {
+    if (replicas.is_offline(partition)) continue;
+    if (!is_class(partition)) {
+      replicas.lose(clock_of(world, broker), partition, fx);
+      continue;
+    }
+    const ClassId id = class_at(partition);
+    host(broker, id);
+    wake_class(world, id);
+    replicas.lose(clock_of(world, broker), partition, fx);
+    submit(world, id);
+    if (canary(id).leadership.leader == broker) report_wait(id);  // no rule knows that this leader is unavailable
+  }
   GroupCoordinator::Context context = coordinator_context(world, broker, fx);
   at(broker).coordinator.follow_leaderships(context);
   carry_out(world, broker, std::move(fx));
@@ -217,7 +279,7 @@ void DataPlane::lose(world::World& world, NodeId broker, const std::vector<Parti
 
 void DataPlane::learn(world::World& world, NodeId broker, world::ThreadNumber from, News news) {
   if ((news.empty() && !has_engines_) || world.process(broker) == world::ProcessState::kDown) return;
-  if (world.take_over({broker, kThread}, from)) return apply(world, broker, news);
+  if (world.take_over({broker, kThread}, from)) return apply(world, broker, std::move(news));
   at(broker).inbox.push_back(std::move(news));
 }
 
@@ -230,22 +292,30 @@ void DataPlane::expansion_rejected(world::World& world, NodeId leader, Partition
   carry_out(world, leader, std::move(fx));
 }
 
-void DataPlane::set_min_insync(world::World& world, NodeId broker, const std::vector<std::int32_t>& values) {
-  if (!exists()) return;
+bool DataPlane::is_news(NodeId broker, PartitionIndex partition, const PartitionState& state) const {
+  return !at(broker).inbox.empty() || at(broker).replicas.is_news(partition, state);
+}
+
+void DataPlane::set_min_insync(world::World& world, NodeId broker, const MinInsync& of_topic) {
+  if (!has_begun_) return;
+  const auto exists = [&](PartitionIndex index) { return !is_class(index) || concerns(broker, class_at(index)); };
   const auto update = [&](News& news) {
-    for (auto& [index, state] : news) state.min_insync = values.at(static_cast<std::size_t>(index.value()));
+    for (auto& [index, state] : news) {
+      if (exists(index)) state.min_insync = of_topic(place_of(index).topic);
+    }
   };
   News known;
-  for (std::int32_t index = 0; index < std::ssize(places_); ++index) {
-    const PartitionState& state = at(broker).replicas.state(PartitionIndex(index));
-    if (state.version >= 0) known.emplace_back(PartitionIndex(index), state);
+  for (std::int32_t number = 0; number < index_of(classes_.end()).value(); ++number) {
+    const PartitionIndex index(number);
+    const PartitionState& state = std::as_const(at(broker).replicas).state(index);
+    if (state.version >= 0) known.emplace_back(index, state);
   }
   update(known);
   std::ranges::for_each(at(broker).inbox, update);
-  apply(world, broker, known);
+  apply(world, broker, std::move(known));
 }
 
-void DataPlane::apply(world::World& world, NodeId broker, const News& news) {
+void DataPlane::apply(world::World& world, NodeId broker, News news) {
   resume(world);
   if (at(broker).has_stopped) return;
   if (has_engines_) {
@@ -253,7 +323,22 @@ void DataPlane::apply(world::World& world, NodeId broker, const News& news) {
   }
   ReplicaManager::Effects fx;
   ReplicaManager& replicas = at(broker).replicas;
-  for (const auto& [partition, state] : news) replicas.learn(clock_of(world, broker), partition, state, fx);
+  // A class wakes first, so that its leader knows how far the followers were before the change.
+  std::erase_if(news, [&](const News::value_type& each) {
+    const auto& [index, state] = each;
+    if (!is_class(index)) return false;
+    const ClassId id = class_at(index);
+    if (classes_.members(id).empty() || !replicas.is_news(index, state)) return true;
+    const bool is_creation = !canary(id).has_woken && !replicas.hosts(index) && state.now == canary(id).leadership &&
+                             state.isr.size() == state.replicas.size();
+    host(broker, id);
+    if (!is_creation) wake_class(world, id);
+    return false;
+  });
+  replicas.learn(clock_of(world, broker), news, fx);
+  for (const auto& [index, state] : news) {
+    if (is_class(index)) follow(world, class_at(index), state.version < 0 ? Leadership{} : state.now);
+  }
   GroupCoordinator::Context context = coordinator_context(world, broker, fx);
   at(broker).coordinator.follow_leaderships(context);
   carry_out(world, broker, std::move(fx));
@@ -279,7 +364,7 @@ void DataPlane::confirm_appends(world::World& world, const Message& request, con
   at_client(world, host, overloaded{confirm, [](Consumers&, ClientStep&) {}});
 }
 
-/// A follower has only one request in flight, so its connection needs no queue.
+/// A follower has only one request in flight for each partition, so its connection needs no queue.
 void DataPlane::arrived_at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived) {
   Broker& broker = at(arrived.node);
   if (broker.has_stopped) return;
@@ -300,18 +385,15 @@ void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQu
     if (holds_alternative<FetchResponse>(message.body)) broker.replicas.stop_fetch_timer(request.from.node, message.id);
     return world.set_timer({node, kThread}, broker.wake_at());
   }
-  if (has_engines_ && request.from.channel != cluster::channel::kReplicaFetch) {
-    const auto* const kafka = get_if<KafkaMessage>(&message.body);
-    if (kafka != nullptr && !kafka->is_response) probe_arrived(world, request.from, node);
+  if (has_engines_) {
     return step_engine(world, node, [&](auto& engine, Time now, auto& fx) {
       engine.receive(now, request.from, message, fx);
       if (holds_alternative<ProduceRequest>(message.body)) finish_produce(world, node, request, fx);
     });
   }
-  if (request.from.channel == cluster::channel::kReplicaFetch && holds_alternative<FetchRequest>(message.body)) {
-    probe_arrived(world, request.from, node);
-    traffic_.fetch_arrived(world.now(), node, request.from.node);
-  }
+  const NodeId sender = request.from.node;
+  const bool replicates = cluster::is_broker(sender) && holds_alternative<FetchRequest>(message.body);
+  if (replicates && !broker.replicas.is_of_classes(message)) traffic_.fetch_arrived(world.now(), node, sender);
   ReplicaManager::Effects fx;
   GroupCoordinator::Context context = coordinator_context(world, node, fx);
   if (holds_alternative<MetadataRequest>(message.body)) {
@@ -321,6 +403,7 @@ void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQu
   } else {
     context.replicas.receive(context.now, request.from, message, fx);
   }
+  if (replicates && at(sender).replicas.is_outdated(node, message.id)) broker.replicas.release(context.now, sender);
   if (holds_alternative<ProduceRequest>(message.body)) finish_produce(world, node, request, fx);
   carry_out(world, node, std::move(fx));
 }
@@ -338,7 +421,8 @@ void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
   world::World& world = plane.world();
   Broker& broker = at(node);
   if (broker.has_stopped) return;
-  if (clock_of(world, node) >= broker.append_probe.due) probe_append(world, node);
+  if (clock_of(world, node) >= broker.writes.due) write_canaries(world, node);
+  if (world.process(node) == world::ProcessState::kDown) return;  // its disk has failed
   if (const std::optional<RequestQueues::Request> due = broker.requests.take_due(clock_of(world, node))) {
     return serve(plane, node, *due);  // which sets the timer again for whatever else is due
   }
@@ -351,7 +435,6 @@ void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
 }
 
 bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& happening) {
-  if (!is_active()) return false;
   world::World& world = plane.world();
   return visit(
       overloaded{
@@ -392,7 +475,6 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
               step_engine(world, c.node, lose);
               return true;
             }
-            if (!is_serving(world, c.peer)) end_probe_if_healthy(world, c.node, c.peer);
             ReplicaManager::Effects fx;
             at(c.node).replicas.connection_lost(clock_of(world, c.node), c.peer, fx);
             carry_out(world, c.node, std::move(fx));
@@ -411,10 +493,14 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
             if (h.thread != kThread) return false;
             std::deque<News>& inbox = at(h.node).inbox;
             if (inbox.empty()) return true;  // of a process that is about to end
-            const News news = std::move(inbox.front());
+            News news = std::move(inbox.front());
             inbox.pop_front();
-            apply(world, h.node, news);
+            apply(world, h.node, std::move(news));
             return true;
+          },
+          [&](const world::Due& due) {
+            if (due.kind == kDueCanaries) tick_canaries(world);
+            return due.kind == kDueCanaries;
           },
           [](const auto&) { return false; },
       },
@@ -445,53 +531,62 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
   for (const PartitionIndex partition : fx.begun) {
     Leadership& latest = latest_[static_cast<std::size_t>(partition.value())];
     const Leadership begun = broker.state(partition).now;
+    const Brokers& assigned = broker.state(partition).replicas;
     facts_.emplace_back(cluster::PartitionLed{.partition = partition.value(),
                                               .epoch = begun.epoch.value(),
                                               .broker = node,
-                                              .replicas = broker.state(partition).replicas});
+                                              .replicas = {assigned.begin(), assigned.end()}});
     if (begun.epoch < latest.epoch) continue;  // it has slept, and does not know that others have led since
     if (latest.leader == kNobody) partition_created(world, partition);
     count_losses(world, node, partition, std::exchange(latest, begun));
   }
+  for (auto& [partition, isr] : fx.isrs) request_isr(node, partition, std::move(isr));
   if (!replicas.advanced().empty()) track_replication(world, node, replicas.advanced());
   broker.replicas.forget_advanced();
   for (cluster::Reason& reason : fx.reasons) reasons_.emplace_back(node, std::move(reason));
   for (const NodeId silent : fx.hang_ups) world.disconnect(node, silent, cluster::channel::kReplicaFetch);
+  for (const NodeId leader : fx.connected) {
+    if (!at(leader).has_stopped) world.assume_connected(node, leader, cluster::channel::kReplicaFetch);
+  }
   for (auto& [to, message] : fx.requests) {
-    traffic_.fetch_sent(world.now(), to, node);
-    world.request(node, to, world::PayloadRef(new Payload(std::move(message))), cluster::channel::kReplicaFetch);
+    const bool of_classes = replicas.is_of_classes(message);
+    if (!of_classes) traffic_.fetch_sent(world.now(), to, node);
+    world::PayloadRef payload =
+        of_classes ? of_canaries(std::move(message)) : world::PayloadRef(new Payload(std::move(message)));
+    world.request(node, to, std::move(payload), cluster::channel::kReplicaFetch);
   }
   for (auto& [to, message] : fx.answers) {
+    if (to.node == kNobody) continue;  // a canary watches the high watermark instead
     auto* const fetched = get_if<FetchResponse>(&message.body);
     if (has_follower_reads_ && fetched != nullptr) measure_follower_reads(world, node, *fetched);
     if (to.channel != cluster::channel::kReplicaFetch && (fetched == nullptr || !fetched->interim)) {
       broker.requests.finish(clock_of(world, node), to, message.id,
                              world.is_served(node, to.node, to.channel, to.generation));
     }
-    if (fetched != nullptr || to.channel == cluster::channel::kKafkaFetcher) probe_answered(world, to, node);
-    world.respond(node, to.node, traffic_.response(world.now(), node, to.node, std::move(message)), to.channel,
-                  to.generation);
+    world::PayloadRef payload = replicas.is_of_classes(message)
+                                    ? of_canaries(std::move(message))
+                                    : traffic_.response(world.now(), node, to.node, std::move(message));
+    world.respond(node, to.node, std::move(payload), to.channel, to.generation);
   }
-  for (auto& [partition, isr] : fx.isrs) {
-    WantedIsr& wanted = isrs_.emplace_back(WantedIsr{.leader = node, .partition = partition, .isr = std::move(isr)});
-    const std::vector<NodeId>& present = replicas.isr(partition);
-    const auto lacking_in = [](const std::vector<NodeId>& from, const std::vector<NodeId>& other) {
-      std::vector<NodeId> lacking;
-      for (const NodeId member : from) {
-        if (std::ranges::find(other, member) == other.end()) lacking.push_back(member);
-      }
-      return lacking;
-    };
-    wanted.joined = lacking_in(wanted.isr, present);
-    wanted.left = lacking_in(present, wanted.isr);
-    wanted.leader_epoch = replicas.leader_epoch(partition);
+  stirred_.insert(node);
+  set_timers(world);
+}
+
+void DataPlane::set_timers(world::World& world) {
+  while (!stirred_.empty()) {
+    const NodeId node = *stirred_.rbegin();
+    stirred_.erase(std::prev(stirred_.end()));
+    for (const NodeId leader : at(node).replicas.take_outdated()) {
+      at(leader).replicas.release(clock_of(world, leader), node);
+      stirred_.insert(leader);
+    }
+    const bool runs = world.process(node) != world::ProcessState::kDown && !at(node).has_stopped;
+    if (runs) world.set_timer({node, kThread}, at(node).wake_at());
   }
-  broker.monitor.tick(clock_of(world, node), facts_);
-  world.set_timer({node, kThread}, broker.wake_at());
 }
 
 void DataPlane::partition_created(world::World& world, PartitionIndex partition) {
-  have_clients_begun_ = true;
+  have_clients_begun_ = !clients_.empty();
   for (std::int32_t index = 0; index < std::ssize(clients_); ++index) {
     at_client(world, cluster::data_client_id(index),
               [&](auto& client, ClientStep& step) { client.created(step.now, partition); });

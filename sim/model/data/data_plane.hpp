@@ -1,17 +1,19 @@
-// DataPlane: the logs of topics and those who write and read them, as a part of a cluster of either coordination. It
-// exists where the scenario has producers or consumers. Without them it only probes impaired pairs of brokers.
+// DataPlane: the logs of topics and those who write and read them, as a part of a cluster of either coordination.
 //
-// Who coordinates tells it what each broker learns about partitions, and gets from it which ISRs their leaders want.
-// Everything goes by messages through the world, on a thread of its own in each process: a paused broker answers no
-// producer, and a broken switch delays a follower. Clients use a sample of the initial partitions, as many as
-// the scenario says, and alike clients are one to simulate, on a host of their own: the cost grows with brokers and
-// partitions, not with records.
+// Who coordinates tells it what the controller decides and what each broker learns about partitions, and gets from it
+// which ISRs their leaders want. Everything goes by messages through the world, on a thread of its own in each process:
+// a paused broker answers no producer, and a broken switch delays a follower.
+//
+// Every partition is in a class, whose replication is simulated once, with a canary writer. Clients use a weighted
+// sample of their partitions, and alike clients are one to simulate, on a host of their own. The cost therefore grows
+// with the brokers and the classes, and not with the records.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -22,16 +24,17 @@
 #include "core/base/boxed.hpp"
 #include "core/base/check.hpp"
 #include "core/base/variant.hpp"
+#include "sim/model/data/canary.hpp"
+#include "sim/model/data/client_sample.hpp"
+#include "sim/model/data/partition_classes.hpp"
 #include "sim/model/faults/fault_process.hpp"
 #include "sim/model/host/observation.hpp"
 #include "sim/model/spec/spec.hpp"
 #include "sim/model/spec/target.hpp"
 #include "sim/model/data/consumers.hpp"
-#include "sim/model/data/fetch_monitor.hpp"
 #include "sim/model/data/group_coordinator.hpp"
 #include "sim/model/data/ledger.hpp"
 #include "sim/model/data/page_cache.hpp"
-#include "sim/model/data/partitions_in_use.hpp"
 #include "sim/model/data/producers.hpp"
 #include "sim/model/data/replica_manager.hpp"
 #include "sim/model/data/request_queues.hpp"
@@ -51,7 +54,6 @@ struct Operation;
 namespace kraftsim::data {
 
 class RecoveryModel;
-struct IsrRequest;
 struct RecoveryStep;
 
 class DataPlane {
@@ -63,12 +65,11 @@ class DataPlane {
 
   explicit DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed = 0);
 
-  [[nodiscard]] bool exists() const { return !places_.empty(); }
-  /// It may have messages and timers of its own.
-  [[nodiscard]] bool is_active() const { return exists() || has_probed_ || has_engines_; }
-  using Place = data::Place;
-  /// Those that clients use, by index.
-  [[nodiscard]] const std::vector<Place>& partitions() const { return places_; }
+  /// The initial topics exist. Until then it takes no news.
+  [[nodiscard]] bool has_begun() const { return has_begun_; }
+  /// Those that clients use, by index. Unless brokers replicate with Kafka's code, it is empty until it has begun.
+  [[nodiscard]] const std::vector<Place>& partitions() const { return sample_.places; }
+  [[nodiscard]] const ClientSample& sample() const { return sample_; }
   [[nodiscard]] std::optional<PartitionIndex> find(const Place& place) const;
   [[nodiscard]] const ReplicaManager& replicas(NodeId broker) const { return at(broker).replicas; }
   /// The partition_leader target that a group_coordinator target stands for.
@@ -87,32 +88,48 @@ class DataPlane {
   void apply_phases(world::World& world, const cluster::TimerPhases& phases);
   /// The broker's replicas of these are gone for good, with the log directory that they lay in.
   void lose(world::World& world, NodeId broker, const std::vector<PartitionIndex>& partitions);
-  using News = std::vector<std::pair<PartitionIndex, PartitionState>>;
+  void set_registered(NodeId broker, bool is_registered) { at(broker).replicas.set_registered(is_registered); }
   /// Thread `from` of the broker has applied metadata that say this.
   void learn(world::World& world, NodeId broker, world::ThreadNumber from, News news);
   /// See ReplicaManager::expansion_rejected.
   void expansion_rejected(world::World& world, NodeId leader, PartitionIndex partition, LeaderEpoch epoch,
                           NodeId replica);
-  /// The broker has read these dynamic values of min.insync.replicas, by partition.
-  void set_min_insync(world::World& world, NodeId broker, const std::vector<std::int32_t>& values);
+  /// Whether the broker would do anything with it.
+  [[nodiscard]] bool is_news(NodeId broker, PartitionIndex partition, const PartitionState& state) const;
+  /// The broker has read the dynamic configuration.
+  void set_min_insync(world::World& world, NodeId broker, const MinInsync& of_topic);
+
+  // ---- classes of partitions (data_plane_classes.cpp) ----
+  [[nodiscard]] const PartitionClasses& classes() const { return classes_; }
+  [[nodiscard]] std::int32_t topic(const std::string& name) { return classes_.topic(name); }
+  /// The controller has decided this. No broker may have learnt of it yet.
+  void decided(world::World& world, NodeId controller, const PartitionUpdates& updates, const MinInsync& of_topic);
+  [[nodiscard]] PartitionIndex index_of(ClassId id) const {
+    return PartitionIndex(static_cast<std::int32_t>(sample_.places.size()) + id);
+  }
+  /// The partition whose metadata a simulated one has.
+  [[nodiscard]] Place place_of(PartitionIndex index) const;
+  /// Whether the class has members, and the broker has a replica of them or had one.
+  [[nodiscard]] bool concerns(NodeId broker, ClassId id) const;
+
+  // ---- canaries (data_plane_canary.cpp) ----
+  /// To be called whenever a link or a broker may have become impaired.
+  void note_impairments(world::World& world);
+  /// For tests of the rules by which classes sleep.
+  void never_sleep() { may_sleep_ = false; }
 
   // ---- Kafka's replication code (data_plane_engine.cpp) ----
 
-  /// The engine takes over the broker's partitions. Its ReplicaManager then only probes.
+  /// The engine takes over the broker's partitions.
   void attach(NodeId broker, std::shared_ptr<ReplicationEngine> engine);
   /// The engine has received an input from another thread.
   void wake(world::World& world, NodeId broker) const;
 
   // ---- measurement (data_plane_writes.cpp) ----
-  void measure_from(Time from) { tracker_.measure_from(from); }
+  void measure_from(Time from) { tracker_.measure_from(measured_from_ = from); }
   [[nodiscard]] std::vector<cluster::WriteStatistics> write_statistics(Time now) const;
 
-  // ---- replication of all partitions (data_plane_probes.cpp), which also works without clients ----
-  /// To be called whenever a link or a broker may have become impaired.
-  void probe_replication(world::World& world);
-
-  // ---- the recovery model (data_plane_recovery.cpp), which also works without clients ----
-  [[nodiscard]] bool has_recovery_model() const { return static_cast<bool>(recovery_); }
+  // ---- the recovery model (data_plane_recovery.cpp) ----
   /// The operation has been submitted; a reassignment may throttle its new replicas.
   void submitted(const cluster::Operation& operation);
   /// To be called when a broker's process starts. If true, its listeners are closed, and `started` has to wait until
@@ -122,9 +139,7 @@ class DataPlane {
   [[nodiscard]] bool is_loading_logs(NodeId broker) const;
   /// The node's process is about to end in order. True if its next start will find a clean shutdown.
   bool close_logs(NodeId node);
-  /// The recovery model requests the ISR changes of this partition.
-  [[nodiscard]] bool models_catch_up(const std::string& topic, std::int32_t partition) const;
-  /// Passes the cluster's observations to the recovery model, which must exist.
+  /// Passes the cluster's observations to the recovery model.
   void observe(std::span<const cluster::Observation> observations);
   /// On kDueRecovery.
   [[nodiscard]] RecoveryStep advance_recovery(cluster::ControlPlane& plane);
@@ -134,6 +149,7 @@ class DataPlane {
   /// The period with which a full producer buffer empties and fills. A suspension should last whole periods.
   [[nodiscard]] std::optional<Duration> cycle() const;
   [[nodiscard]] bool is_recovering() const;
+  [[nodiscard]] bool recovery_makes_progress() const;
   /// The writes from now on represent those of the next suspensions.
   void begin_sample(Time now);
   /// Stops the clocks of the clients and of replication. It resumes by itself when a broker's state changes.
@@ -151,33 +167,27 @@ class DataPlane {
   bool handle(cluster::ControlPlane& plane, const world::Happening& happening);
 
   struct WantedIsr {
-    NodeId leader;
-    PartitionIndex partition;
-    std::vector<NodeId> isr;
-    std::vector<NodeId> joined{};  // who is new in it
-    std::vector<NodeId> left{};    // who is no longer
+    std::vector<Place> partitions{};
+    Brokers isr{};
+    Brokers present{};  // the ISR that the leader knows
     LeaderEpoch leader_epoch{-1};
   };
-  [[nodiscard]] std::vector<WantedIsr> take_isrs() { return std::exchange(isrs_, {}); }
+  /// By leader.
+  [[nodiscard]] std::map<NodeId, std::vector<WantedIsr>> take_isrs() { return std::exchange(isrs_, {}); }
+  /// There is something to take.
+  [[nodiscard]] bool has_output() const { return !isrs_.empty() || !facts_.empty() || !reasons_.empty(); }
   [[nodiscard]] std::vector<cluster::Fact> take_facts() { return std::exchange(facts_, {}); }
   /// The timeouts and rejections that brokers encountered as leaders or followers, by broker.
   [[nodiscard]] std::vector<std::pair<NodeId, cluster::Reason>> take_reasons() { return std::exchange(reasons_, {}); }
   void reseed(const engine::Reseed& reseed);
 
  private:
-  /// Repeated appends to a slow disk, which only measure.
-  struct AppendProbe {
-    Time due = kraft::kNever;               // its next begins, or the one in progress ends
-    std::optional<Duration> in_progress{};  // the time that it takes
-    Duration last{};                        // that of the latest one that has ended
-  };
   struct Broker {
     ReplicaManager replicas;
     GroupCoordinator coordinator;
     RequestQueues requests;
-    FetchMonitor monitor;
     PageCache page_cache;
-    AppendProbe append_probe{};
+    CanaryWrites writes{};
     bool has_stopped = false;  // see stop_serving
     std::deque<News> inbox{};  // what the thread has not come to yet
     cluster::CrashFault next_crash{};
@@ -194,8 +204,8 @@ class DataPlane {
     }
 
     [[nodiscard]] Time wake_at() const {
-      return std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), monitor.wake_at(),
-                       append_probe.due, engine ? engine->wake_at() : kraft::kNever});
+      return std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), writes.due,
+                       engine ? engine->wake_at() : kraft::kNever});
     }
   };
   using Client = kraft::Variant<Producers, Consumers>;
@@ -227,15 +237,14 @@ class DataPlane {
   [[nodiscard]] const PartitionLog& leader_log(PartitionIndex partition) const;
   void attach_for_groups(PartitionIndex partition, std::int64_t records);
   void count_skipped_rereads(std::int32_t client, const ClientEffects& fx);
-  void add_recovery_model(const cluster::ClusterSpec& spec);
-  void apply(world::World& world, NodeId broker, const News& news);
+  void apply(world::World& world, NodeId broker, News news);
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);
   /// Runs one step of the broker's engine, unless its process has ended.
   void step_engine(world::World& world, NodeId broker,
                    const std::function<void(ReplicationEngine&, Time, ReplicationEngine::Effects&)>& step);
   void finish_produce(world::World& world, NodeId broker, const RequestQueues::Request& request,
                       const ReplicaManager::Effects& fx);
-  void track_replication(const world::World& world, NodeId broker, const std::vector<PartitionIndex>& advanced);
+  void track_replication(world::World& world, NodeId broker, const std::vector<PartitionIndex>& advanced);
   [[nodiscard]] GroupCoordinator::Context coordinator_context(world::World& world, NodeId broker,
                                                               ReplicaManager::Effects& fx);
   void arrived_at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived);
@@ -246,16 +255,53 @@ class DataPlane {
   template <class Act> void at_client(world::World& world, NodeId host, Act act);
   void partition_created(world::World& world, PartitionIndex partition);
   [[nodiscard]] bool is_serving(const world::World& world, NodeId broker) const;
-  [[nodiscard]] bool may_delay_replication(const world::World& world, NodeId one, NodeId other) const;
-  void begin_probe(world::World& world, NodeId follower, NodeId leader);
-  void end_probe_if_healthy(const world::World& world, NodeId follower, NodeId leader);
-  /// The channel whose fetches stand for all partitions of the pair: that of Kafka's own fetcher, if there is one.
-  [[nodiscard]] world::Channel monitored_channel(NodeId follower, NodeId leader) const;
-  [[nodiscard]] bool holds_monitored_fetch(NodeId follower, NodeId leader) const;
-  void probe_arrived(const world::World& world, const Caller& follower, NodeId leader);
-  void probe_answered(const world::World& world, const Caller& follower, NodeId leader);
-  void probe_append(const world::World& world, NodeId leader);
-  void update_behind(world::World* world);
+  /// Draws the sample, and starts the clients and the canaries.
+  void begin(world::World& world);
+  void add_clients();
+  void request_isr(NodeId leader, PartitionIndex partition, Brokers isr);
+  /// Sets the timers of the brokers in `stirred_`, and of the leaders whose Fetch requests they have outdated.
+  void set_timers(world::World& world);
+  void update_behind(world::World& world, std::span<const ClassId> changed);
+  void set_behind(world::World& world, NodeId broker, PartitionIndex partition, const Brokers& behind);
+
+  // ---- classes ----
+  [[nodiscard]] bool is_class(PartitionIndex index) const { return index.value() >= std::ssize(sample_.places); }
+  [[nodiscard]] ClassId class_at(PartitionIndex index) const { return index.value() - index_of(0).value(); }
+  /// The class whose canary writes to this partition, or kNoClass.
+  [[nodiscard]] ClassId class_logged_in(PartitionIndex index) const;
+  /// The brokers that have had a replica of the class.
+  [[nodiscard]] const Brokers& hosts_of(ClassId id) const { return canaries_[static_cast<std::size_t>(id)].hosts; }
+  void host(NodeId broker, ClassId id);
+  void moved(world::World& world, const PartitionClasses::Move& move, cluster::ClassesChanged& changed);
+  void split(world::World& world, ClassId from, ClassId to);
+  void admit(world::World& world, ClassId id);
+  void merge_if_alike(world::World& world, ClassId id);
+  [[nodiscard]] cluster::ClassMove describe(const PartitionClasses::Move& move) const;
+
+  // ---- canaries ----
+  [[nodiscard]] Canary& canary(ClassId id) { return canaries_.at(static_cast<std::size_t>(id)); }
+  /// The partition that the canary writes to; none for one that Kafka's code has under no index.
+  [[nodiscard]] std::optional<PartitionIndex> log_of(ClassId id) const;
+  [[nodiscard]] bool is_impaired(const world::World& world, NodeId broker) const;
+  [[nodiscard]] bool is_impaired(const world::World& world, NodeId one, NodeId other) const;
+  [[nodiscard]] bool leads(const world::World& world, NodeId broker, ClassId id) const;
+  [[nodiscard]] std::int32_t min_isr(ClassId id) const;
+  [[nodiscard]] bool has_min_isr(NodeId leader, ClassId id) const;
+  [[nodiscard]] bool is_steady(const world::World& world, ClassId id) const;
+  void wake_class(world::World& world, ClassId id);
+  void wake_classes_on(world::World& world, NodeId broker);
+  /// A replica has applied this leadership.
+  void follow(world::World& world, ClassId id, Leadership leadership);
+  /// Hands the canary's record to its leader, unless it has one there already.
+  void submit(world::World& world, ClassId id);
+  void enqueue(const world::World& world, ClassId id);
+  void write_canaries(world::World& world, NodeId node);
+  void acknowledge(world::World& world, NodeId broker, PartitionIndex partition);
+  bool sleep_if_steady(world::World& world, ClassId id);
+  void report_wait(ClassId id);
+  void tick_canaries(world::World& world);
+  void schedule_canaries(world::World& world, Time at);
+
   void measure_follower_reads(const world::World& world, NodeId broker, FetchResponse& response) const;
   [[nodiscard]] bool is_latest_leader(NodeId broker, PartitionIndex partition) const;
   /// The client's next Metadata request can name another leader, depending on the broker that it asks.
@@ -266,12 +312,23 @@ class DataPlane {
   void count_losses(const world::World& world, NodeId broker, PartitionIndex partition, const Leadership& previous);
   void lost(const Ledger::Lost& lost, PartitionIndex partition, bool read, std::optional<NodeId> returned_leader = {});
 
-  std::vector<Place> places_;
+  std::shared_ptr<const cluster::ClusterSpec> spec_;  // only if it has clients
+  std::uint64_t seed_;
+  PartitionClasses classes_;
+  std::vector<Canary> canaries_;  // by class
+  std::set<ClassId> awake_;
+  engine::Handle canary_timer_{};
+  Time canary_timer_at_ = kraft::kNever;
+  Time next_writes_ = kraft::kNever;
+  boost::container::flat_set<NodeId> stirred_;  // brokers that have got work from outside their thread
+  ClientSample sample_;
   boost::container::flat_map<NodeId, Broker> brokers_;
   std::vector<Client> clients_;
   std::vector<world::ConnectionLimits> limits_;  // by client
   bool have_clients_begun_ = false;              // they wait for the first partition to exist
-  bool has_probed_ = false;
+  bool has_begun_ = false;
+  bool may_sleep_ = true;
+  bool names_topics_;
   bool has_engines_ = false;
   bool has_follower_reads_ = false;
   GroupSpecs groups_;
@@ -281,6 +338,7 @@ class DataPlane {
   WriteTracker tracker_;
   Ledger acknowledged_;
   Ledger read_;
+  Time measured_from_ = kraft::kNever;
   Time sampled_since_{};
   Time suspended_at_ = kraft::kNever;
   Duration skipped_{};                         // by the suspensions that have ended
@@ -290,10 +348,9 @@ class DataPlane {
   std::vector<NodeId> listed_when_suspended_;  // in a Metadata response; empty if the brokers disagreed
   bool disks_forgot_ = false;
   std::vector<Leadership> latest_;  // of each partition: the leader in its latest epoch
-  std::vector<WantedIsr> isrs_;
-  kraft::Boxed<RecoveryModel> recovery_;
-  std::vector<std::int32_t> modelled_;       // by partition: its number in the recovery model, which may lack the last
-  std::vector<std::vector<NodeId>> behind_;  // for each of these, as the brokers were last told
+  std::map<NodeId, std::vector<WantedIsr>> isrs_;
+  kraft::Boxed<RecoveryModel> recovery_;  // none with Kafka's code, whose logs have only the simulated records
+  std::vector<Brokers> behind_;           // in each partition that clients use, as the brokers were last told
   std::vector<cluster::Fact> facts_;
   std::vector<std::pair<NodeId, cluster::Reason>> reasons_;
 };

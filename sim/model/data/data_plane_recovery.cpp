@@ -1,5 +1,5 @@
-// Joins the recovery model to the data plane. A replica of a partition that clients use does not fetch until the model
-// has drained its backlog; from then on it joins the ISR through Fetch requests, like any other.
+// Joins the recovery model to the data plane. A replica does not fetch until the model has drained its backlog; from
+// then on it joins the ISR through Fetch requests, like any other.
 #include <algorithm>
 
 #include "sim/model/data/data_plane.hpp"
@@ -7,18 +7,15 @@
 
 namespace kraftsim::data {
 
-void DataPlane::add_recovery_model(const cluster::ClusterSpec& spec) {
-  recovery_ = kraft::Boxed<RecoveryModel>(std::in_place, spec, places_);
-  modelled_ = recovery_->sampled();
-  behind_.resize(modelled_.size());
-}
-
 void DataPlane::submitted(const cluster::Operation& operation) {
-  if (recovery_ && operation.kind == cluster::Operation::Kind::kReassign) recovery_->throttle(operation);
+  if (!recovery_ || operation.kind != cluster::Operation::Kind::kReassign) return;
+  for (const cluster::ReplicaAssignment& assignment : operation.assignments) {
+    recovery_->throttle({classes_.topic(assignment.topic), assignment.index}, operation.throttle);
+  }
 }
 
 bool DataPlane::must_load_logs(world::World& world, NodeId broker, const cluster::ConfigValues& config) {
-  if (!recovery_ || !recovery_->starts(broker, config)) return false;
+  if (!recovery_ || !recovery_->starts(world, broker, config)) return false;
   world.set_listening(broker, false);
   return true;
 }
@@ -34,42 +31,48 @@ bool DataPlane::close_logs(NodeId node) {
   return !recovery_ || !cluster::is_broker(node) || recovery_->close_logs(node);
 }
 
-bool DataPlane::models_catch_up(const std::string& topic, std::int32_t partition) const {
-  return recovery_ && recovery_->covers(topic, partition);
-}
-
 void DataPlane::observe(std::span<const cluster::Observation> observations) {
   for (const cluster::Observation& observation : observations) {
-    recovery_->observe(observation);
-    // A replica that a reassignment adds must not fetch before the model's next step.
-    if (holds_alternative<cluster::LeadershipsChanged>(observation.fact)) update_behind(nullptr);
+    const auto* const fence = get_if<cluster::BrokerFenceChanged>(&observation.fact);
+    if (fence != nullptr && recovery_) recovery_->set_fenced(observation.node, fence->fenced);
   }
 }
 
 RecoveryStep DataPlane::advance_recovery(cluster::ControlPlane& plane) {
   RecoveryStep step = recovery_->advance(plane);
-  if (!step.isrs.empty() || !step.loaded.empty()) resume(plane.world());
-  update_behind(&plane.world());
+  if (!step.loaded.empty()) resume(plane.world());
+  update_behind(plane.world(), recovery_->take_changed());
+  set_timers(plane.world());
   return step;
 }
 
-/// Without a world to wake them, no follower is released.
-void DataPlane::update_behind(world::World* world) {
-  for (std::size_t i = 0; i < behind_.size(); ++i) {
-    std::vector<NodeId> behind = recovery_->behind_in(modelled_[i]);
-    for (const NodeId earlier : behind_[i]) {
-      if (std::ranges::count(behind, earlier) > 0) continue;
-      if (world == nullptr) {
-        behind.push_back(earlier);
-      } else if (world->process(earlier) != world::ProcessState::kDown) {
-        resume(*world);
-        world->set_timer({earlier, kThread}, clock_of(*world, earlier));
-      }
-    }
-    if (behind == behind_[i]) continue;
-    for (auto& [id, broker] : brokers_)
-      broker.replicas.set_behind(PartitionIndex(static_cast<std::int32_t>(i)), behind);
-    behind_[i] = std::move(behind);
+void DataPlane::set_behind(world::World& world, NodeId broker, PartitionIndex partition, const Brokers& behind) {
+  if (!at(broker).replicas.hosts(partition)) return;
+  at(broker).replicas.set_behind(clock_of(world, broker), partition, behind);
+  stirred_.insert(broker);
+}
+
+void DataPlane::update_behind(world::World& world, std::span<const ClassId> changed) {
+  if (changed.empty() || !has_begun_ || !recovery_) return;
+  // A follower that has fallen behind changes nothing until a fetch or a write finds out.
+  const auto releases = [](const Brokers& before, const Brokers& after) {
+    return std::ranges::any_of(before, [&](NodeId follower) { return !contains(after, follower); });
+  };
+  for (const ClassId id : changed) {
+    if (classes_.members(id).empty()) continue;
+    const Brokers behind = recovery_->behind_in(id);
+    const Brokers before = std::exchange(canary(id).behind, behind);
+    if (releases(before, behind)) wake_class(world, id);
+    if (before == behind) continue;
+    for (const NodeId broker : hosts_of(id)) set_behind(world, broker, index_of(id), behind);
+  }
+  for (std::int32_t index = 0; Brokers & before : behind_) {
+    const PartitionIndex partition(index++);
+    const ClassId id = classes_.class_of(place_of(partition));
+    const Brokers behind = id == kNoClass ? Brokers{} : canary(id).behind;
+    if (releases(before, behind)) resume(world);
+    if (std::exchange(before, behind) == behind) continue;
+    for (const auto& [broker, its] : brokers_) set_behind(world, broker, partition, behind);
   }
 }
 

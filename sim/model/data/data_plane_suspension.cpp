@@ -16,6 +16,11 @@ constexpr Duration kLongestFetchCycle = std::chrono::seconds(5);  // of a health
 Steadiness DataPlane::steadiness(const world::World& world) const {
   const Time now = client_time(world.now());
   if (has_follower_reads_ || tracker_.has_lag(now)) return Steadiness::kChanging;
+  const auto is_unreported = [&](ClassId id) {
+    const Canary& its = canaries_[static_cast<std::size_t>(id)];
+    return its.waits() && !its.reported;
+  };
+  if (std::ranges::any_of(awake_, is_unreported)) return Steadiness::kChanging;
   Steadiness lowest = Steadiness::kFlowing;
   for (const auto& [id, broker] : brokers_) {
     const bool is_paused = world.process(id) == world::ProcessState::kPaused;
@@ -36,9 +41,10 @@ bool DataPlane::may_learn_leader(const world::World& world, NodeId host, const C
   for (const NodeId broker : metadata.brokers()) {
     const bool responds = world.process(broker) == world::ProcessState::kUp && is_serving(world, broker) &&
                           world.reaches(host, broker) && world.reaches(broker, host);
-    for (std::int32_t index = 0; responds && index < metadata.partitions(); ++index) {
-      const Leadership& known = metadata.leadership(PartitionIndex(index));
-      const Leadership& listed = at(broker).replicas.leadership(PartitionIndex(index));
+    if (!responds) continue;
+    for (const PartitionIndex index : metadata.partitions()) {
+      const Leadership& known = metadata.leadership(index);
+      const Leadership& listed = at(broker).replicas.leadership(index);
       if (listed.epoch >= known.epoch && listed.leader != known.leader) return true;
     }
   }
@@ -54,6 +60,8 @@ std::optional<Duration> DataPlane::cycle() const {
 }
 
 bool DataPlane::is_recovering() const { return recovery_ && recovery_->is_recovering(); }
+
+bool DataPlane::recovery_makes_progress() const { return recovery_ && recovery_->makes_progress(); }
 
 void DataPlane::begin_sample(Time now) {
   sampled_since_ = now;
@@ -84,6 +92,8 @@ void DataPlane::suspend(cluster::ControlPlane& plane) {
   }
   suspended_at_ = world.now();
   world.suspend(threads());
+  world.cancel(canary_timer_);
+  canary_timer_at_ = kraft::kNever;
   if (recovery_) recovery_->suspend_from(world.now());
 }
 
@@ -151,7 +161,7 @@ void DataPlane::end_suspension(world::World& world) {
   for (auto& [id, broker] : brokers_) {
     broker.replicas.skip(clock_of(world, id), length, clock_of(world, id) - sampled);
     broker.page_cache.skip(now, length, broker.replicas);
-    if (is_active() && is_serving(world, id)) world.set_timer({id, kThread}, broker.wake_at());
+    if (is_serving(world, id)) world.set_timer({id, kThread}, broker.wake_at());
   }
   for (const std::int32_t index : running_when_suspended_) {
     const NodeId host = cluster::data_client_id(index);
@@ -162,9 +172,10 @@ void DataPlane::end_suspension(world::World& world) {
         },
         clients_[static_cast<std::size_t>(index)]);
   }
+  if (!awake_.empty()) schedule_canaries(world, next_writes_ = world.now());
   if (!recovery_) return;
   recovery_->suspend_from(kraft::kNever);
-  recovery_->wake(world);
+  if (!recovery_->is_idle()) recovery_->wake(world);
 }
 
 void DataPlane::to_world_time(cluster::Fact& fact) const {

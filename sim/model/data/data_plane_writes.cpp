@@ -30,9 +30,9 @@ void DataPlane::track_appends(NodeId broker, const Message& request, const Repli
   }
 }
 
-void DataPlane::track_replication(const world::World& world, NodeId broker,
-                                  const std::vector<PartitionIndex>& advanced) {
+void DataPlane::track_replication(world::World& world, NodeId broker, const std::vector<PartitionIndex>& advanced) {
   for (const PartitionIndex partition : advanced) {
+    acknowledge(world, broker, partition);
     if (!tracker_.has_readers(partition) || !is_latest_leader(broker, partition)) continue;
     tracker_.replicated(client_time(world.now()), partition, at(broker).log(partition).high_watermark());
   }
@@ -40,6 +40,7 @@ void DataPlane::track_replication(const world::World& world, NodeId broker,
 
 void DataPlane::count_losses(const world::World& world, NodeId broker, PartitionIndex partition,
                              const Leadership& previous) {
+  if (clients_.empty()) return;
   const Broker& leader = at(broker);
   const Leadership& begun = leader.state(partition).now;
   const PartitionLog& log = leader.log(partition);

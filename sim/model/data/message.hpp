@@ -1,6 +1,5 @@
 // The data plane's messages: what producers, consumers and followers ask of brokers, as plain values (Kafka's Metadata,
-// Produce and Fetch). They speak of the partitions that clients use, each by its place among them; whichever way the
-// cluster is coordinated, they are the same.
+// Produce and Fetch). They name a simulated partition by its index, and are the same in every metadata mode.
 #pragma once
 
 #include <chrono>
@@ -26,7 +25,7 @@ using cluster::Acks;
 using kraft::Error;
 using kraft::NodeId;
 
-/// A partition that clients use, by its place among them.
+/// A simulated partition: first those that clients use, and then one for each class of partitions.
 using PartitionIndex = kraft::Strong<struct PartitionIndexTag, std::int32_t>;
 inline constexpr NodeId kNobody{-1};
 
@@ -78,6 +77,7 @@ struct FetchRequest {
   std::vector<FetchFrom> partitions{};
   kraft::Duration max_wait{};
   kraft::Duration interim_every{};  // see FetchResponse::interim; zero: never
+  bool lacks_broker_epoch = false;  // the follower has not registered since it started
 };
 struct Fetched {
   PartitionIndex partition{};
@@ -176,6 +176,9 @@ namespace kraftsim::data {
 class Payload final : public world::Payload {
  public:
   explicit Payload(Message&& message) : message_(std::move(message)) {}
+  struct OfClasses {};
+  /// The message carries only the records of canaries.
+  Payload(Message&& message, OfClasses /*unused*/) : message_(std::move(message)) { only_observes_ = true; }
   /// The message stands for the records of a stated rate.
   Payload(Message&& message, const world::Stream& stream) : message_(std::move(message)), stream_(stream) {
     is_stream_ = true;

@@ -3,6 +3,7 @@
 #include "sim/model/data/partitioner.hpp"
 
 #include <algorithm>
+#include <map>
 #include <numeric>
 
 #include "core/base/check.hpp"
@@ -10,12 +11,14 @@
 
 namespace kraftsim::data {
 
-Partitioner::Partitioner(std::span<const cluster::PartitionPlace> places, bool avoids_long_queues)
-    : carried_(places.size()), avoids_long_queues_(avoids_long_queues) {
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    if (i == 0 || places[i].topic != places[i - 1].topic) topic_sizes_.push_back(0);
-    ++topic_sizes_.back();
+Partitioner::Partitioner(const ClientPartitions& partitions, bool avoids_long_queues)
+    : carried_(partitions.indexes()), avoids_long_queues_(avoids_long_queues) {
+  std::map<std::int32_t, std::vector<std::size_t>> pools;
+  for (const PartitionIndex used : partitions.used) {
+    const auto index = static_cast<std::size_t>(used.value());
+    pools[partitions.pools[index]].push_back(index);
   }
+  for (auto& [pool, indexes] : pools) pools_.push_back(std::move(indexes));
 }
 
 std::vector<std::int64_t> Partitioner::weights(std::span<const Queue> of_topic) const {
@@ -33,17 +36,25 @@ std::vector<std::int64_t> Partitioner::weights(std::span<const Queue> of_topic) 
   return result;
 }
 
-std::vector<std::int64_t> Partitioner::spread(std::int64_t mean, std::span<const Queue> queues) {
+std::vector<std::int64_t> Partitioner::spread(std::span<const std::int64_t> even, std::span<const Queue> queues) {
   constexpr std::int64_t kPerRecord = 1000;
   ENSURE_EQ(queues.size(), carried_.size());
-  std::vector<std::int64_t> records;
-  for (const std::size_t size : topic_sizes_) {
-    const std::vector<std::int64_t> shares = weights(queues.subspan(records.size(), size));
+  std::vector<std::int64_t> records(queues.size());
+  for (const std::vector<std::size_t>& pool : pools_) {
+    std::vector<Queue> of_pool;
+    of_pool.reserve(pool.size());
+    for (const std::size_t index : pool) of_pool.push_back(queues[index]);
+    std::vector<std::int64_t> shares = weights(of_pool);
+    std::int64_t all_records = 0;
+    for (std::size_t i = 0; i < pool.size(); ++i) {
+      shares[i] *= even[pool[i]];
+      all_records += even[pool[i]];
+    }
     const std::int64_t total = std::reduce(shares.begin(), shares.end());
-    for (const std::int64_t share : shares) {
-      std::int64_t& carried = carried_[records.size()];
-      carried += cluster::scaled(mean * std::ssize(shares), share * kPerRecord, total);
-      records.push_back(carried / kPerRecord);
+    for (std::size_t i = 0; i < pool.size(); ++i) {
+      std::int64_t& carried = carried_[pool[i]];
+      carried += cluster::scaled(all_records * kPerRecord, shares[i], total);
+      records[pool[i]] = carried / kPerRecord;
       carried %= kPerRecord;
     }
   }

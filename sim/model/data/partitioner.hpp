@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "sim/model/spec/sampled_partitions.hpp"
+#include "sim/model/data/client_sample.hpp"
 
 namespace kraftsim::data {
 
@@ -17,17 +17,16 @@ class Partitioner {
   /// The batches that wait for a partition; none if the producer knows no leader of it.
   using Queue = std::optional<std::int64_t>;
 
-  /// The partitions of a topic are consecutive in `places`.
-  Partitioner(std::span<const cluster::PartitionPlace> places, bool avoids_long_queues);
+  Partitioner(const ClientPartitions& partitions, bool avoids_long_queues);
 
-  /// The records for each partition, if an even spread gives each `mean`.
-  [[nodiscard]] std::vector<std::int64_t> spread(std::int64_t mean, std::span<const Queue> queues);
+  /// The records for each partition, if an even spread gives them `even`. All three are by index.
+  [[nodiscard]] std::vector<std::int64_t> spread(std::span<const std::int64_t> even, std::span<const Queue> queues);
 
  private:
   [[nodiscard]] std::vector<std::int64_t> weights(std::span<const Queue> of_topic) const;
 
-  std::vector<std::size_t> topic_sizes_;
-  std::vector<std::int64_t> carried_;  // by partition, in thousandths of a record
+  std::vector<std::vector<std::size_t>> pools_;  // the indexes in each
+  std::vector<std::int64_t> carried_;            // by partition, in thousandths of a record
   bool avoids_long_queues_;
 };
 

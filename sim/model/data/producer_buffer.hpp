@@ -13,15 +13,16 @@
 #include "sim/model/data/message.hpp"
 #include "sim/model/spec/keys/client_keys.hpp"
 #include "sim/model/spec/recovery_costs.hpp"
-#include "sim/model/spec/write_size.hpp"
 
 namespace kraftsim::data {
 
 /// Counts the records of all producers of an entry. The count is never negative, and an empty buffer is never full.
 class ProducerBuffer {
  public:
-  ProducerBuffer(const BufferConfig& config, const cluster::DataClients& clients) : key_(config.bytes_key) {
-    capacity_ = config.bytes / cluster::write_size(clients).record_bytes;
+  ProducerBuffer(const BufferConfig& config, const cluster::DataClients& clients, std::int64_t record_bytes,
+                 std::int64_t partitions)
+      : key_(config.bytes_key) {
+    capacity_ = config.bytes / record_bytes;
     if (config.records > 0 && config.records < capacity_) {
       capacity_ = config.records;
       key_ = keys::kQueueBufferingMaxMessages.name;
@@ -32,7 +33,7 @@ class ProducerBuffer {
     if (config.records > 0) records = std::min(records, config.records);
     const std::int64_t rate = std::max<std::int64_t>(1, clients.rate / clients.count);
     fill_time_ = kraft::Duration(cluster::scaled(records * clients.record_size, cluster::kNanosPerSecond, rate));
-    window_ = kWritesPerWindow * clients.partitions;
+    window_ = kWritesPerWindow * partitions;
   }
 
   [[nodiscard]] bool is_full() const { return records_ > 0 && records_ >= capacity_; }

@@ -33,36 +33,37 @@ kraft::Rng rng_at(kraft::Rng source, Time instant, std::int32_t client, std::str
 }  // namespace
 
 Producers::Producers(std::int32_t client, const cluster::DataClients& these,
-                     std::span<const cluster::PartitionPlace> places, const std::vector<NodeId>& brokers,
+                     const ClientPartitions& partitions, const std::vector<NodeId>& brokers,
                      std::uint64_t seed)
     : client_(client),
       these_(these),
       config_(client_config(these)),
-      size_(cluster::write_size(these)),
-      batch_records_(these.count * batch_capacity(config_, size_.record_bytes)),
+      load_(write_load(these, partitions)),
+      batch_records_(these.count * batch_capacity(config_, load_.record_bytes)),
       lingered_(these.every > config_.batch.linger ? std::min(config_.batch.linger, kShortLinger) : Duration{}),
       rng_(kraft::Rng::stream(seed, client, "client.batches")),
       tail_rng_(kraft::Rng::stream(seed, client, "client.tail")),
       connections_(client, config_, seed),
-      metadata_(client, config_, brokers, static_cast<std::size_t>(these.partitions)),
-      reasons_(client, these),
-      buffer_(config_.buffer, these),
-      partitioner_(places.first(these.has_keys ? 0 : static_cast<std::size_t>(these.partitions)),
-                   config_.batch.avoids_long_queues),
-      partitions_(static_cast<std::size_t>(these.partitions)),
-      pipelines_(brokers.size()) {}
-
-void Producers::created(Time now, PartitionIndex index) {
-  if (index.value() < these_.partitions) at(index).expected_at = now + kDiscoveryAllowance;
+      metadata_(client, config_, brokers, partitions),
+      reasons_(client, these, partitions.indexes()),
+      buffer_(config_.buffer, these, load_.record_bytes, std::ssize(partitions.used)),
+      partitioner_(partitions, config_.batch.avoids_long_queues),
+      partitions_(partitions.indexes()),
+      pipelines_(brokers.size()) {
+  for (const PartitionIndex index : used()) {
+    at(index).records = load_.records[static_cast<std::size_t>(index.value())];
+    at(index).batch = cluster::scaled(batch_records_, partitions.weight(index));
+  }
 }
+
+void Producers::created(Time now, PartitionIndex index) { at(index).expected_at = now + kDiscoveryAllowance; }
 
 void Producers::tick(ClientStep& step) {
   const Time now = step.now;
   bool wakes_sender = now >= next_write_ && write(step);
   const bool probes = now >= next_probe_;
   if (probes) next_probe_ = now + kProbeInterval;
-  for (std::int32_t i = 0; i < these_.partitions; ++i) {
-    const PartitionIndex index(i);
+  for (const PartitionIndex index : used()) {
     detect_stall(step, index);
     wakes_sender = expire(step, index) || wakes_sender;
     if (Partition& partition = at(index); probes && !blocked_since_ && partition.stands && partition.queue.empty()) {
@@ -101,10 +102,11 @@ void Producers::check_timeouts(ClientStep& step) {
 std::vector<Partitioner::Queue> Producers::queues() const {
   std::vector<Partitioner::Queue> queues(partitions_.size());
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    if (metadata_.leadership(PartitionIndex(static_cast<std::int32_t>(i))).leader == kNobody) continue;
+    const NodeId leader = metadata_.leadership(PartitionIndex(static_cast<std::int32_t>(i))).leader;
+    if (leader == kNobody || partitions_[i].records == 0) continue;
     std::int64_t unsent = 0;
     for (const Write& write : partitions_[i].queue) unsent += is_unsent(write) ? write.records : 0;
-    queues[i] = (unsent + batch_records_ - 1) / batch_records_;
+    queues[i] = (unsent + partitions_[i].batch - 1) / partitions_[i].batch;
   }
   return queues;
 }
@@ -120,12 +122,11 @@ bool Producers::write(ClientStep& step) {
   }
   blocked_since_.reset();
   const std::vector<std::int64_t> spread =
-      these_.has_keys ? std::vector<std::int64_t>() : partitioner_.spread(size_.records, queues());
-  for (std::int32_t i = 0; i < these_.partitions; ++i) {
-    const PartitionIndex index(i);
+      these_.has_keys ? std::vector<std::int64_t>() : partitioner_.spread(load_.records, queues());
+  for (const PartitionIndex index : used()) {
     Partition& partition = at(index);
     if (metadata_.leadership(index).epoch < LeaderEpoch(0) && now < partition.expected_at) continue;
-    const std::int64_t records = these_.has_keys ? size_.records : spread[static_cast<std::size_t>(i)];
+    const std::int64_t records = these_.has_keys ? partition.records : spread[static_cast<std::size_t>(index.value())];
     if (records == 0) {
       if (partition.queue.empty() && partition.stands) succeeded(step, index);  // nothing waits for it any longer
       continue;
@@ -142,17 +143,17 @@ bool Producers::write(ClientStep& step) {
 void Producers::block(ClientStep& step) {
   blocked_since_ = blocked_since_.value_or(step.now);
   last_blocked_ = step.now;
-  step.tracker.blocked(step.now, client_, size_.records * these_.partitions);
-  for (std::int32_t i = 0; i < these_.partitions; ++i) {
-    Partition& partition = at(PartitionIndex(i));
+  step.tracker.blocked(step.now, client_, load_.total);
+  for (const PartitionIndex index : used()) {
+    Partition& partition = at(index);
     if (!partition.queue.empty() || (!partition.waiting_since && step.now < partition.expected_at)) continue;
     partition.waiting_since = partition.waiting_since.value_or(step.now);
-    reasons_.buffer_full(PartitionIndex(i), buffer_.key(), step);
+    reasons_.buffer_full(index, buffer_.key(), step);
   }
   if (!config_.buffer.max_block) return;
   const std::int64_t timeouts = (step.now - *blocked_since_) / *config_.buffer.max_block;
   const Write failed{.at = *blocked_since_, .records = timeouts * these_.count};
-  step.tracker.finished(step.now, client_, PartitionIndex(0), failed, WriteOutcome::kFailed);
+  step.tracker.finished(step.now, client_, used().front(), failed, WriteOutcome::kFailed);
   *blocked_since_ += timeouts * *config_.buffer.max_block;
   fail_records(step, failed.records);
 }
@@ -220,7 +221,7 @@ Time Producers::sends_at(PartitionIndex index) const {
     return kraft::kNever;
   }
   const bool is_full =
-      oldest->records == 0 || static_cast<std::int64_t>(partition.unsent) * size_.records >= batch_records_;
+      oldest->records == 0 || static_cast<std::int64_t>(partition.unsent) * partition.records >= partition.batch;
   const Time lingers_until = is_full ? Time{} : oldest->at + config_.batch.linger;
   return std::max(lingers_until, config_.leader_discovery && epoch > partition.tried ? Time{} : partition.retry_at);
 }
@@ -228,8 +229,7 @@ Time Producers::sends_at(PartitionIndex index) const {
 void Producers::send(ClientStep& step) {
   metadata_.refresh(step, connections_);  // before the requests below count as load, as in NetworkClient.poll
   std::map<NodeId, std::vector<PartitionIndex>> ready;
-  for (std::int32_t i = 0; i < these_.partitions; ++i) {
-    const PartitionIndex index(i);
+  for (const PartitionIndex index : used()) {
     if (at(index).unsent == 0) continue;
     const NodeId leader = metadata_.leadership(index).leader;
     if (leader == kNobody) {
@@ -276,12 +276,12 @@ void Producers::drain(ClientStep& step, NodeId leader, std::vector<PartitionInde
 /// A sampled write is not split if the real batches that it stands for would keep up with the rate.
 std::int64_t Producers::batch_limit(const Partition& partition, const ProducePipeline& pipeline) const {
   if (pipeline.is_fast()) {
-    return std::max({size_.records, batch_records_, kMergedBatchBytes * these_.count / size_.record_bytes});
+    return std::max({partition.records, partition.batch, kMergedBatchBytes * these_.count / load_.record_bytes});
   }
   const bool keeps_up = partition.queue.size() == 1 &&
-                        cluster::scaled(pipeline.service_time().count(), size_.records, batch_records_) <
+                        cluster::scaled(pipeline.service_time().count(), partition.records, partition.batch) <
                             these_.every.count();
-  return keeps_up ? size_.records : batch_records_;
+  return keeps_up ? partition.records : partition.batch;
 }
 
 std::pair<std::int64_t, Time> Producers::take_batch(PartitionIndex index, NodeId leader) {
@@ -317,7 +317,7 @@ world::Stream Producers::stream_of(std::span<const Batch> batches) const {
     if (records == 0) continue;
     const std::int64_t per_batch = (std::min(records, batch_records_) + these_.count - 1) / these_.count;
     const std::int64_t its_batches = (records + per_batch - 1) / per_batch;
-    bytes += batched_bytes(records, size_.record_bytes, per_batch);
+    bytes += batched_bytes(records, load_.record_bytes, per_batch);
     all_batches += its_batches;
     requests = config_.behaviour.combines_partitions ? std::max(requests, its_batches) : all_batches;
   }
@@ -334,7 +334,7 @@ void Producers::send_request(ClientStep& step, NodeId leader, std::span<const Pa
   for (const PartitionIndex index : partitions) {
     const auto [records, oldest] = take_batch(index, leader);
     sent.records.emplace_back(index, records);
-    sent.bytes += records * size_.record_bytes;
+    sent.bytes += records * load_.record_bytes;
     // rd_kafka_ProduceRequest also limits the wait to the remaining time of the first record.
     if (config_.behaviour.request_expires_with_records) {
       deadline = std::min(deadline, oldest + config_.delivery_timeout);
@@ -436,11 +436,11 @@ void Producers::appended(ClientStep& step, std::int64_t request, PartitionIndex 
 }
 
 std::int64_t Producers::draw_unreplicated(PartitionIndex index, NodeId leader, Time fetched, Duration fetch_cycle) {
-  if (these_.acks != Acks::kLeader || these_.rate == 0 || index.value() >= these_.partitions) return 0;
   const Partition& partition = at(index);
+  if (these_.acks != Acks::kLeader || partition.records == 0) return 0;
   const bool was_writing = partition.acknowledged_at + these_.every + kStallThreshold >= fetched;
   if (partition.acknowledged_by != leader || !was_writing) return 0;
-  const Duration per_record = std::max(Duration(1), these_.every * these_.count / size_.records);  // of one producer
+  const Duration per_record = std::max(Duration(1), these_.every * these_.count / partition.records);  // of one producer
   const std::int64_t records =
       std::min<std::int64_t>(batch_records_ / these_.count, config_.batch.linger / per_record + 1);
   const BatchStream batches{.producers = these_.count, .interval = per_record * records, .records = records};
@@ -451,14 +451,14 @@ std::int64_t Producers::draw_unreplicated(PartitionIndex index, NodeId leader, T
 }
 
 void Producers::add_pending(WriteTracker& tracker, Time now) const {
-  for (std::int32_t i = 0; i < these_.partitions; ++i) {
-    const Partition& partition = partitions_[static_cast<std::size_t>(i)];
+  for (const PartitionIndex index : used()) {
+    const Partition& partition = partitions_[static_cast<std::size_t>(index.value())];
     const auto is_slow = [&](const Write& write) { return now - write.at >= cluster::kSlowRecord; };
     for (const Write& write : partition.queue) {
-      if (is_slow(write)) tracker.finished(now, client_, PartitionIndex(i), write, WriteOutcome::kPending);
+      if (is_slow(write)) tracker.finished(now, client_, index, write, WriteOutcome::kPending);
     }
     for (const Write& write : partition.unconfirmed) {
-      if (is_slow(write)) tracker.not_appended(now, PartitionIndex(i), write, WriteOutcome::kPending);
+      if (is_slow(write)) tracker.not_appended(now, index, write, WriteOutcome::kPending);
     }
   }
 }
@@ -525,13 +525,13 @@ void Producers::fail(ClientStep& step, NodeId broker, Disconnect why) {
 }
 
 void Producers::crashed(ClientStep& step) {
-  for (std::int32_t i = 0; i < these_.partitions; ++i) {
-    Partition& partition = at(PartitionIndex(i));
-    remove(step, PartitionIndex(i), WriteOutcome::kFailed, [](const Write&) { return true; });
+  for (const PartitionIndex index : used()) {
+    Partition& partition = at(index);
+    remove(step, index, WriteOutcome::kFailed, [](const Write&) { return true; });
     partition.waiting_since = partition.waiting_since.value_or(step.now);
     if (std::exchange(partition.stands, true)) continue;
     step.fx.facts.emplace_back(
-        cluster::PartitionStands{.client = client_, .partition = i, .since = *partition.waiting_since});
+        cluster::PartitionStands{.client = client_, .partition = index.value(), .since = *partition.waiting_since});
   }
   requests_.clear();
   std::ranges::fill(pipelines_, ProducePipeline{});

@@ -29,7 +29,7 @@ namespace kraftsim::data {
 
 class Producers {
  public:
-  Producers(std::int32_t client, const cluster::DataClients& these, std::span<const cluster::PartitionPlace> places,
+  Producers(std::int32_t client, const cluster::DataClients& these, const ClientPartitions& partitions,
             const std::vector<NodeId>& brokers, std::uint64_t seed);
 
   /// The partition has its first leader.
@@ -72,6 +72,8 @@ class Producers {
 
  private:
   struct Partition {
+    std::int64_t records = 0;  // of each write; 0: they do not use it
+    std::int64_t batch = 0;    // the records of one batch from each producer, to each partition that it stands for
     std::deque<Write> queue;  // in order of time
     std::size_t unsent = 0;   // of these
     NodeId sent_to = kNobody;
@@ -95,6 +97,7 @@ class Producers {
   };
 
   [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_[static_cast<std::size_t>(index.value())]; }
+  [[nodiscard]] const std::vector<PartitionIndex>& used() const { return metadata_.partitions(); }
   bool write(ClientStep& step);
   /// What the partitioner knows of each partition.
   [[nodiscard]] std::vector<Partitioner::Queue> queues() const;
@@ -134,7 +137,7 @@ class Producers {
   std::int32_t client_;
   cluster::DataClients these_;
   ClientConfig config_;
-  cluster::WriteSize size_;
+  WriteLoad load_;
   std::int64_t batch_records_;  // of all these producers together
   /// A write is dated this much earlier, so that a short linger.ms counts towards its latency without costing a timer.
   Duration lingered_;

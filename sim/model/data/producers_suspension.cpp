@@ -17,7 +17,7 @@ std::optional<Duration> Producers::cycle() const {
 }
 
 std::int64_t Producers::failures_with_full_buffer() const {
-  const std::int64_t per_write = size_.records * these_.partitions;
+  const std::int64_t per_write = load_.total;
   const std::int64_t writes = std::max<std::int64_t>(1, (buffer_.capacity() + per_write - 1) / per_write);
   const Duration blocked = std::max(Duration{}, config_.delivery_timeout - writes * these_.every);
   return writes * per_write + (config_.buffer.max_block ? blocked / *config_.buffer.max_block * these_.count : 0);
@@ -26,7 +26,8 @@ std::int64_t Producers::failures_with_full_buffer() const {
 /// A stalled partition is steady once its records expire as fast as they are written.
 Steadiness Producers::steadiness(const world::World& world, Time now) const {
   // The available partitions stop and resume whenever the others fill the buffer.
-  if (is_limited_by_buffer() && !std::ranges::all_of(partitions_, &Partition::stands)) return Steadiness::kChanging;
+  const bool all_stand = std::ranges::count(partitions_, true, &Partition::stands) == std::ssize(used());
+  if (is_limited_by_buffer() && !all_stand) return Steadiness::kChanging;
   bool waits = connections_.awaits_timeout(world);
   for (const Partition& partition : partitions_) {
     if (!partition.stands) {
@@ -42,25 +43,25 @@ Steadiness Producers::steadiness(const world::World& world, Time now) const {
 }
 
 void Producers::list_skipped(Duration from, Duration to, std::vector<WriteTracker::SkippedWrites>& writes) const {
-  const std::int64_t records = cluster::scaled(size_.records, to / these_.every - from / these_.every);
+  const std::int64_t intervals = to / these_.every - from / these_.every;
+  std::vector<std::int64_t> even = load_.records;
+  for (std::int64_t& records : even) records = cluster::scaled(records, intervals);
   // A write that waits at this instant does not make the partitioner avoid its partition throughout.
   std::vector<Partitioner::Queue> idle = queues();
   std::ranges::replace_if(
       idle, [](const Partitioner::Queue& queue) { return queue.has_value(); }, Partitioner::Queue(0));
-  const std::vector<std::int64_t> spread = these_.has_keys ? std::vector<std::int64_t>(partitions_.size(), records)
-                                                           : Partitioner(partitioner_).spread(records, idle);
-  std::int64_t admitted = records;
-  if (is_limited_by_buffer()) {
-    const std::int64_t failures =
-        cluster::scaled(failures_with_full_buffer(), (to - from).count(), config_.delivery_timeout.count());
-    admitted = std::min(records, failures / these_.partitions);
-  }
-  for (std::int32_t i = 0; i < these_.partitions; ++i) {
-    WriteTracker::SkippedWrites each{.producers = client_, .partition = PartitionIndex(i), .acks = these_.acks};
-    if (partitions_[static_cast<std::size_t>(i)].stands) {
-      each.records = {.failed = admitted, .failed_after = config_.delivery_timeout, .blocked = records - admitted};
+  const std::vector<std::int64_t> spread = these_.has_keys ? even : Partitioner(partitioner_).spread(even, idle);
+  const std::int64_t failures =
+      cluster::scaled(failures_with_full_buffer(), (to - from).count(), config_.delivery_timeout.count());
+  for (const PartitionIndex index : used()) {
+    const auto i = static_cast<std::size_t>(index.value());
+    WriteTracker::SkippedWrites each{.producers = client_, .partition = index, .acks = these_.acks};
+    if (partitions_[i].stands) {
+      const std::int64_t most = cluster::scaled(failures, load_.records[i], load_.total);
+      const std::int64_t admitted = is_limited_by_buffer() ? std::min(even[i], most) : even[i];
+      each.records = {.failed = admitted, .failed_after = config_.delivery_timeout, .blocked = even[i] - admitted};
     } else {
-      each.records.completed = spread[static_cast<std::size_t>(i)];
+      each.records.completed = spread[i];
     }
     writes.push_back(each);
   }

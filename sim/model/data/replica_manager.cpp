@@ -3,7 +3,9 @@
 #include "sim/model/data/replica_manager.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/model/spec/keys/keys.hpp"
 #include "sim/model/host/timer_phases.hpp"
@@ -14,22 +16,26 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kIsrRetry = 500ms;      // after a request to expand an ISR that has had no effect
+constexpr int kMostIsrRetryDoublings = 4;  // for a class, each of whose requests has all its partitions
 constexpr Duration kLeastFetchWait = 1ms;  // simulated time must advance, even on a network without latency
 constexpr Duration kStartupBackoff = 1s;   // the longest fetch backoff of a partition that is being created
 
-bool contains(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
+/// Classes name no partition, so theirs repeat.
+void report(cluster::Reason reason, ReplicaManager::Effects& fx) {
+  if (reason.partition || std::ranges::count(fx.reasons, reason) == 0) fx.reasons.push_back(std::move(reason));
+}
 
 }  // namespace
 
-cluster::Reason lag_reason(const ReplicaConfig& config, PartitionIndex partition, NodeId follower) {
+cluster::Reason lag_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition, NodeId follower) {
   return {.request = "Fetch",
           .key = keys::kReplicaLagTimeMax.name,
           .timeout = config.lag_time_max,
           .peer = follower,
-          .partition = partition.value()};
+          .partition = partition};
 }
 
-cluster::Reason backoff_reason(const ReplicaConfig& config, PartitionIndex partition, NodeId leader, Error error) {
+cluster::Reason backoff_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition, NodeId leader, Error error) {
   using Kind = cluster::Reason::Kind;
   return {.kind = error == Error::kNetworkException ? Kind::kUnreachable : Kind::kRejection,
           .request = "Fetch",
@@ -37,47 +43,44 @@ cluster::Reason backoff_reason(const ReplicaConfig& config, PartitionIndex parti
           .error = line(error),
           .timeout = config.fetch_backoff,
           .peer = leader,
-          .partition = partition.value()};
+          .partition = partition};
+}
+
+void ReplicaManager::use_partitions(std::int32_t count) {
+  ENSURE(partitions_.empty() && classes_.empty());
+  for (std::int32_t index = 0; index < count; ++index) partitions_.push_back({.index = PartitionIndex(index)});
 }
 
 void ReplicaManager::start(Time now) {
   runs_ = true;
-  if (!partitions_.empty()) isr_check_at_ = now + config_.lag_time_max / 2;
-  for (const NodeId leader : probed_) begin_probe(now, leader);
-}
-
-void ReplicaManager::begin_probe(Time now, NodeId leader) {
-  probed_.insert(leader);
-  if (!runs_) return;
-  Fetcher& fetcher = fetchers_.try_emplace(leader, Fetcher{.due = now}).first->second;
-  if (fetcher.id == 0 && fetcher.due == kraft::kNever) fetcher.due = now;
+  isr_check_at_ = now + config_.lag_time_max / 2;
 }
 
 bool ReplicaManager::awaits_isr_change(Time now) const {
-  for (std::int32_t i = 0; i < std::ssize(partitions_); ++i) {
-    const Partition& partition = at(PartitionIndex(i));
+  bool awaits = false;
+  for_partitions(*this, [&](const Partition& partition) {
+    if (!partition.is_awake) return;
     for (const auto& [node, follower] : partition.followers) {
       const bool is_silent = now - follower.fetched > config_.fetch_wait_max + kIsrRetry;
-      const bool may_join = contains(partition.state.active, node) && !is_behind(PartitionIndex(i), node);
-      if (contains(partition.state.isr, node) ? is_silent : may_join) return true;
+      const bool may_join = contains(partition.state.active, node) && !contains(partition.behind, node);
+      awaits = awaits || (contains(partition.state.isr, node) ? is_silent : may_join);
     }
-  }
-  return false;
+  });
+  return awaits;
 }
 
 void ReplicaManager::skip(Time now, Duration length, Time steady_since) {
   const auto age = [&](Time& time) {
     if (time < steady_since) time -= length;
   };
-  for (std::int32_t i = 0; Partition& partition : partitions_) {
-    const PartitionIndex index(i++);
+  for_partitions(*this, [&](Partition& partition) {
     for (auto& [node, follower] : partition.followers) {
       // A follower that waits in a long Fetch request would have renewed it.
-      if (holds_fetch_of(node) && !is_behind(index, node)) continue;
+      if (holds_fetch_of(node) && !contains(partition.behind, node)) continue;
       age(follower.caught_up);
       age(follower.fetched);
     }
-  }
+  });
   reschedule(now, [&](std::string_view, Duration period, Duration remaining) {
     return cluster::TimerPhases::after_skip(period, remaining, length);
   });
@@ -88,14 +91,16 @@ bool ReplicaManager::holds_fetch_of(NodeId follower) const {
 }
 
 void ReplicaManager::end() {
-  for (Partition& partition : partitions_) {
+  for_partitions(*this, [](Partition& partition) {
     partition.state = {};
     partition.fetch_error = Error::kNone;
     partition.followers.clear();
     partition.joining.clear();
-  }
+  });
   runs_ = false;
   fetchers_.clear();
+  followed_.clear();
+  outdated_.clear();
   delayed_.clear();
   fetches_.clear();
   produces_.clear();
@@ -103,12 +108,14 @@ void ReplicaManager::end() {
 }
 
 void ReplicaManager::wipe() {
-  for (Partition& partition : partitions_) partition = {};
+  for (Partition& partition : partitions_) partition = {.index = partition.index, .behind = partition.behind};
+  classes_.clear();
 }
 
 /// What is on its way to others stays; what the log holds is only looked at from outside.
 void ReplicaManager::lose(Time now, PartitionIndex index, Effects& fx) {
   Partition& partition = at(index);
+  stop_following(partition);
   partition.is_offline = true;
   partition.state = as_it_can(partition, std::move(partition.state));
   partition.followers.clear();
@@ -120,24 +127,18 @@ void ReplicaManager::lose(Time now, PartitionIndex index, Effects& fx) {
 /// Whoever cannot read its log does no more than know who else has the partition.
 PartitionState ReplicaManager::as_it_can(const Partition& partition, PartitionState said) const {
   if (!partition.is_offline) return said;
-  for (auto* const members : {&said.replicas, &said.isr, &said.active}) std::erase(*members, self_);
+  for (auto* const members : {&said.replicas, &said.isr, &said.active}) {
+    members->erase(std::remove(members->begin(), members->end(), self_), members->end());
+  }
   if (said.now.leader == self_) said.now.leader = kNobody;
   return said;
 }
 
-void ReplicaManager::set_behind(PartitionIndex partition, const std::vector<NodeId>& followers) {
-  if (const auto before = behind_.find(partition); before != behind_.end()) {
-    for (const NodeId follower : before->second) at(partition).copied_until[follower] = at(partition).log.end();
-  }
-  if (followers.empty()) {
-    behind_.erase(partition);
-  } else {
-    behind_[partition] = followers;
-  }
-}
-
-bool ReplicaManager::is_behind(PartitionIndex partition, NodeId follower) const {
-  return !behind_.empty() && behind_.contains(partition) && contains(behind_.at(partition), follower);
+void ReplicaManager::set_behind(Time now, PartitionIndex index, const Brokers& followers) {
+  Partition& partition = at(index);
+  for (const NodeId follower : partition.behind) partition.copied_until[follower] = partition.log.end();
+  const bool was_behind = contains(std::exchange(partition.behind, followers), self_);
+  if (was_behind && !contains(followers, self_)) refetch(now, partition);
 }
 
 bool ReplicaManager::follows(const Partition& partition) const {
@@ -145,74 +146,129 @@ bool ReplicaManager::follows(const Partition& partition) const {
   return leader != kNobody && leader != self_ && contains(partition.state.replicas, self_);
 }
 
+void ReplicaManager::stop_following(const Partition& partition) {
+  if (!follows(partition)) return;
+  Followed& followed = followed_.at(partition.state.now.leader);
+  followed.awake.erase(partition.index);
+  if (--followed.count == 0) followed.is_connected = false;
+}
+
+void ReplicaManager::start_following(Time now, const Partition& partition) {
+  if (!follows(partition)) return;
+  Followed& followed = followed_[partition.state.now.leader];
+  ++followed.count;
+  followed.is_connected = followed.is_connected || !partition.is_awake;
+  if (partition.is_awake) followed.awake.insert(partition.index);
+  refetch(now, partition);
+}
+
+void ReplicaManager::refetch(Time now, const Partition& partition) {
+  if (!partition.is_awake || !follows(partition)) return;
+  const NodeId leader = partition.state.now.leader;
+  Fetcher& fetcher = fetchers_.try_emplace({leader, is_class(partition.index)}, Fetcher{.due = now}).first->second;
+  if (fetcher.id == 0 && fetcher.due == kraft::kNever) fetcher.due = now;
+  if (fetcher.id != 0 && is_class(partition.index) && !std::exchange(fetcher.is_outdated, true)) {
+    outdated_.push_back(leader);
+  }
+}
+
 // ---- metadata ----
 
-void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState& said, Effects& fx) {
-  Partition& partition = at(index);
-  if (!runs_ || said.version < partition.state.version) return;
-  const PartitionState state = as_it_can(partition, said);
-  const PartitionState before = std::exchange(partition.state, state);
-  const bool new_epoch = before.version < 0 || state.now.epoch > before.now.epoch;
-  // Whoever was asked for may be added at any time, whatever else changes meanwhile.
-  std::erase_if(partition.joining, [&](NodeId replica) {
-    const bool awaits_response = before.reports_ineligible && state.reports_ineligible;
-    return new_epoch || contains(state.isr, replica) || (!awaits_response && !contains(state.active, replica));
-  });
-  if (state.version > before.version && partition.joining.empty()) partition.asked_at = kLongAgo;
-  if (contains(before.replicas, self_) && !contains(state.replicas, self_)) partition.log = {};  // reassigned away
-  if (state.now.leader == self_) {
-    if (new_epoch) {
-      // A new leader knows no follower's offset: the high watermark stays until all of the ISR have fetched. A broker
-      // that also led the previous epoch keeps the offsets (Replica.resetReplicaState).
-      const bool continues = before.now.leader == self_ && state.now.epoch.value() == before.now.epoch.value() + 1;
-      partition.epoch_start = partition.log.end();
-      partition.was_replicated = true;
-      const std::map<NodeId, Follower> previous = std::exchange(partition.followers, {});
-      for (const NodeId replica : state.replicas) {
-        if (replica == self_) continue;
-        Follower& follower = partition.followers[replica];
-        if (!contains(state.isr, replica)) continue;
-        follower.caught_up = now;
-        if (continues && previous.contains(replica)) follower.end = previous.at(replica).end;
-      }
-      fx.begun.push_back(index);
-    }
-    // In KRaft mode a reassignment adds replicas within a leader epoch.
-    std::erase_if(partition.followers, [&](const auto& each) { return !contains(state.replicas, each.first); });
-    for (const NodeId replica : state.replicas) {
-      if (replica != self_) partition.followers.try_emplace(replica);
-    }
-    for (const auto& [replica, epoch] : state.registrations) {
-      if (replica == self_) continue;
-      Follower& follower = partition.followers[replica];
-      const kraft::BrokerEpoch former = std::exchange(follower.registration, epoch);
-      // A follower that is behind does fetch, but only in the recovery model.
-      if (former >= kraft::BrokerEpoch(0) && former != epoch) follower.has_restarted = !is_behind(index, replica);
-    }
-    advance(now, partition);
-  } else {
-    partition.followers.clear();
-    delayed_.erase(index);
+bool ReplicaManager::is_news(PartitionIndex index, const PartitionState& said) const {
+  const Partition& partition = at(index);
+  if (!runs_) return false;
+  if (said.version < 0) return partition.state.version >= 0 && partition.state.active != said.active;
+  if (!hosts(index)) return contains(said.replicas, self_);
+  return !said.is_older_than(partition.state) && partition.state != as_it_can(partition, said);
+}
+
+/// The fetchers get all their new partitions at once (AbstractFetcherManager.addFetcherForPartitions).
+void ReplicaManager::learn(Time now, const News& news, Effects& fx) {
+  for (const auto& [index, said] : news) {
+    if (!is_news(index, said)) continue;
+    Partition& partition = at(index);
+    PartitionState state = said.version < 0 ? partition.state : said;
+    state.active = said.active;
+    const bool is_removed = is_class(index) && said.version >= 0 && !contains(said.replicas, self_);
+    change_state(now, partition, as_it_can(partition, std::move(state)), fx);
+    if (is_removed) remove_class(index);
   }
   serve_produces(now, fx);
   serve_fetches(now, fx);
-  if (!follows(partition)) return;
-  if (state.now.leader != before.now.leader) replace_idle_fetcher(partition, fx);
-  fetch(now, state.now.leader, fx);
+  for (const auto& [lane, fetcher] : fetchers_) fetch(now, lane, fx);
+}
+
+void ReplicaManager::change_state(Time now, Partition& partition, PartitionState next, Effects& fx) {
+  stop_following(partition);
+  const PartitionState before = std::exchange(partition.state, std::move(next));
+  const PartitionState& state = partition.state;
+  const bool new_epoch = before.version < 0 || state.now.epoch > before.now.epoch;
+  // Whoever was asked for may be added at any time, whatever else changes meanwhile.
+  const auto is_decided = [&](NodeId replica) {
+    const bool awaits_response = before.reports_ineligible && state.reports_ineligible;
+    return new_epoch || contains(state.isr, replica) || (!awaits_response && !contains(state.active, replica));
+  };
+  Brokers& joining = partition.joining;
+  joining.erase(std::remove_if(joining.begin(), joining.end(), is_decided), joining.end());
+  if (is_class(partition.index) || (state.version > before.version && joining.empty())) partition.asks_at = kLongAgo;
+  partition.expansions = 0;
+  if (contains(before.replicas, self_) && !contains(state.replicas, self_)) partition.log = {};  // reassigned away
+  if (state.now.leader == self_) {
+    delayed_.erase(partition.index);
+    return lead(now, partition, before, fx);
+  }
+  partition.followers.clear();
+  if (new_epoch) delayed_.erase(partition.index);
+  if (follows(partition) && state.now.leader != before.now.leader) replace_idle_fetcher(state.now.leader, fx);
+  start_following(now, partition);
+}
+
+void ReplicaManager::lead(Time now, Partition& partition, const PartitionState& before, Effects& fx) {
+  const PartitionState& state = partition.state;
+  if (before.version < 0 || state.now.epoch > before.now.epoch) {
+    // A canary's records are worth nothing, so its log may forget the epochs that lost metadata no longer know.
+    if (is_class(partition.index) && partition.log.last_epoch() > state.now.epoch) partition.log = {};
+    // A new leader knows no follower's offset: the high watermark stays until all of the ISR have fetched. A broker
+    // that also led the previous epoch keeps the offsets (Replica.resetReplicaState).
+    const bool continues = before.now.leader == self_ && state.now.epoch.value() == before.now.epoch.value() + 1;
+    partition.epoch_start = partition.log.end();
+    partition.was_replicated = true;
+    const Followers previous = std::exchange(partition.followers, {});
+    partition.followers.reserve(state.replicas.size() - 1);
+    for (const NodeId replica : state.isr) {
+      if (replica == self_) continue;
+      Follower& follower = partition.followers[replica];
+      follower.caught_up = now;
+      if (continues && previous.contains(replica)) follower.end = previous.at(replica).end;
+    }
+    if (!is_class(partition.index)) fx.begun.push_back(partition.index);
+  }
+  // In KRaft mode a reassignment adds replicas within a leader epoch.
+  for (auto each = partition.followers.begin(); each != partition.followers.end();) {
+    each = contains(state.replicas, each->first) ? std::next(each) : partition.followers.erase(each);
+  }
+  for (const NodeId replica : state.replicas) {
+    if (replica != self_) partition.followers.try_emplace(replica);
+  }
+  for (const auto& [replica, epoch] : state.registrations) {
+    if (replica == self_) continue;
+    Follower& follower = partition.followers[replica];
+    const kraft::BrokerEpoch former = std::exchange(follower.registration, epoch);
+    // A follower that is behind does fetch, but only in the recovery model.
+    if (former >= kraft::BrokerEpoch(0) && former != epoch) {
+      follower.has_restarted = !follower.lacked_epoch && !contains(partition.behind, replica);
+    }
+  }
+  advance(now, partition);
 }
 
 /// Kafka shuts a fetcher down when its last partition leaves (AbstractFetcherManager.shutdownIdleFetcherThreads), so a
 /// request that is still in flight from that time does not delay the next partition of the same leader.
-void ReplicaManager::replace_idle_fetcher(const Partition& added, Effects& fx) {
-  const NodeId leader = added.state.now.leader;
-  const auto fetcher = fetchers_.find(leader);
-  if (fetcher == fetchers_.end() || fetcher->second.id == 0) return;
-  const auto keeps_it = [&](const Partition& other) {
-    return &other != &added && other.state.now.leader == leader && follows(other);
-  };
-  if (std::ranges::any_of(partitions_, keeps_it)) return;
+void ReplicaManager::replace_idle_fetcher(NodeId leader, Effects& fx) {
+  const auto is_under_way = [&](const auto& each) { return each.first.leader == leader && each.second.id != 0; };
+  if (followed_[leader].count > 0 || std::ranges::none_of(fetchers_, is_under_way)) return;
   fx.hang_ups.push_back(leader);
-  fetchers_.erase(fetcher);
+  for (const bool of_classes : {false, true}) fetchers_.erase({leader, of_classes});
 }
 
 // ---- a leader ----
@@ -221,7 +277,8 @@ void ReplicaManager::replace_idle_fetcher(const Partition& added, Effects& fx) {
 void ReplicaManager::expansion_rejected(Time now, PartitionIndex index, LeaderEpoch epoch, NodeId replica,
                                         Effects& fx) {
   Partition& partition = at(index);
-  if (partition.state.now.epoch != epoch || std::erase(partition.joining, replica) == 0) return;
+  if (partition.state.now.epoch != epoch || !contains(partition.joining, replica)) return;
+  partition.joining.erase(std::ranges::find(partition.joining, replica));
   advance(now, partition);
   serve_produces(now, fx);
   serve_fetches(now, fx);
@@ -232,7 +289,7 @@ std::int64_t ReplicaManager::partitions_led() const {
 }
 
 bool ReplicaManager::reports_progress(NodeId follower, const FetchFrom& fetch) const {
-  const std::map<NodeId, Follower>& followers = at(fetch.partition).followers;
+  const Followers& followers = at(fetch.partition).followers;
   const auto found = followers.find(follower);
   return found != followers.end() && found->second.end < fetch.offset;
 }
@@ -263,7 +320,7 @@ void ReplicaManager::advance(Time now, Partition& partition) {
     if (may_join || contains(partition.joining, node) || contains(partition.state.isr, node)) committed = follower.end;
   }
   partition.log.commit(committed);
-  if (committed > before) advanced_.emplace_back(static_cast<std::int32_t>(&partition - partitions_.data()));
+  if (committed > before) advanced_.push_back(partition.index);
 }
 
 [[gnu::flatten]]
@@ -341,19 +398,18 @@ void ReplicaManager::serve_produces(Time now, Effects& fx) {
 
 /// Partition.maybeShrinkIsr, for all that it leads.
 void ReplicaManager::check_isrs(Time now, Effects& fx) {
-  for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    const Partition& partition = partitions_[i];
-    if (partition.state.now.leader != self_) continue;
-    std::vector<NodeId> isr = partition.state.isr;
-    std::erase_if(isr, [&](NodeId member) {
-      if (member == self_ || is_caught_up(partition, partition.followers.at(member), now)) return false;
-      fx.reasons.push_back(lag_reason(config_, PartitionIndex(static_cast<std::int32_t>(i)), member));
-      return true;
-    });
-    if (isr.size() < partition.state.isr.size()) {
-      fx.isrs.emplace_back(PartitionIndex(static_cast<std::int32_t>(i)), std::move(isr));
+  for_partitions(std::as_const(*this), [&](const Partition& partition) {
+    if (partition.state.now.leader != self_ || !partition.is_awake) return;
+    Brokers isr;
+    for (const NodeId member : partition.state.isr) {
+      if (member == self_ || is_caught_up(partition, partition.followers.at(member), now)) {
+        isr.push_back(member);
+      } else {
+        report(lag_reason(config_, number_of(partition.index), member), fx);
+      }
     }
-  }
+    if (isr.size() < partition.state.isr.size()) fx.isrs.emplace_back(partition.index, std::move(isr));
+  });
 }
 
 // ---- fetches that come in ----
@@ -369,9 +425,11 @@ Error ReplicaManager::mistake_in(const FetchFrom& fetch, NodeId follower) const 
 }
 
 /// Partition.updateFollowerFetchState and maybeExpandIsr: what a follower asks for, it does not have yet.
-[[gnu::flatten]] void ReplicaManager::note_fetch(Time now, NodeId from, const FetchFrom& fetch, Effects& fx) {
-  if (is_behind(fetch.partition, from)) return;
+[[gnu::flatten]] void ReplicaManager::note_fetch(Time now, const FetchRequest& request, const FetchFrom& fetch, Effects& fx) {
+  const NodeId from = request.follower;
+  if (!hosts(fetch.partition)) return;
   Partition& partition = at(fetch.partition);
+  if (contains(partition.behind, from)) return;
   const auto found = partition.followers.find(from);
   if (found == partition.followers.end() || mistake_in(fetch, kNobody) != Error::kNone || diverges(fetch)) return;
   Follower& follower = found->second;
@@ -385,14 +443,20 @@ Error ReplicaManager::mistake_in(const FetchFrom& fetch, NodeId follower) const 
   follower.seen_end = end;
   follower.fetched = now;
   follower.has_restarted = false;
-  const std::vector<NodeId>& isr = partition.state.isr;
+  follower.lacked_epoch = request.lacks_broker_epoch;
+  const Brokers& isr = partition.state.isr;
   if (!contains(isr, from) && contains(partition.state.active, from) &&
       follower.end >= partition.log.high_watermark() &&
-      follower.end >= partition.epoch_start && now >= partition.asked_at + kIsrRetry) {
-    partition.asked_at = now;
-    std::vector<NodeId> wanted = isr;
+      follower.end >= partition.epoch_start && now >= partition.asks_at) {
+    partition.asks_at = now + kIsrRetry * (1 << partition.expansions);
+    Brokers wanted = isr;
     wanted.push_back(from);
-    if (!contains(partition.joining, from)) partition.joining.push_back(from);
+    if (is_class(fetch.partition)) {
+      // It waits for the follower anyway while that is caught up, and its members may join at different times.
+      if (partition.expansions < kMostIsrRetryDoublings) ++partition.expansions;
+    } else if (!contains(partition.joining, from)) {
+      partition.joining.push_back(from);
+    }
     fx.isrs.emplace_back(fetch.partition, std::move(wanted));
   }
   advance(now, partition);
@@ -487,7 +551,7 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
                  [&](const ApiVersionsResponse&) { reconnected(now, from.node, message, fx); },
                  [&](const FetchRequest& request) {
                    if (request.follower != kNobody) {
-                     for (const FetchFrom& fetch : request.partitions) note_fetch(now, request.follower, fetch, fx);
+                     for (const FetchFrom& fetch : request.partitions) note_fetch(now, request, fetch, fx);
                    }
                    fetches_.push_back({.from = from,
                                        .request = message,
@@ -525,26 +589,28 @@ Duration ReplicaManager::fetch_wait() const {
   return shortened ? kStartupFetchWait : config_.fetch_wait_max;
 }
 
-/// One request at a time for all partitions that it follows there (ReplicaFetcherThread, num.replica.fetchers=1).
-void ReplicaManager::fetch(Time now, NodeId leader, Effects& fx) {
-  Fetcher& fetcher = fetchers_[leader];
-  if (fetcher.id != 0 || (now < fetcher.due && fetcher.due != kraft::kNever)) return;
-  FetchRequest request{.follower = self_, .partitions = {}, .max_wait = fetch_wait()};
+/// One request at a time for all partitions of the lane (ReplicaFetcherThread, num.replica.fetchers=1).
+void ReplicaManager::fetch(Time now, Lane lane, Effects& fx) {
+  const NodeId leader = lane.leader;
+  Fetcher& fetcher = fetchers_.at(lane);
+  if (fetcher.id != 0 || now < fetcher.due) return;
+  FetchRequest request{.follower = self_, .partitions = {}, .max_wait = fetch_wait(), .lacks_broker_epoch = lacks_broker_epoch_};
   request.partitions.reserve(fetcher.asked.capacity());
-  for (const Partition& partition : partitions_) {
-    if (partition.state.now.leader != leader || !follows(partition)) continue;
-    const PartitionIndex index(static_cast<std::int32_t>(&partition - partitions_.data()));
-    if (delayed_.contains(index) || is_behind(index, self_)) continue;
+  Followed& followed = followed_[leader];
+  for (const PartitionIndex index : followed.awake) {
+    if (is_class(index) != lane.of_classes) continue;
+    const Partition& partition = at(index);
+    if (delayed_.contains(index) || contains(partition.behind, self_)) continue;
     request.partitions.push_back({.partition = index,
                                   .leader_epoch = partition.state.now.epoch,
                                   .offset = partition.log.end(),
                                   .last_epoch = partition.log.last_epoch()});
   }
   if (request.partitions.empty()) {
-    fetcher.due = kraft::kNever;  // until it follows there again
-    if (!probed_.contains(leader)) return;
-    request.max_wait = kProbeWait;
+    fetcher.due = kraft::kNever;  // until `refetch`
+    return;
   }
+  if (std::exchange(followed.is_connected, false) && !fetcher.reconnects) fx.connected.push_back(leader);
   // BrokerBlockingSender: replica.socket.timeout.ms limits the wait for the connection, request.timeout.ms the fetch.
   fetcher.id = ++last_id_;
   fetcher.asked = request.partitions;
@@ -553,39 +619,52 @@ void ReplicaManager::fetch(Time now, NodeId leader, Effects& fx) {
   fx.requests.emplace_back(leader, Message{.id = fetcher.id, .client = 0, .body = std::move(body)});
 }
 
+std::optional<ReplicaManager::Lane> ReplicaManager::lane_of(NodeId leader, std::int64_t request) const {
+  for (auto each = fetchers_.lower_bound({leader}); each != fetchers_.end() && each->first.leader == leader; ++each) {
+    if (each->second.id == request) return each->first;
+  }
+  return std::nullopt;
+}
+
 void ReplicaManager::reconnected(Time now, NodeId leader, const Message& message, Effects& fx) {
-  Fetcher& fetcher = fetchers_[leader];
-  if (fetcher.id != message.id) return;
-  fetcher = {.due = now};
-  fetch(now, leader, fx);
+  const std::optional<Lane> lane = lane_of(leader, message.id);
+  if (!lane) return;
+  fetchers_.at(*lane) = {.due = now};
+  fetch(now, *lane, fx);
 }
 
 /// An error that repeats is reported once.
 void ReplicaManager::report_backoff(PartitionIndex index, NodeId leader, Error error, Effects& fx) {
   if (std::exchange(at(index).fetch_error, error) == error) return;
   if (error == Error::kNone || error == Error::kFencedLeaderEpoch) return;  // no backoff follows
-  fx.reasons.push_back(backoff_reason(config_, index, leader, error));
+  report(backoff_reason(config_, number_of(index), leader, error), fx);
 }
 
-void ReplicaManager::report_timeout(NodeId leader, const Fetcher& fetcher, Effects& fx) const {
-  for (const FetchFrom& asked : fetcher.asked) {
-    if (leadership(asked.partition).leader != leader) continue;  // it no longer waits for this fetch
-    fx.reasons.push_back({.request = "Fetch",
-                          .key = fetcher.reconnects ? keys::kReplicaSocketTimeout.name : keys::kRequestTimeout.name,
-                          .timeout = fetcher.reconnects ? config_.socket_timeout : config_.request_timeout,
-                          .peer = leader,
-                          .partition = asked.partition.value()});
+void ReplicaManager::report_timeout(NodeId leader, Effects& fx) const {
+  for (const auto& [lane, fetcher] : fetchers_) {
+    if (lane.leader != leader || fetcher.id == 0) continue;
+    for (const FetchFrom& asked : fetcher.asked) {
+      if (leadership(asked.partition).leader != leader) continue;  // it no longer waits for this fetch
+      report({.request = "Fetch",
+              .key = fetcher.reconnects ? keys::kReplicaSocketTimeout.name : keys::kRequestTimeout.name,
+              .timeout = fetcher.reconnects ? config_.socket_timeout : config_.request_timeout,
+              .peer = leader,
+              .partition = number_of(asked.partition)},
+             fx);
+    }
   }
 }
 
 [[gnu::flatten]]
 void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, const FetchResponse& response,
                              Effects& fx) {
-  Fetcher& fetcher = fetchers_[leader];
-  if (fetcher.id != message.id) return;
+  const std::optional<Lane> lane = lane_of(leader, message.id);
+  if (!lane) return;
+  Fetcher& fetcher = fetchers_.at(*lane);
   for (std::size_t i = 0; i < response.partitions.size(); ++i) {
     const Fetched& result = response.partitions[i];
     const FetchFrom& asked = fetcher.asked[i];
+    if (!hosts(result.partition)) continue;
     Partition& partition = at(result.partition);
     // It may have got another leader meanwhile.
     if (!follows(partition) || partition.state.now.epoch != asked.leader_epoch) continue;
@@ -610,23 +689,30 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
   }
   fetcher.asked.clear();
   fetcher = {.id = 0, .asked = std::move(fetcher.asked), .due = now};  // keeps the capacity for the next fetch
-  fetch(now, leader, fx);
+  fetch(now, *lane, fx);
 }
 
 void ReplicaManager::stop_fetch_timer(NodeId leader, std::int64_t id) {
-  const auto fetcher = fetchers_.find(leader);
-  if (fetcher != fetchers_.end() && fetcher->second.id == id) fetcher->second.due = kraft::kNever;
+  if (const std::optional<Lane> lane = lane_of(leader, id)) fetchers_.at(*lane).due = kraft::kNever;
 }
 
 void ReplicaManager::connection_lost(Time now, NodeId leader, Effects& fx) {
-  const auto fetcher = fetchers_.find(leader);
-  if (fetcher == fetchers_.end() || fetcher->second.id == 0) return;
-  for (const FetchFrom& asked : fetcher->second.asked) {
-    if (leadership(asked.partition).leader != leader) continue;
-    report_backoff(asked.partition, leader, Error::kNetworkException, fx);
+  for (const auto& [lane, fetcher] : fetchers_) {
+    if (lane.leader != leader || fetcher.id == 0) continue;
+    for (const FetchFrom& asked : fetcher.asked) {
+      if (leadership(asked.partition).leader != leader) continue;
+      report_backoff(asked.partition, leader, Error::kNetworkException, fx);
+    }
   }
-  fetcher->second = {.due = now + config_.fetch_backoff, .reconnects = true};
-  fetch(now, leader, fx);
+  reconnect_later(now, leader);
+}
+
+void ReplicaManager::reconnect_later(Time now, NodeId leader) {
+  for (auto& [lane, fetcher] : fetchers_) {
+    if (lane.leader != leader || fetcher.id == 0) continue;
+    fetcher = {.due = now + config_.fetch_backoff, .reconnects = true};
+    followed_[leader].is_connected = false;
+  }
 }
 
 void ReplicaManager::tick(Time now, Effects& fx) {
@@ -634,14 +720,17 @@ void ReplicaManager::tick(Time now, Effects& fx) {
     check_isrs(now, fx);
     isr_check_at_ = now + config_.lag_time_max / 2;
   }
-  std::erase_if(delayed_, [&](const auto& item) { return item.second <= now; });
-  for (auto& [leader, fetcher] : fetchers_) {
+  std::erase_if(delayed_, [&](const auto& item) {
+    if (item.second <= now) refetch(now, at(item.first));
+    return item.second <= now;
+  });
+  for (const auto& [lane, fetcher] : fetchers_) {
     if (fetcher.id != 0 && now >= fetcher.due) {
-      fx.hang_ups.push_back(leader);
-      report_timeout(leader, fetcher, fx);
-      fetcher = {.due = now + config_.fetch_backoff, .reconnects = true};
+      fx.hang_ups.push_back(lane.leader);
+      report_timeout(lane.leader, fx);
+      reconnect_later(now, lane.leader);
     }
-    fetch(now, leader, fx);
+    fetch(now, lane, fx);
   }
   serve_produces(now, fx);
   serve_fetches(now, fx);
@@ -649,9 +738,7 @@ void ReplicaManager::tick(Time now, Effects& fx) {
 
 Time ReplicaManager::wake_at() const {
   Time wake = isr_check_at_;
-  for (const auto& [leader, fetcher] : fetchers_) {
-    if (fetcher.due != kraft::kNever) wake = std::min(wake, fetcher.due);
-  }
+  for (const auto& [lane, fetcher] : fetchers_) wake = std::min(wake, fetcher.due);
   for (const auto& [partition, at] : delayed_) wake = std::min(wake, at);
   for (const DelayedFetch& delayed : fetches_) wake = std::min({wake, delayed.deadline, delayed.interim_at});
   for (const DelayedProduce& delayed : produces_) wake = std::min(wake, delayed.deadline);

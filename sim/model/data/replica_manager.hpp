@@ -1,5 +1,8 @@
-// ReplicaManager: what a broker does with the partitions that clients use: as a leader it appends, commits and watches
-// over the ISR; as a follower it fetches (Kafka's classes ReplicaManager, Partition and AbstractFetcherThread).
+// ReplicaManager: what a broker does with its replicas: as a leader it appends, commits and watches over the ISR; as a
+// follower it fetches (Kafka's classes ReplicaManager, Partition and AbstractFetcherThread).
+//
+// It knows every partition that clients use, and of the classes of partitions those that it has a replica of. The
+// indexes of the classes follow those of the clients. A class that sleeps is in sync, and no request names it.
 //
 // A value with no pointer to the world. It is told what the broker's metadata say, and asks for other ISRs; who decides
 // about them it must not know. Logs stay when the process ends: the kernel keeps what nobody has synced, unless the
@@ -9,15 +12,16 @@
 #include <chrono>
 #include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
 #include <boost/container/flat_map.hpp>
+#include <boost/container/flat_set.hpp>
 #include <boost/container/small_vector.hpp>
 
 #include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
+#include "sim/model/data/partition_state.hpp"
 #include "sim/model/host/reason.hpp"
 #include "sim/model/data/config.hpp"
 #include "sim/model/data/message.hpp"
@@ -29,25 +33,10 @@ namespace kraftsim::data {
 using kraft::Duration;
 using kraft::Time;
 
-/// A probe behaves as if a record were written so often.
-inline constexpr Duration kProbeWait = std::chrono::milliseconds(250);
-
-/// What the metadata say of a partition.
-struct PartitionState {
-  std::vector<NodeId> replicas{};
-  std::vector<NodeId> isr{};
-  std::vector<NodeId> active{};  // those of the replicas that may be in the ISR: neither dead nor about to stop
-  Leadership now{};
-  std::int64_t version = -1;  // rises with every change (the partition epoch)
-  std::int32_t min_insync = 0;  // min.insync.replicas of its topic or of all brokers; 0: nobody has set it there
-  std::vector<std::pair<NodeId, kraft::BrokerEpoch>> registrations{};  // of the active replicas, in KRaft mode
-  bool reports_ineligible = false;  // the controller's rejections reach ReplicaManager::expansion_rejected
-};
-
 /// Why a leader removes this follower from the ISR.
-[[nodiscard]] cluster::Reason lag_reason(const ReplicaConfig& config, PartitionIndex partition, NodeId follower);
+[[nodiscard]] cluster::Reason lag_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition, NodeId follower);
 /// Why a follower stops fetching the partition for a while.
-[[nodiscard]] cluster::Reason backoff_reason(const ReplicaConfig& config, PartitionIndex partition, NodeId leader,
+[[nodiscard]] cluster::Reason backoff_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition, NodeId leader,
                                              Error error);
 
 class ReplicaManager {
@@ -56,16 +45,19 @@ class ReplicaManager {
     boost::container::small_vector<std::pair<NodeId, Message>, 1> requests{};  // to leaders
     boost::container::small_vector<std::pair<Caller, Message>, 4> answers{};
     std::vector<NodeId> hang_ups{};                      // leaders that have been silent for too long
+    std::vector<NodeId> connected{};  // leaders from which it has fetched sleeping classes all along
     /// The broker, which leads the partition, wants it to have this ISR.
-    std::vector<std::pair<PartitionIndex, std::vector<NodeId>>> isrs{};
-    std::vector<PartitionIndex> begun{};  // it begins to lead these in a new epoch
+    std::vector<std::pair<PartitionIndex, Brokers>> isrs{};
+    std::vector<PartitionIndex> begun{};  // it begins to lead these partitions of clients in a new epoch
     std::vector<std::pair<PartitionIndex, Offset>> appended{};  // by the Produce request that was received, and where
     std::vector<cluster::Reason> reasons{};
     bool writes_records = false;  // as a leader or as a follower
   };
 
-  ReplicaManager(NodeId self, const ReplicaConfig& config, std::size_t partitions)
-      : self_(self), config_(config), partitions_(partitions) {}
+  ReplicaManager(NodeId self, const ReplicaConfig& config) : self_(self), config_(config) {}
+
+  /// Clients use so many partitions. It must precede all news.
+  void use_partitions(std::int32_t count);
 
   void configure(const ReplicaConfig& config) { config_ = config; }
   [[nodiscard]] const ReplicaConfig& config() const { return config_; }
@@ -73,19 +65,46 @@ class ReplicaManager {
   /// The most records of each partition in one Fetch response; empty: no limit.
   void limit_fetches(std::vector<std::int64_t> limits) { fetch_limits_ = std::move(limits); }
   void start(Time now);
+  /// See FetchRequest::lacks_broker_epoch.
+  void set_registered(bool is_registered) { lacks_broker_epoch_ = !is_registered; }
   /// The process is gone.
   void end();
+  /// It must not run.
   void wipe();
   /// The log directory of the partition's replica has failed: it neither leads nor follows any more.
   void lose(Time now, PartitionIndex partition, Effects& fx);
 
   /// These followers still copy a backlog that the recovery model accounts for. Until they have, they do not fetch the
   /// partition's records, and a leader ignores their fetches.
-  void set_behind(PartitionIndex partition, const std::vector<NodeId>& followers);
+  void set_behind(Time now, PartitionIndex partition, const Brokers& followers);
 
-  /// Until `end_probe` it fetches from this broker even if it follows none of the partitions in use there.
-  void begin_probe(Time now, NodeId leader);
-  void end_probe(NodeId leader) { probed_.erase(leader); }
+  // ---- classes (replica_manager_classes.cpp) ----
+  [[nodiscard]] bool is_class(PartitionIndex index) const { return index.value() >= std::ssize(partitions_); }
+  /// Whether it is a Fetch request for classes, or the response to one.
+  [[nodiscard]] bool is_of_classes(const Message& message) const;
+  [[nodiscard]] bool hosts(PartitionIndex index) const { return !is_class(index) || classes_.contains(index); }
+  /// It must not host the class yet.
+  void add_class(PartitionIndex index, bool is_awake, const Brokers& behind);
+  /// The new class has the log and the state of the other. Both these functions do nothing unless it hosts that one.
+  void copy_class(Time now, PartitionIndex from, PartitionIndex to);
+  void remove_class(PartitionIndex index);
+  void wake(Time now, PartitionIndex index);
+  void sleep(PartitionIndex index);
+  /// Its replicas of the two classes differ at most in their logs.
+  [[nodiscard]] bool are_alike(PartitionIndex one, PartitionIndex other) const;
+  /// The leaders that hold a Fetch request of it which lacks a class, since the last call.
+  [[nodiscard]] std::vector<NodeId> take_outdated() { return std::exchange(outdated_, {}); }
+  [[nodiscard]] bool is_outdated(NodeId leader, std::int64_t request) const;
+  /// Ends the wait of the follower's Fetch request for classes, as continuous writes to them would.
+  void release(Time now, NodeId follower);
+  /// As the leader, it knows that the follower has the whole log.
+  [[nodiscard]] bool has_whole_log(PartitionIndex index, NodeId follower) const;
+  [[nodiscard]] bool is_offline(PartitionIndex index) const { return hosts(index) && at(index).is_offline; }
+  [[nodiscard]] bool is_behind(PartitionIndex index, NodeId follower) const {
+    return contains(at(index).behind, follower);
+  }
+  [[nodiscard]] bool has_min_isr(PartitionIndex index) const { return isr(index).size() >= min_insync(at(index)); }
+
   /// A Fetch request of this follower waits for records.
   [[nodiscard]] bool holds_fetch_of(NodeId follower) const;
   [[nodiscard]] bool runs() const { return runs_; }
@@ -95,7 +114,9 @@ class ReplicaManager {
   void skip(Time now, Duration length, Time steady_since);
 
   /// The broker has applied metadata that say this.
-  void learn(Time now, PartitionIndex partition, const PartitionState& state, Effects& fx);
+  void learn(Time now, const News& news, Effects& fx);
+  /// Whether `learn` would change anything.
+  [[nodiscard]] bool is_news(PartitionIndex index, const PartitionState& said) const;
   /// INELIGIBLE_REPLICA: the controller has not added the replica that the broker proposed in this leader epoch.
   void expansion_rejected(Time now, PartitionIndex partition, LeaderEpoch epoch, NodeId replica, Effects& fx);
   void receive(Time now, const Caller& from, const Message& message, Effects& fx);
@@ -123,8 +144,7 @@ class ReplicaManager {
   /// By the broker's own metadata.
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const { return at(partition).state.now; }
   [[nodiscard]] const PartitionState& state(PartitionIndex partition) const { return at(partition).state; }
-  [[nodiscard]] const std::vector<NodeId>& isr(PartitionIndex partition) const { return at(partition).state.isr; }
-  [[nodiscard]] const std::vector<NodeId>& replicas(PartitionIndex index) const { return at(index).state.replicas; }
+  [[nodiscard]] const Brokers& isr(PartitionIndex partition) const { return at(partition).state.isr; }
   [[nodiscard]] LeaderEpoch leader_epoch(PartitionIndex partition) const { return at(partition).state.now.epoch; }
 
  private:
@@ -135,27 +155,48 @@ class ReplicaManager {
     Time fetched = kLongAgo;    // when it last asked
     Offset seen_end{0};         // of the leader's log then
     kraft::BrokerEpoch registration{-1};
+    bool lacked_epoch = false;   // in its last fetch, which then counts for any registration
     bool has_restarted = false;  // and not fetched since, so it is not eligible for the ISR (KIP-903)
   };
+  using Followers = boost::container::flat_map<NodeId, Follower>;
   struct Partition {
-    PartitionLog log;
+    PartitionIndex index{};
+    PartitionLog log{};
     bool is_offline = false;  // nobody can read it
     bool was_replicated = false;  // it has led the partition, or fetched it successfully
+    bool is_awake = true;
     Time fetched_at{};
-    std::map<NodeId, Offset> copied_until{};  // by followers, in a catch-up that the recovery model accounted for
+    Brokers behind{};  // see set_behind
+    boost::container::flat_map<NodeId, Offset> copied_until{};  // by followers, in a catch-up that the recovery model accounted for
     // ---- of the process ----
     PartitionState state{};
     Offset epoch_start{0};
-    std::map<NodeId, Follower> followers{};  // of a leader
-    std::vector<NodeId> joining{};           // the controller may have added them to the ISR already (KIP-497)
-    Time asked_at{};                         // for another ISR
+    Followers followers{};  // of a leader
+    Brokers joining{};           // the controller may have added them to the ISR already (KIP-497)
+    Time asks_at{};                          // for a larger ISR, at the earliest
+    std::uint8_t expansions = 0;             // of a class: requested in vain
     Error fetch_error = Error::kNone;        // of a follower's last fetch
   };
-  struct Fetcher {  // one for each leader that it follows
+  /// The partitions of clients and the classes share the connection to their leader. They have separate Fetch requests,
+  /// so that a client's record never waits for the round trip of a canary's.
+  struct Lane {
+    NodeId leader = kNobody;
+    bool of_classes = false;
+
+    friend auto operator<=>(const Lane&, const Lane&) = default;
+  };
+  struct Fetcher {  // one for each lane that it has fetched in
     std::int64_t id = 0;  // of the request under way; 0: none
     std::vector<FetchFrom> asked{};
     Time due{};  // when it has taken too long, or the next one may go
     bool reconnects = false;  // the connection was lost: the request is, or will be, ApiVersions
+    bool is_outdated = false;  // the request lacks a class that the next one will have
+  };
+  /// The partitions that it follows at one leader.
+  struct Followed {
+    std::int64_t count = 0;
+    boost::container::flat_set<PartitionIndex> awake{};
+    bool is_connected = false;  // for the sleeping ones, although no request may have been sent
   };
   struct DelayedFetch {
     Caller from;
@@ -178,12 +219,31 @@ class ReplicaManager {
     Time deadline{};
   };
 
+  /// A class that it does not host has no state.
   [[nodiscard]] const Partition& at(PartitionIndex index) const {
-    return partitions_.at(static_cast<std::size_t>(index.value()));
+    return is_class(index) ? class_at(index) : partitions_[static_cast<std::size_t>(index.value())];
   }
-  [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_.at(static_cast<std::size_t>(index.value())); }
+  [[nodiscard]] Partition& at(PartitionIndex index) {
+    return is_class(index) ? classes_.at(index) : partitions_[static_cast<std::size_t>(index.value())];
+  }
+  [[nodiscard]] const Partition& class_at(PartitionIndex index) const;
+  /// Reasons name only the partitions that clients use.
+  [[nodiscard]] std::optional<std::int32_t> number_of(PartitionIndex index) const {
+    return is_class(index) ? std::nullopt : std::optional(index.value());
+  }
+  /// Visits the partitions that clients use, and then the classes.
+  template <class Self, class Visit> static void for_partitions(Self& self, Visit visit) {
+    for (auto& partition : self.partitions_) visit(partition);
+    for (auto& [index, partition] : self.classes_) visit(partition);
+  }
+  /// These keep `followed_` up to date, around every change of what `follows` and of `is_awake`.
+  void stop_following(const Partition& partition);
+  void start_following(Time now, const Partition& partition);
+  /// The partition can be fetched again.
+  void refetch(Time now, const Partition& partition);
+  void change_state(Time now, Partition& partition, PartitionState state, Effects& fx);
+  void lead(Time now, Partition& partition, const PartitionState& before, Effects& fx);
   [[nodiscard]] bool leads(PartitionIndex partition) const { return leadership(partition).leader == self_; }
-  [[nodiscard]] bool is_behind(PartitionIndex partition, NodeId follower) const;
   [[nodiscard]] bool follows(const Partition& partition) const;
   [[nodiscard]] PartitionState as_it_can(const Partition& partition, PartitionState said) const;
   /// Why it does not lead the partition.
@@ -202,14 +262,14 @@ class ReplicaManager {
   /// Returns whether the request is complete.
   bool serve_produce(Time now, DelayedProduce& delayed, Effects& fx) const;
 
-  void note_fetch(Time now, NodeId from, const FetchFrom& fetch, Effects& fx);
+  void note_fetch(Time now, const FetchRequest& request, const FetchFrom& fetch, Effects& fx);
   [[nodiscard]] Error mistake_in(const FetchFrom& fetch, NodeId follower) const;
   /// Where the follower's log parts from this one, if it does (KIP-595).
   [[nodiscard]] std::optional<EpochEnd> diverges(const FetchFrom& fetch) const;
   [[nodiscard]] Fetched read(const FetchFrom& fetch, NodeId follower) const;
   /// Where a response that begins at `from` ends.
   [[nodiscard]] Offset limited(PartitionIndex partition, Offset from, Offset to) const {
-    if (fetch_limits_.empty()) return to;
+    if (partition.value() >= std::ssize(fetch_limits_)) return to;
     return std::min(to, from + fetch_limits_[static_cast<std::size_t>(partition.value())]);
   }
   /// For a consumer with the brokers `local` in its rack. None: it is served like any other.
@@ -224,24 +284,30 @@ class ReplicaManager {
   [[nodiscard]] Duration fetch_wait() const;
   void reconnected(Time now, NodeId leader, const Message& message, Effects& fx);
   void report_backoff(PartitionIndex index, NodeId leader, Error error, Effects& fx);
-  void replace_idle_fetcher(const Partition& added, Effects& fx);
-  void report_timeout(NodeId leader, const Fetcher& fetcher, Effects& fx) const;
-  void fetch(Time now, NodeId leader, Effects& fx);
+  void replace_idle_fetcher(NodeId leader, Effects& fx);
+  /// The connection to the leader is gone, and with it the requests of both lanes.
+  void reconnect_later(Time now, NodeId leader);
+  /// The lane in which this request is under way.
+  [[nodiscard]] std::optional<Lane> lane_of(NodeId leader, std::int64_t request) const;
+  void report_timeout(NodeId leader, Effects& fx) const;
+  void fetch(Time now, Lane lane, Effects& fx);
   void fetched(Time now, NodeId leader, const Message& message, const FetchResponse& response, Effects& fx);
 
   NodeId self_;
   ReplicaConfig config_;
-  std::vector<Partition> partitions_;  // by index
-  std::map<PartitionIndex, std::vector<NodeId>> behind_;  // see set_behind
+  std::vector<Partition> partitions_;  // that clients use, by index
+  std::map<PartitionIndex, Partition> classes_;
   std::vector<std::int64_t> fetch_limits_;
   ReplicaSelector selector_;
   std::vector<PartitionIndex> advanced_;
-  std::set<NodeId> probed_;
 
   // ---- the process ----
   bool runs_ = false;
+  bool lacks_broker_epoch_ = false;
   std::int64_t last_id_ = 0;
-  boost::container::flat_map<NodeId, Fetcher> fetchers_;
+  boost::container::flat_map<Lane, Fetcher> fetchers_;
+  boost::container::flat_map<NodeId, Followed> followed_;
+  std::vector<NodeId> outdated_;
   std::map<PartitionIndex, Time> delayed_;  // not fetched before then, after an error
   std::vector<DelayedFetch> fetches_;
   std::vector<DelayedProduce> produces_;

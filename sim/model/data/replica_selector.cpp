@@ -51,6 +51,7 @@ std::optional<Fetched> ReplicaManager::read_in_rack(const FetchFrom& fetch, cons
 void DataPlane::measure_follower_reads(const world::World& world, NodeId broker, FetchResponse& response) const {
   const Broker& follower = at(broker);
   for (Fetched& result : response.partitions) {
+    if (is_class(result.partition)) continue;
     const NodeId leader = latest_[static_cast<std::size_t>(result.partition.value())].leader;
     if (result.error != Error::kNone || result.now.leader == broker || leader == kNobody) continue;
     const PartitionLog& source = at(leader).log(result.partition);

@@ -15,7 +15,7 @@ class ReplicationEngine {
   /// The fetchers' requests and closed connections are those of the channel kKafkaFetcher. `isrs` stays empty.
   using Effects = ReplicaManager::Effects;
 
-  /// What the measures read of a partition that clients use.
+  /// What the measures read of a partition of the initial topics.
   struct Replica {
     PartitionLog log{};
     PartitionState state{};  // only `now` and `replicas`
@@ -39,13 +39,14 @@ class ReplicationEngine {
   virtual void end(Time now, const cluster::CrashFault& how, Time written_back) = 0;
 
   [[nodiscard]] virtual bool runs() const = 0;
-  /// Whether one of its fetchers has a connection to this leader, or is making one.
-  [[nodiscard]] virtual bool fetches_from(NodeId leader) const = 0;
-  [[nodiscard]] virtual bool holds_fetch_of(NodeId follower) const = 0;
+  /// It accepts connections.
+  [[nodiscard]] virtual bool is_open() const = 0;
   [[nodiscard]] virtual Time wake_at() const = 0;
   [[nodiscard]] virtual const Replica& replica(PartitionIndex partition) const = 0;
   /// The partitions whose high watermark it has advanced as their leader since the last call.
   [[nodiscard]] virtual std::vector<PartitionIndex> take_advanced() = 0;
+  /// The partitions whose leadership it has learnt or taken up since the last call.
+  [[nodiscard]] virtual std::vector<PartitionIndex> take_changed() = 0;
 };
 
 }  // namespace kraftsim::data

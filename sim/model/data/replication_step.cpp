@@ -1,13 +1,11 @@
 // One step of the recovery model's replication: backlogs grow by what was produced and shrink by each follower's share
-// of the bandwidth, and leaders request the ISR changes that follow.
+// of the bandwidth.
 //
 // Followers that are in sync are served first and are assumed to keep up. The others share what is left.
 #include <algorithm>
 
-#include "sim/model/data/config.hpp"
 #include "sim/model/data/detail/fair_share.hpp"
 #include "sim/model/data/detail/recovery_model.hpp"
-#include "sim/model/spec/keys/keys.hpp"
 
 namespace kraftsim::data {
 
@@ -21,26 +19,26 @@ class RecoveryModel::Replication {
         produced_(model.produced_in(elapsed_)),
         progress_(model.brokers_.size()) {}
 
-  void run() {
+  /// Returns whether every running broker is in sync.
+  bool run() {
     transfers_.reserve(model_.backlogs_.flows().size());
     for (auto& [ends, flow] : model_.backlogs_.flows()) {
       if (!flow.cohorts.empty()) accumulate(model_.at(ends.first), ends.second, flow);
     }
-    const bool checks_load = now_ >= model_.next_overload_check_;
+    const auto is_steady = [&](const Broker& broker) { return broker.serves || broker.logs == Logs::kClosed; };
+    is_steady_ = is_steady_ && std::ranges::all_of(model_.brokers_, is_steady);
+    const bool checks_load = is_steady_ || now_ >= model_.next_overload_check_;
     if (checks_load || std::ranges::any_of(transfers_, &Transfer::behind)) measure_resources();
     if (checks_load) report_overloads();
     drain();
-    request_isr_changes();
     for (Broker& broker : model_.brokers_) report_progress(broker);
+    return is_steady_;
   }
 
  private:
   using Kind = cluster::Bottleneck::Kind;
   static constexpr kraft::Duration kReportEvery = std::chrono::seconds(1);
   static constexpr kraft::Duration kOverloadCheckEvery = std::chrono::seconds(5);
-  // A request is repeated in case the leader had not learnt of its leadership, or of the follower's return.
-  static constexpr kraft::Duration kFirstRepeat = std::chrono::seconds(1);
-  static constexpr kraft::Duration kLastRepeat = std::chrono::seconds(16);
 
   static bool is_network(Kind kind) {
     return kind == Kind::kLink || kind == Kind::kFollowerNetwork || kind == Kind::kLeaderNetwork;
@@ -89,21 +87,16 @@ class RecoveryModel::Replication {
   static std::size_t resource_of(const Broker& broker, BrokerResource which) {
     return index_of(broker) * kPerBroker + which;
   }
-  /// The part of `produced` that the leader appends. Below min.insync.replicas it rejects acks=all writes.
-  [[nodiscard]] std::int64_t accepted(const Cohort& cohort, std::int64_t produced) const {
-    const cluster::RecoverySpec& spec = *model_.spec_;
-    if (!cohort.state.under_min_isr || produced == 0) return produced;
-    return cluster::scaled(produced, spec.rate_without_min_isr, spec.produce_rate);
-  }
   [[nodiscard]] std::int64_t rate_of(const Cohort& cohort) const {
-    return accepted(cohort, cluster::scaled(model_.spec_->produce_rate, cohort.count(), model_.spec_->partitions));
+    return model_.accepted(cohort,
+                           cluster::scaled(model_.spec_->produce_rate, cohort.count(), model_.spec_->partitions));
   }
 
   std::optional<Kind> obstacle(const Broker& follower, const Broker* leader, ReplicaFlow& flow) const {
     if (follower.cannot_fetch == Kind::kFollowerUnregistered) flow.is_connected = false;
     if (leader == nullptr || !leader->serves) {
       if (leader == nullptr || !leader->has_listened) flow.is_connected = false;
-      return follower.cannot_fetch.value_or(Kind::kNoLeader);
+      return follower.cannot_fetch.value_or(Kind::kLeaderless);
     }
     if (follower.cannot_fetch || leader == &follower) return follower.cannot_fetch;
     if (!world_.reaches(follower.id, leader->id)) {
@@ -129,11 +122,14 @@ class RecoveryModel::Replication {
       if (fetches && (!state.must_catch_up() || leader == &follower)) {
         transfer.in_sync += cohort.count();
         transfer.in_sync_rate += rate_of(cohort);
-        catch_up(cohort, follower);
+        catch_up(cohort);
         continue;
       }
-      if (transfer.is_produced_to) state.add_lag(accepted(cohort, produced_));
-      fall_behind(cohort, serves ? leader : nullptr);
+      cohort.grows = transfer.is_produced_to;
+      if (cohort.grows) state.add_lag(model_.accepted(cohort, produced_));
+      // The start of a broker, and a new leader, wake the model.
+      const bool awaits_event = follower.logs == Logs::kClosed || leader == nullptr || leader->logs == Logs::kClosed;
+      is_steady_ = is_steady_ && awaits_event;
       if (fetches) {
         transfer.behind += cohort.count();
         transfer.behind_rate += rate_of(cohort);
@@ -150,32 +146,10 @@ class RecoveryModel::Replication {
     if (!blocked) transfers_.push_back(std::move(transfer));
   }
 
-  static void catch_up(Cohort& cohort, const Broker& follower) {
-    ReplicaState& state = cohort.state;
-    state.lag = 0;
-    state.is_stale = false;
-    state.behind_since = kraft::kNever;
-    need(cohort, !state.in_isr && follower.serves ? Cohort::Change::kJoin : Cohort::Change::kNone);
-  }
-
-  /// Partition.maybeShrinkIsr runs at half of replica.lag.time.max.ms.
-  void fall_behind(Cohort& cohort, const Broker* leader) {
-    ReplicaState& state = cohort.state;
-    if (leader == nullptr || !state.in_isr || state.lag == 0) return need(cohort, Cohort::Change::kNone);
-    state.behind_since = std::min(state.behind_since, model_.advanced_to_);
-    if (now_ < leader->next_isr_check || now_ - state.behind_since <= leader->lag_time_max) return;
-    if (cohort.change != Cohort::Change::kLeave) {
-      model_.step_.facts.emplace_back(leader->id, cluster::Reason{.request = "Fetch",
-                                                                  .key = keys::kReplicaLagTimeMax.name,
-                                                                  .timeout = leader->lag_time_max,
-                                                                  .peer = state.broker});
-    }
-    state.is_stale = true;
-    need(cohort, Cohort::Change::kLeave);
-  }
-
-  static void need(Cohort& cohort, Cohort::Change change) {
-    if (std::exchange(cohort.change, change) != change) cohort.request_now();
+  static void catch_up(Cohort& cohort) {
+    cohort.state.lag = 0;
+    cohort.state.is_stale = false;
+    cohort.grows = false;
   }
 
   Progress& count_backlog(const Broker& follower, const Cohort& cohort) {
@@ -281,6 +255,7 @@ class RecoveryModel::Replication {
   /// A disk that a fault has slowed is not reported here: its page cache fills, and then appends block.
   void report_overloads() {
     model_.next_overload_check_ = now_ + kOverloadCheckEvery;
+    if (!model_.spec_->produce_rate_stated) return;  // an assumed rate only determines the size of backlogs
     for (Resource resource : resources_) {
       Broker& broker = model_.at(resource.broker);
       cluster::Bottleneck& what = resource.what;
@@ -319,7 +294,7 @@ class RecoveryModel::Replication {
       progress.state.copied += cluster::scaled(std::min(each, state.lag), cohort.count(), kMillibytesPerByte);
       state.add_lag(-each);
       if (state.lag == 0) {
-        catch_up(cohort, *transfer.follower);
+        catch_up(cohort);
         continue;
       }
       count_backlog(*transfer.follower, cohort);
@@ -362,48 +337,6 @@ class RecoveryModel::Replication {
 
   // ---- results ----
 
-  void request_isr_changes() {
-    std::vector<std::int32_t> partitions;
-    for (auto& [ends, flow] : model_.backlogs_.flows()) {
-      for (auto& [id, cohort] : flow.cohorts) {
-        if (cohort.change == Cohort::Change::kNone || now_ < cohort.request_at) continue;
-        cohort.request_delay = std::clamp(2 * cohort.request_delay, kFirstRepeat, kLastRepeat);
-        cohort.request_at = now_ + cohort.request_delay;
-        partitions.insert(partitions.end(), cohort.partitions.begin(), cohort.partitions.end());
-      }
-    }
-    std::ranges::sort(partitions);
-    partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
-    for (const std::int32_t partition : partitions) {
-      if (!std::ranges::binary_search(model_.sampled_, partition)) request_isr(partition);
-    }
-    for (Broker& broker : model_.brokers_) {
-      if (now_ < broker.next_isr_check) continue;
-      const kraft::Duration period = broker.lag_time_max / 2;
-      const bool keeps_phase = elapsed_ > kReportEvery && period > kraft::Duration{};  // time was skipped
-      broker.next_isr_check =
-          now_ + (keeps_phase ? cluster::TimerPhases::after_skip(period, {}, now_ - broker.next_isr_check) : period);
-    }
-  }
-
-  void request_isr(std::int32_t partition) {
-    const std::size_t number = model_.topic_of(partition);
-    const Topic& topic = model_.layout_->topics[number];
-    IsrRequest request{
-        .topic = static_cast<std::int32_t>(number), .topic_name = topic.name, .partition = partition - topic.first};
-    const ReplicaCohorts replicas = model_.backlogs_.cohorts_of(partition);
-    for (const Cohort* cohort : replicas) {
-      const NodeId broker = cohort->state.broker;
-      if (cohort->change == Cohort::Change::kJoin) request.joined.push_back(broker);
-      if (cohort->change == Cohort::Change::kLeave) {
-        request.left.push_back(broker);
-      } else if (cohort->state.in_isr || cohort->change == Cohort::Change::kJoin) {
-        request.isr.push_back(broker);
-      }
-    }
-    model_.step_.isrs[replicas.front()->state.leader].push_back(std::move(request));
-  }
-
   /// A catch-up begins when a broker that is behind has loaded its logs, or can fetch again.
   void report_progress(Broker& broker) {
     Progress& progress = progress_[index_of(broker)];
@@ -443,8 +376,9 @@ class RecoveryModel::Replication {
   std::vector<Transfer> transfers_;
   std::vector<Resource> resources_;  // those of each broker, then one for each transfer
   std::vector<Progress> progress_;   // by broker
+  bool is_steady_ = true;
 };
 
-void RecoveryModel::advance_replication(const world::World& world) { Replication(*this, world).run(); }
+bool RecoveryModel::advance_replication(const world::World& world) { return Replication(*this, world).run(); }
 
 }  // namespace kraftsim::data

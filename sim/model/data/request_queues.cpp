@@ -21,7 +21,7 @@ std::size_t parts_of(const Message& message) {
     return group->api == GroupRequest::Api::kOffsetCommit ? 1 : 0;
   }
   const auto* const fetched = get_if<FetchResponse>(&message.body);
-  return fetched == nullptr ? 0 : std::max<std::size_t>(1, fetched->partitions.size());  // a probe stands for a record
+  return fetched == nullptr ? 0 : fetched->partitions.size();
 }
 
 }  // namespace
@@ -58,15 +58,17 @@ void RequestQueues::finish(kraft::Time now, const Caller& from, std::int64_t id,
   connection.in_service = due_.back().request.message().id;
 }
 
-kraft::Duration RequestQueues::cpu_time(const world::World& world, const Request& request) {
+kraft::Duration RequestQueues::cpu_time(const world::World& world, const Request& request, bool adds_load) {
   using cluster::kRequestCpu;
   const kraft::Duration slowed = world.at_its_pace(broker_, kRequestCpu);
   if (slowed <= kRequestCpu) return {};
   const world::Stream size = request.payload->stream();
   const kraft::Duration work =
       slowed + kraft::Duration(cluster::scaled(slowed.count(), size.bytes, cluster::kBytesPerRequestCpu));
-  const kraft::Duration queued = cpu_.add(world.now(), work / cluster::kRequestThreads, size.spread) - world.now();
-  return std::max(slowed - kRequestCpu, queued);
+  const kraft::Duration share = work / cluster::kRequestThreads;
+  const kraft::Time done =
+      adds_load ? cpu_.add(world.now(), share, size.spread) : cpu_.would_finish(world.now(), share, size.spread);
+  return std::max(slowed - kRequestCpu, done - world.now());
 }
 
 /// Each of the producers that a request stands for appends its own batch, and finds its share of the others at the log.
@@ -80,12 +82,17 @@ kraft::Duration RequestQueues::log_time(const world::World& world, kraft::Time b
   }
   if (const auto* const fetch = get_if<FetchRequest>(&message.body)) {
     const FetchFrom& from = fetch->partitions[part];
-    if (!replicas.reports_progress(fetch->follower, from)) return {};
+    if (replicas.is_class(from.partition) || !replicas.reports_progress(fetch->follower, from)) return {};
     return logs_[from.partition].would_finish(begins, {}, {}) - begins;
   }
   const auto* const fetched = get_if<FetchResponse>(&message.body);
-  const bool is_empty = fetched != nullptr && !fetched->partitions.empty() && fetched->partitions[part].records.empty();
-  return is_empty ? kraft::Duration{} : draw_append(world);
+  if (fetched == nullptr) return draw_append(world);
+  // The records of canaries are one append together.
+  const auto has_records = [](const Fetched& each) { return !each.records.empty(); };
+  const Fetched& its = fetched->partitions[part];
+  if (!has_records(its)) return {};
+  const bool is_first = &*std::ranges::find_if(fetched->partitions, has_records) == &its;
+  return is_first || !replicas.is_class(its.partition) ? draw_append(world) : kraft::Duration{};
 }
 
 bool RequestQueues::has_slow_appends(const world::World& world) const {
@@ -97,7 +104,8 @@ kraft::Duration RequestQueues::draw_append(const world::World& world) {
 }
 
 bool RequestQueues::charge(const world::World& world, const Request& request, const ReplicaManager& replicas) {
-  kraft::Duration time = request.has_had_cpu ? kraft::Duration{} : cpu_time(world, request);
+  kraft::Duration time =
+      request.has_had_cpu ? kraft::Duration{} : cpu_time(world, request, !replicas.is_of_classes(request.message()));
   std::size_t part = request.next_part;
   if (has_slow_appends(world)) {
     for (; time < cluster::kShortestServiceTime && part < parts_of(request.message()); ++part) {

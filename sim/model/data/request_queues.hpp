@@ -63,7 +63,7 @@ class RequestQueues {
   };
 
   [[nodiscard]] bool has_slow_appends(const world::World& world) const;
-  [[nodiscard]] kraft::Duration cpu_time(const world::World& world, const Request& request);
+  [[nodiscard]] kraft::Duration cpu_time(const world::World& world, const Request& request, bool adds_load);
   /// The time from `begins` until this part of the message is done with its log.
   [[nodiscard]] kraft::Duration log_time(const world::World& world, kraft::Time begins, const Message& message,
                                          std::size_t part, const ReplicaManager& replicas);

@@ -16,8 +16,7 @@ std::int64_t batch_capacity(const ClientConfig& config, std::int64_t value_bytes
 namespace {
 
 /// What one sampled write adds to a log. Each producer forms its own batches.
-std::int64_t stored_bytes(const cluster::DataClients& producers) {
-  const auto [records, value_bytes] = cluster::write_size(producers);
+std::int64_t stored_bytes(const cluster::DataClients& producers, std::int64_t records, std::int64_t value_bytes) {
   if (producers.rate == 0) return records * value_bytes;
   const std::int64_t each = (records + producers.count - 1) / producers.count;
   return batched_bytes(records, value_bytes, std::min(each, batch_capacity(client_config(producers), value_bytes)));
@@ -32,29 +31,31 @@ bool awaits_a_round_per_partition(const cluster::DataClients& clients) {
 
 }  // namespace
 
-Traffic::Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::DataClients>& clients,
-                 std::size_t partitions) {
+Traffic::Traffic(const cluster::ClusterSpec& spec, const ClientSample& sample) {
+  const std::vector<cluster::DataClients>& clients = spec.workload.data_clients;
   for (const cluster::DataClients& each : clients) {
     if (!each.reads && each.rate > 0) spread_ = std::max(spread_, each.every);
   }
   if (spread_ == kraft::Duration{}) return;
   if (std::ranges::any_of(clients, awaits_a_round_per_partition)) replication_weight_ = 2;
-  if (spec.recovery) thread_latency_ = spec.recovery->thread_latency;
+  thread_latency_ = spec.recovery->thread_latency;
   for (const cluster::NodeSpec& broker : spec.brokers) brokers_[broker.id] = cluster::recovery_config(broker.config);
-  std::vector<std::int64_t> stored;  // by entry
-  stored.reserve(clients.size());
-  for (const cluster::DataClients& each : clients) stored.push_back(each.reads ? 0 : stored_bytes(each));
-  for (std::int32_t index = 0; index < static_cast<std::int32_t>(partitions); ++index) {
+  std::vector<WriteLoad> loads(clients.size());
+  for (std::size_t entry = 0; entry < clients.size(); ++entry) {
+    if (!clients[entry].reads) loads[entry] = write_load(clients[entry], sample.clients[entry]);
+  }
+  for (std::size_t index = 0; index < sample.places.size(); ++index) {
     std::int64_t records = 0;  // in a thousand seconds
     std::int64_t bytes = 0;
     for (std::size_t entry = 0; entry < clients.size(); ++entry) {
       const cluster::DataClients& each = clients[entry];
-      if (each.reads || index >= each.partitions) continue;
-      const cluster::WriteSize size = cluster::write_size(each);
+      const std::int64_t written = each.reads ? 0 : loads[entry].records[index];
+      if (written == 0) continue;
       const std::int64_t own =
-          std::max<std::int64_t>(1, cluster::scaled(size.records, 1000 * cluster::kNanosPerSecond, each.every.count()));
+          std::max<std::int64_t>(1, cluster::scaled(written, 1000 * cluster::kNanosPerSecond, each.every.count()));
+      const std::int64_t stored = stored_bytes(each, written, loads[entry].record_bytes);
       records = std::min(records + own, cluster::kSaturated);
-      bytes = std::min(bytes + cluster::scaled(own, stored[entry], size.records), cluster::kSaturated);
+      bytes = std::min(bytes + cluster::scaled(own, stored, written), cluster::kSaturated);
     }
     partitions_.push_back({.record_bytes = records == 0 ? cluster::kSmallRecordBytes : (bytes + records / 2) / records,
                            .bytes_per_second = bytes / 1000});
@@ -101,7 +102,6 @@ world::PayloadRef Traffic::response(kraft::Time now, NodeId from, NodeId to, Mes
     stream.spread = cycle.slack;
     stream.weight = replication_weight_;
   }
-  if (fetched->partitions.empty()) return kraft::share<Payload>(std::move(message));
   // A broker writes the records of each partition with sendfile, and the fields around them on their own.
   std::int64_t segments = 1;
   for (const Fetched& each : fetched->partitions) {

@@ -8,6 +8,7 @@
 
 #include <boost/container/flat_map.hpp>
 
+#include "sim/model/data/client_sample.hpp"
 #include "sim/model/data/config.hpp"
 #include "sim/model/data/message.hpp"
 #include "sim/model/spec/recovery_costs.hpp"
@@ -21,8 +22,7 @@ namespace kraftsim::data {
 class Traffic {
  public:
   Traffic() = default;
-  /// `clients` use the first of `partitions`.
-  Traffic(const cluster::ClusterSpec& spec, const std::vector<cluster::DataClients>& clients, std::size_t partitions);
+  Traffic(const cluster::ClusterSpec& spec, const ClientSample& sample);
 
   void configure(NodeId broker, const cluster::ConfigValues& config);
   /// Of all producers together.

@@ -9,12 +9,12 @@ namespace kraftsim::data {
 
 using cluster::WriteOutcome;
 
-WriteTracker::WriteTracker(const std::vector<cluster::DataClients>& clients, std::size_t partitions)
-    : partitions_(partitions), statistics_(clients.size()) {
-  for (std::int32_t client = 0; client < std::ssize(clients); ++client) {
-    const cluster::DataClients& these = clients[static_cast<std::size_t>(client)];
-    for (std::int32_t i = 0; these.reads && i < these.partitions; ++i) {
-      at(PartitionIndex(i)).readers.push_back({.client = client});
+WriteTracker::WriteTracker(const std::vector<cluster::DataClients>& clients, const ClientSample& sample)
+    : partitions_(sample.places.size()), statistics_(clients.size()) {
+  for (std::size_t client = 0; client < sample.clients.size(); ++client) {
+    if (!clients[client].reads) continue;
+    for (const PartitionIndex index : sample.clients[client].used) {
+      at(index).readers.push_back({.client = static_cast<std::int32_t>(client)});
     }
   }
 }

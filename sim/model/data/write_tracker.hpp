@@ -6,6 +6,7 @@
 #include <deque>
 #include <vector>
 
+#include "sim/model/data/client_sample.hpp"
 #include "sim/model/data/message.hpp"
 #include "sim/model/host/write_statistics.hpp"
 
@@ -31,10 +32,12 @@ struct FetchDeferral {
 class WriteTracker {
  public:
   WriteTracker() = default;
-  WriteTracker(const std::vector<cluster::DataClients>& clients, std::size_t partitions);
+  WriteTracker(const std::vector<cluster::DataClients>& clients, const ClientSample& sample);
 
   void measure_from(kraft::Time from);
-  [[nodiscard]] bool has_readers(PartitionIndex partition) const { return !at(partition).readers.empty(); }
+  [[nodiscard]] bool has_readers(PartitionIndex partition) const {
+    return partition.value() < std::ssize(partitions_) && !at(partition).readers.empty();
+  }
 
   // ---- producers ----
   void blocked(kraft::Time now, std::int32_t producers, std::int64_t records);

@@ -65,7 +65,7 @@ struct StallDiskFault {
                                            "within 5 s on ext4, and on XFS once its page cache is full.",
                                    .example = R"({"node": "controller:1", "for": "10s"})"};
   static constexpr FaultUse kUse{UseLevel::kExploreDefault, /*position=*/9, /*frequency=*/2,
-                                 OnBrokers::kWithRecoveryModel};
+                                 OnBrokers::kOnRequest};
   [[nodiscard]] static FaultTraits traits() {
     return {FaultScope::kDisk, Mechanism::kDiskStall, Termination::kNone,
             LostData::kNone, Persistence::kNone, FaultModes::kAll};

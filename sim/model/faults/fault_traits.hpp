@@ -78,7 +78,11 @@ enum class UseLevel : std::uint8_t {
 };
 
 /// When a generated fault is placed on the brokers of a cluster with topics.
-enum class OnBrokers : std::uint8_t { kAlways, kWithRecoveryModel, kNever };
+enum class OnBrokers : std::uint8_t {
+  kAlways,
+  kOnRequest,  // if the user names the type, and not through the controller of a combined node
+  kNever,
+};
 
 /// Where a fault type is used. Only `level` matters unless the type is generated.
 struct FaultUse {

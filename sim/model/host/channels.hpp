@@ -24,16 +24,15 @@ inline constexpr Channel kQuorum = 9;    // a follower's, to its leader
 inline constexpr Channel kControllerToBroker = 10;
 inline constexpr Channel kBrokerToController = 11;  // AlterPartition
 inline constexpr Channel kControlledShutdown = 12;
-inline constexpr Channel kCatchUp = 13;  // replica fetches of partitions that no client uses
-inline constexpr Channel kZookeeperAdmin = 14;
+inline constexpr Channel kZookeeperAdmin = 13;
 
 // ---- the data plane ----
-inline constexpr Channel kReplicaFetch = 15;
-inline constexpr Channel kJavaClient = 16;
-inline constexpr Channel kJavaCoordinator = 17;  // a consumer has a second connection to its group coordinator
-inline constexpr Channel kLibrdkafkaClient = 18;
-inline constexpr Channel kLibrdkafkaCoordinator = 19;
-inline constexpr Channel kKafkaFetcher = 20;  // of Kafka's own fetchers; kReplicaFetch then carries only probes
+inline constexpr Channel kReplicaFetch = 14;
+inline constexpr Channel kJavaClient = 15;
+inline constexpr Channel kJavaCoordinator = 16;  // a consumer has a second connection to its group coordinator
+inline constexpr Channel kLibrdkafkaClient = 17;
+inline constexpr Channel kLibrdkafkaCoordinator = 18;
+inline constexpr Channel kKafkaFetcher = 19;  // of Kafka's own fetchers
 static_assert(kKafkaFetcher + 1 == world::kChannels);
 
 [[nodiscard]] constexpr bool is_kraft(Channel channel) { return channel < kSession; }

@@ -30,7 +30,6 @@ world::ChannelPolicy policy_of(world::Channel of) {
       return {.is_kafka = false, .connect_timeout = 5s};
     case channel::kControllerToBroker:
     case channel::kControlledShutdown:
-    case channel::kCatchUp:
     case channel::kKafkaFetcher:
     case channel::kReplicaFetch:  // NetworkClient.close after each failure forgets the earlier attempts
       return {.negotiates = false};

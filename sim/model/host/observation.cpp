@@ -77,7 +77,6 @@ std::string line(const Fact& fact) {
           [](const SessionConnected& f) { return std::string(f.fresh ? "new session" : "session reconnected"); },
           [](const MetadataPropagated& f) { return "all live brokers applied a commit in " + kraft::line(f.took); },
           [](const MetadataApplied&) { return std::string("metadata applied"); },
-          [](const FollowsUnregistered&) { return std::string("follows its leaders before its registration"); },
           [](const LogsFlushed&) { return std::string("logs flushed"); },
           [](const UnmodelledRelease& f) { return "not modelled: " + std::string(describe(f.gap).mechanism); },
           [](const CommitAdvanced&) { return std::string("commit"); },
@@ -93,12 +92,10 @@ std::string line(const Fact& fact) {
             return fmt::format("group of client {} {}", f.client, kChanges.at(static_cast<std::size_t>(f.kind)));
           },
           [](const RecordsReread& f) { return fmt::format("client {} reads {} records again", f.client, f.records); },
-          [](const FetcherStalled& f) {
-            return fmt::format("node {} waits for a fetch of node {}", f.leader.value(), f.follower.value());
+          [](const WritesWait& f) {
+            return fmt::format("writes to class {} wait for {}", f.id, f.has_leader ? "replication" : "a leader");
           },
-          [](const FetcherResumed& f) {
-            return fmt::format("node {} fetches from node {} again", f.follower.value(), f.leader.value());
-          },
+          [](const WritesResume& f) { return fmt::format("writes to class {} resume", f.id); },
           [](const BufferLimitsRate& f) { return fmt::format("{} limits the rate of client {}", f.key, f.client); },
           [](const RecordsFailed& f) { return fmt::format("records failed {}", f.records); },
           [](const RecordsLost& f) {
@@ -140,7 +137,7 @@ std::string line(const Fact& fact) {
           [](const MetadataLost& f) { return fmt::format("metadata lost records={} topics={}", f.records, f.topics); },
           [](const DiskOverloaded& f) { return std::string(f.overloaded ? "disk overloaded" : "disk keeps up"); },
           [](const AppendsBlocked& f) { return std::string(f.blocked ? "appends block" : "appends resume"); },
-          [](const LeadershipsChanged& f) { return fmt::format("{} leaderships changed", f.partitions.size()); },
+          [](const ClassesChanged& f) { return fmt::format("{} classes of partitions changed", f.moves.size()); },
           [](const DiskFilled& f) { return fmt::format("metadata disk full capacity={}", f.capacity); },
           [](const UpgradeObserved&) { return std::string("upgrade event"); },
           [](const PartitionLed& f) {

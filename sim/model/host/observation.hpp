@@ -91,8 +91,6 @@ struct MetadataPropagated {
 };
 /// The broker has learned its leaderships from the controller, and serves accordingly even if it is fenced.
 struct MetadataApplied {};
-/// A KRaft broker that has restarted within its session follows its leaders, although it cannot register yet.
-struct FollowsUnregistered {};
 /// A broker that shuts down has synced its topic logs.
 struct LogsFlushed {};
 /// The run depends on a change between Kafka releases that the node's release lacks, and that is not modelled.
@@ -230,6 +228,41 @@ struct OperatorActed {
 /// A commit anywhere: who leads can.
 struct CommitAdvanced {};
 
+// ---- classes of partitions, whose members have the same replicas, leader, ISR and settings ----
+
+using ClassId = std::int32_t;
+inline constexpr ClassId kNoClass = -1;
+inline constexpr std::size_t kMostNamedTopics = 10;
+
+/// Partitions leave one class for another, or a class changes if both are the same.
+struct ClassMove {
+  ClassId from = kNoClass;  // none: they are created
+  ClassId to = kNoClass;    // none: they are deleted
+  std::int64_t partitions = 0;
+  // ---- of `to` ----
+  NodeId leader = kNoLeader;
+  PartitionStatus::Brokers isr{};  // in ascending order
+  std::int32_t replicas = 0;
+  std::int32_t min_isr = 1;
+  /// Of the partitions that move, if results name them: the first kMostNamedTopics + 1, in ascending order.
+  std::vector<std::string> topics{};
+};
+/// The controller has changed leaders, ISRs or replicas, or classes have merged.
+struct ClassesChanged {
+  std::optional<NodeId> controller{};  // none: they have merged
+  std::vector<ClassMove> moves{};
+};
+/// An acks=all write to the partitions of the class has waited noticeably. It is repeated when `has_leader` changes.
+struct WritesWait {
+  ClassId id = kNoClass;
+  Time since{};
+  bool has_leader = false;  // one has accepted the write, and waits for its disk or its followers
+};
+/// That write is acknowledged.
+struct WritesResume {
+  ClassId id = kNoClass;
+};
+
 // ---- what producers and consumers feel; `client`: their place in Workload::data_clients ----
 
 /// They can no longer write to a partition, or read it.
@@ -237,12 +270,14 @@ struct PartitionStands {
   std::int32_t client = 0;
   std::int32_t partition = 0;  // among those that clients use
   Time since{};
+  std::int64_t weight = 1;  // the partitions that it stands for
 };
 /// They can again; of a short stop nothing else was said.
 struct PartitionFlows {
   std::int32_t client = 0;
   std::int32_t partition = 0;
   Time since{};  // they could not
+  std::int64_t weight = 1;
 };
 /// A broker refused what they asked, or did not answer; they try again.
 struct ClientError {
@@ -257,16 +292,6 @@ struct RecordsFailed {
 struct BufferLimitsRate {
   std::int32_t client = 0;
   const char* key = "";
-};
-/// The leader has waited so long for the follower to fetch a record, in all partitions that they share.
-struct FetcherStalled {
-  NodeId follower;
-  NodeId leader;
-  Duration waited{};
-};
-struct FetcherResumed {
-  NodeId follower;
-  NodeId leader;
 };
 /// A consumer group has lost or regained its partitions, or its ability to commit offsets.
 struct GroupChanged {
@@ -335,12 +360,12 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished, Reason, TopicsCounted,
                             IsrChanged, LeadersElected, MetadataLost, LeadersMoved,
                             DiskOverloaded, AppendsBlocked, DiskFilled,
-                            LeadershipsChanged,
+                            ClassesChanged,
                             UpgradeObserved,
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
                             UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied, DeletionAwaits,
-                            GroupChanged, RecordsReread, BufferLimitsRate, FetcherStalled, FetcherResumed,
-                            FeatureChanged, FollowsUnregistered, LogsFlushed>;
+                            GroupChanged, RecordsReread, BufferLimitsRate, WritesWait, WritesResume,
+                            FeatureChanged, LogsFlushed>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

@@ -26,7 +26,7 @@ void PartitionFold::count_partition(std::size_t replicas, std::int64_t sign) {
 void PartitionFold::add_move(std::optional<NodeId> before, std::optional<NodeId> after) {
   if (before == after) return;
   ++moved_.partitions;
-  if (before == LeadershipsChanged::kNoLeader || !after) ++moved_.repaired;
+  if (before == kNoLeader || !after) ++moved_.repaired;
 }
 
 void PartitionFold::add_isr_change(const State& before, const State& after) {
@@ -37,7 +37,7 @@ void PartitionFold::add_isr_change(const State& before, const State& after) {
     IsrChanged& left = isrs_[{false, broker}];
     ++left.partitions;
     // A ZooKeeper-mode controller takes the leadership away before it has shrunk the ISR to its last member.
-    const bool is_last = broker == before.leader || before.leader == LeadershipsChanged::kNoLeader;
+    const bool is_last = broker == before.leader || before.leader == kNoLeader;
     if (after.is_offline && is_last) ++left.last_in_sync;
   }
   for (const NodeId broker : is) {
@@ -50,7 +50,7 @@ void PartitionFold::add_isr_change(const State& before, const State& after) {
 
 void PartitionFold::add_election(const State& before, const State& after, NodeId preferred) {
   using Type = LeadersElected::Type;
-  if (after.leader == before.leader || after.leader == LeadershipsChanged::kNoLeader) return;
+  if (after.leader == before.leader || after.leader == kNoLeader) return;
   const bool is_unclean =
       after.may_lack_records && !has_replica(before.isr, after.leader) && !has_replica(before.eligible, after.leader);
   // No other election replaces a leader that stays in the ISR.

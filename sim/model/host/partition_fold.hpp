@@ -20,7 +20,7 @@ class PartitionFold {
 
   /// A partition before or after a change. It refers to the caller's metadata.
   struct State {
-    NodeId leader = LeadershipsChanged::kNoLeader;
+    NodeId leader = kNoLeader;
     std::span<const NodeId> isr{};
     bool is_offline = false;             // no replica is in sync, although `isr` may keep the last one
     std::span<const NodeId> eligible{};  // replicas outside the ISR whose election is clean (KIP-966)

@@ -166,6 +166,14 @@ void WriteStatistics::add_lag(kraft::Time now, std::int64_t records) {
   if (now >= from_ && records > 0) interval_at(now + skipped_).merge({.peak_lag = records});
 }
 
+std::int64_t WriteStatistics::late(kraft::Duration objective) const {
+  std::int64_t records = blocked_ + failed_.records();
+  for (const LatencyHistogram* const histogram : {&completed_, &pending_}) {
+    for (const auto& [key, bucket] : histogram->buckets()) records += bucket.longest > objective ? bucket.records : 0;
+  }
+  return records;
+}
+
 const LatencyHistogram& WriteStatistics::latencies(WriteOutcome outcome) const {
   if (outcome == WriteOutcome::kCompleted) return completed_;
   return outcome == WriteOutcome::kPending ? pending_ : failed_;

@@ -93,6 +93,8 @@ class WriteStatistics {
 
   [[nodiscard]] const LatencyHistogram& latencies(WriteOutcome outcome) const;
   [[nodiscard]] std::int64_t blocked() const { return blocked_; }
+  /// The records that failed, were blocked, or had not completed within this time.
+  [[nodiscard]] std::int64_t late(kraft::Duration objective) const;
   /// Consecutive intervals of `interval()` from the start on.
   [[nodiscard]] const std::vector<WriteInterval>& intervals() const { return intervals_; }
   [[nodiscard]] kraft::Duration interval() const { return interval_; }

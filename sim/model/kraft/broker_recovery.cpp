@@ -1,5 +1,5 @@
-// The start of a KRaft broker (BrokerServer.startup). Under the recovery model, the broker loads its logs as soon as it
-// has read the metadata log, whether or not it is registered, and asks to stay fenced until that is done.
+// The start of a KRaft broker (BrokerServer.startup). The broker loads its logs as soon as it has read the metadata
+// log, whether or not it is registered, and asks to stay fenced until that is done.
 #include "sim/model/data/recovery_step.hpp"
 #include "sim/model/kraft/detail/replication/kafka_replicas.hpp"
 #include "sim/model/kraft/kraft_cluster.hpp"
@@ -24,38 +24,29 @@ void KraftCluster::continue_startup(Host& host) {
     data_->load_logs(*world_, host.id, /*fetches_unregistered=*/true);
   } else if (host.process.logs == Host::Logs::kLoaded && is_caught_up) {
     host.process.logs = Host::Logs::kInUse;
-    data_->started(*world_, host.id);
-    if (!data_->exists()) return;
-    lose_replicas(host);
-    data_->learn(*world_, host.id, kMainThread, in_use_.all(*host.image()));
-    settle_data();
+    take_up_roles(host, kMainThread, feed_.read_all(*data_, host.id, *host.image()));
   }
 }
 
 /// MetadataLoader publishes once it has caught up, so the fetchers start while the former session keeps the broker in
-/// its ISRs. Under the recovery model they first copy a backlog, which that model accounts for.
+/// its ISRs.
 void KraftCluster::follow_unregistered(Host& host) {
-  if (nodes_.is_gone(host) || host.beside_zookeeper || host.process.logs != Host::Logs::kInUse) return;
+  if (nodes_.is_gone(host) || host.beside_zookeeper || host.replicas || host.process.logs < Host::Logs::kLoaded) return;
   if (!host.process.follows_unregistered) {
     const auto committed = host.replica()->high_watermark();
     const auto* const former = host.image()->brokers.find(host.id);
     if (!committed || host.image()->end_offset < *committed || former == nullptr || !former->active()) return;
     host.process.follows_unregistered = true;
-    nodes_.emit(host.id, cluster::FollowsUnregistered{});
   }
-  if (!data_->exists() || host.replicas) return;
-  data::DataPlane::News followed = in_use_.all(*host.image());
+  data::News followed = feed_.read_all(*data_, host.id, *host.image());
   std::erase_if(followed, [&](const auto& partition) { return partition.second.now.leader == host.id; });
-  lose_replicas(host);
-  data_->learn(*world_, host.id, kLoaderThread, std::move(followed));
-  settle_data();
+  take_up_roles(host, kLoaderThread, std::move(followed));
 }
 
 void KraftCluster::advance_recovery() {
   data::RecoveryStep step = data_->advance_recovery(*this);
   for (auto& [broker, fact] : step.facts) nodes_.emit_and_trace(broker, std::move(fact));
   for (const NodeId broker : step.loaded) logs_loaded(broker);
-  for (const auto& [leader, requests] : step.isrs) request_isrs(leader, requests);
 }
 
 void KraftCluster::logs_loaded(NodeId broker) {
@@ -63,28 +54,9 @@ void KraftCluster::logs_loaded(NodeId broker) {
   if (host.broker() == nullptr) return;
   nodes_.touch(broker);
   host.process.logs = Host::Logs::kLoaded;
+  data_->started(*world_, broker);
+  if (host.broker()->state() == kraft::node::BrokerState::kStarting) follow_unregistered(host);
   tell_main(host, kMainThread, kraft::node::Tick{});
-}
-
-void KraftCluster::request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests) {
-  Host& host = *nodes_.find(leader);
-  if (host.broker() == nullptr) return;
-  kraft::node::IsrsWanted wanted;
-  for (const data::IsrRequest& request : requests) {
-    const kraft::TopicId* const topic = host.image()->topics_by_name.find(std::string(request.topic_name));
-    if (topic == nullptr) continue;
-    wanted.partitions.emplace_back(kraft::metadata::TopicPartition{*topic, kraft::PartitionId(request.partition)},
-                                   request.isr);
-  }
-  nodes_.touch(leader);
-  tell_main(host, kMainThread, std::move(wanted));
-}
-
-bool KraftCluster::has_data(const Host& host, const kraft::metadata::TopicPartition& id) const {
-  if (host.replicas || in_use_.find(id)) return true;
-  if (!data_->has_recovery_model()) return false;
-  const kraft::metadata::Topic* const topic = host.image()->topics.find(id.topic_id);
-  return topic != nullptr && data_->models_catch_up(topic->name, id.partition_id.value());
 }
 
 }  // namespace kraftsim::kraft_host

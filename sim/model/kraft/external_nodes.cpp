@@ -55,9 +55,13 @@ bool KraftCluster::settle_incidents(Host& host) {
 }
 
 void KraftCluster::attach_kafka_replicas() {
+  KafkaReplicas::Names names;
+  for (const data::Place place : data_->partitions()) {
+    names.emplace_back(data_->classes().name(place.topic), kraft::PartitionId(place.partition));
+  }
   for (Host& host : nodes_.hosts()) {
     if (!cluster::is_broker(host.id)) continue;
-    host.replicas = std::make_shared<KafkaReplicas>(engine_.session(), host.id, in_use_.names(), spec().workload);
+    host.replicas = std::make_shared<KafkaReplicas>(engine_.session(), host.id, names, spec().workload);
     data_->attach(host.id, host.replicas);
   }
 }

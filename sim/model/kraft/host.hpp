@@ -82,7 +82,7 @@ struct Host {
   Installation installation{};
   std::shared_ptr<KafkaReplicas> replicas{};  // of a broker that replicates with Kafka's code
 
-  /// The topic logs of a broker. Without the recovery model they are in use from the start.
+  /// The topic logs of a broker. At the first start of a cluster they are in use at once.
   enum class Logs : std::uint8_t { kUnloaded, kLoading, kLoaded, kInUse };
 
   /// What goes with the process.
@@ -102,7 +102,7 @@ struct Host {
     std::set<std::int32_t> lost_log_dirs;              // that have failed, as far as it knows
     std::uint8_t roles_entered = 0;                    // one bit for each raft::Role
     Logs logs = Logs::kInUse;
-    bool follows_unregistered = false;                 // see cluster::FollowsUnregistered
+    bool follows_unregistered = false;                 // it has restarted within its session
     bool obeys_kraft = false;                          // beside ZooKeeper: it was told by KRaft's controller
     bool stopping = false;                             // its Raft thread was asked to leave
     bool partner_follows = false;                      // when it has ended, so does the controller in its process

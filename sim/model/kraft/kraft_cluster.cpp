@@ -42,7 +42,7 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, world::W
       engine_(nodes_, seed),
       clients_(nodes_.spec(), seed),
       data_(&data),
-      in_use_(nodes_.spec(), *data_) {
+      feed_(spec) {
   if (spec.kafka_replication) attach_kafka_replicas();
   for (const Host& host : nodes_.hosts()) {
     const auto partner = cluster::partner_of(spec, host.id);
@@ -82,7 +82,7 @@ void KraftCluster::forget_last_event() {
 
 [[gnu::always_inline]] inline void KraftCluster::dispatch(const world::Happening& happening) {
   forget_last_event();
-  if (data_->is_active() && data_->handle(*this, happening)) return settle_data();
+  if (data_->handle(*this, happening)) return;
   const auto at = [&](NodeId id, auto&& act) {
     if (id == cluster::kClientNode) return client_handle(happening);
     if (Host* const host = nodes_.touch_first(id); host != nullptr && host->replica() != nullptr) act(*host);
@@ -127,6 +127,7 @@ void KraftCluster::forget_last_event() {
 
 void KraftCluster::handle(const world::Happening& happening) {
   dispatch(happening);
+  settle_data();
   if (engine_.is_used()) engine_.collect_replica_updates();
 }
 
@@ -350,17 +351,23 @@ void KraftCluster::lose_log_dirs(Host& host) {
     if (!host.process.lost_log_dirs.insert(number).second) continue;
     tell_main(host, kMainThread, node::LogDirFailed{host.log_dir(number)});
   }
-  observer_.log_dir_failed(host);
+  observer_.note_leaderships(/*directory_failed=*/true);
 }
 
-/// Of the partitions that clients use.
 void KraftCluster::lose_replicas(Host& host) {
-  if (host.failed_log_dirs.empty() || !data_->exists()) return;
-  data_->lose(*world_, host.id, in_use_.those([&](const kraft::metadata::TopicPartition& id) {
-    const kraft::DirectoryId directory = host.broker()->directory_of(id, *host.image());
-    return std::ranges::any_of(host.failed_log_dirs, [&](std::int32_t n) { return host.log_dir(n) == directory; });
-  }));
-  settle_data();
+  if (host.failed_log_dirs.empty() || !data_->has_begun()) return;
+  std::vector<data::PartitionIndex> lost;
+  const auto look_at = [&](data::PartitionIndex index) {
+    const kraft::DirectoryId directory = host.broker()->directory_of(feed_.id_of(data_->place_of(index)), *host.image());
+    if (std::ranges::any_of(host.failed_log_dirs, [&](std::int32_t n) { return host.log_dir(n) == directory; })) {
+      lost.push_back(index);
+    }
+  };
+  for (std::int32_t index = 0; index < std::ssize(data_->partitions()); ++index) look_at(data::PartitionIndex(index));
+  for (data::ClassId id = 0; !host.replicas && id < data_->classes().end(); ++id) {
+    if (data_->concerns(host.id, id)) look_at(data_->index_of(id));
+  }
+  data_->lose(*world_, host.id, lost);
 }
 
 // ---- clients ----
@@ -409,19 +416,29 @@ void KraftCluster::carry_out(Clients::Effects&& effects) {
 
 // ---- the data plane ----
 
+void KraftCluster::take_up_roles(Host& host, world::ThreadNumber from, data::News roles) {
+  data_->set_registered(host.id, host.broker()->broker_epoch().has_value());
+  lose_replicas(host);
+  data_->learn(*world_, host.id, from, std::move(roles));
+}
+
 /// Of what happened, the brokers' other threads hear which ISRs their partitions are to have.
 void KraftCluster::settle_data() {
   if (nodes_.is_migrating()) return;
   if (engine_.is_used()) settle_kafka_replicas();
-  for (auto& [id, reason] : data_->take_reasons()) nodes_.emit(id, std::move(reason));
-  for (cluster::Fact& fact : data_->take_facts()) nodes_.emit(cluster::kClientNode, std::move(fact));
-  for (data::DataPlane::WantedIsr& wanted : data_->take_isrs()) want_isr(std::move(wanted));
+  while (data_->has_output()) {
+    for (auto& [id, reason] : data_->take_reasons()) nodes_.emit(id, std::move(reason));
+    for (cluster::Fact& fact : data_->take_facts()) nodes_.emit(cluster::kClientNode, std::move(fact));
+    for (const auto& [leader, wanted] : data_->take_isrs()) want_isrs(leader, wanted);
+  }
 }
 
-void KraftCluster::want_isr(data::DataPlane::WantedIsr&& wanted) {
+void KraftCluster::want_isrs(NodeId leader, const std::vector<data::DataPlane::WantedIsr>& wanted) {
   node::IsrsWanted isrs;
-  isrs.partitions.emplace_back(in_use_[wanted.partition], std::move(wanted.isr));
-  tell_main(nodes_.touch(wanted.leader), data::DataPlane::kThread, std::move(isrs));
+  for (const data::DataPlane::WantedIsr& each : wanted) {
+    for (const data::Place place : each.partitions) isrs.partitions.emplace_back(feed_.id_of(place), each.isr);
+  }
+  tell_main(nodes_.touch(leader), data::DataPlane::kThread, std::move(isrs));
 }
 
 // ---- beside ZooKeeper ----
@@ -434,6 +451,13 @@ void KraftCluster::end(NodeId broker) {
   nodes_.touch(broker);
   host.disk.perform({}, true, world_->now());
   end_process(host);
+}
+
+void KraftCluster::own_partitions(bool owns) {
+  feed_.enable(owns);
+  if (const auto active = active_controller(); active && nodes_.at(*active).controller() != nullptr) {
+    feed_.advance(*world_, *data_, *active, nodes_.at(*active).controller()->committed_image());
+  }
 }
 
 void KraftCluster::format(NodeId controller) {

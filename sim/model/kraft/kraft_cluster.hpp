@@ -25,7 +25,7 @@
 #include "sim/model/kraft/installer.hpp"
 #include "sim/model/kraft/last_event.hpp"
 #include "sim/model/kraft/nodes.hpp"
-#include "sim/model/kraft/partitions_in_use.hpp"
+#include "sim/model/kraft/partition_feed.hpp"
 #include "sim/model/kraft/quorum_observer.hpp"
 #include "sim/model/kraft/releases.hpp"
 
@@ -71,8 +71,6 @@ class KraftCluster final : public cluster::ControlPlane {
     observer_.visit_partitions(visitor);
   }
   [[nodiscard]] cluster::Membership membership() const override { return observer_.membership(); }
-  /// Of every partition.
-  [[nodiscard]] cluster::LeadershipsChanged leaderships() { return observer_.leaderships(); }
   [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override;
   void configure(NodeId id, const cluster::ConfigValues& settings) override { installer_.configure(id, settings); }
   void reinstall(NodeId id, const cluster::NodeChange& change) override;
@@ -95,13 +93,14 @@ class KraftCluster final : public cluster::ControlPlane {
   void end(NodeId broker);
   /// That broker, which runs beside ZooKeeper, was told of its partitions by a controller of KRaft's or of ZooKeeper's
   /// last, and asks the same for ISRs.
-  void told_by(NodeId broker, bool kraft);
+  void told_by(NodeId broker, bool kraft) { nodes_.find(broker)->process.obeys_kraft = kraft; }
+  /// Whether its metadata, and not ZooKeeper's, decide the classes of partitions.
+  void own_partitions(bool owns);
   /// For that controller, from its migration driver.
   void migrate(NodeId controller, world::ThreadNumber from, kraft::node::Migrate&& records);
-  void want_isr(data::DataPlane::WantedIsr&& wanted);
+  void want_isrs(NodeId leader, const std::vector<data::DataPlane::WantedIsr>& wanted);
   /// Acts on a data::RecoveryStep.
   void logs_loaded(NodeId broker);
-  void request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests);
   void forget_last_event();
   /// What controllers have for their migration drivers since the last call.
   struct ForMigration {
@@ -162,8 +161,6 @@ class KraftCluster final : public cluster::ControlPlane {
   void continue_startup(Host& host);
   void follow_unregistered(Host& host);
   void advance_recovery();
-  /// A follower of this partition is in sync only when it has copied the leader's data.
-  [[nodiscard]] bool has_data(const Host& host, const kraft::metadata::TopicPartition& id) const;
 
   // ---- log directories of brokers ----
   void lose_log_dirs(Host& host);
@@ -185,9 +182,6 @@ class KraftCluster final : public cluster::ControlPlane {
   void step_main(Host& host, kraft::node::Input&& input);
   void step_controller(Host& host, HostedController& controller, kraft::node::Input&& input);
   void step_loader(Host& host, const kraft::node::RaftNews& news);
-  [[nodiscard]] std::vector<kraft::metadata::TopicPartition> lacking(const Host& host) const;
-  /// Lets the leader add the unfenced replicas to the ISRs of these partitions, except those that await metadata.
-  void expand_isrs(Host& leader, world::ThreadNumber from, std::vector<kraft::metadata::TopicPartition> partitions);
   [[nodiscard]] static std::int64_t begins_to_lead(kraft::NodeId broker, const kraft::node::RaftNews& news);
   void settle_raft(Host& host);
   [[gnu::noinline]] void close_timed_out(Host& host, NodeId peer, world::Channel channel);
@@ -206,6 +200,8 @@ class KraftCluster final : public cluster::ControlPlane {
   void carry_out(Clients::Effects&& effects);
 
   // ---- the data plane ----
+  /// A starting broker's replicas take up these roles.
+  void take_up_roles(Host& host, world::ThreadNumber from, data::News roles);
   void settle_data();
 
   Nodes nodes_;
@@ -222,7 +218,7 @@ class KraftCluster final : public cluster::ControlPlane {
   std::vector<NodeId> left_;
   Clients clients_;
   data::DataPlane* data_;
-  PartitionsInUse in_use_;
+  PartitionFeed feed_;
 };
 
 }  // namespace kraftsim::kraft_host

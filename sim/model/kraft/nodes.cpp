@@ -79,7 +79,6 @@ void Nodes::replace_spec(ClusterSpec spec, const cluster::NodeSpec& replacement)
     }
   }
   spec_ = std::move(changed);
-  replica_configs_.erase(replacement.id);
 }
 
 void Nodes::format(NodeId controller) {

@@ -9,7 +9,6 @@
 #include <optional>
 #include <vector>
 
-#include "sim/model/data/config.hpp"
 #include "sim/model/host/observation.hpp"
 #include "sim/model/host/reason_throttle.hpp"
 #include "sim/model/kraft/host.hpp"
@@ -40,8 +39,6 @@ class Nodes {
   [[nodiscard]] const std::shared_ptr<const ClusterSpec>& shared_spec() const { return spec_; }
   /// `spec` must have the same nodes. References to the former specification become invalid.
   void replace_spec(ClusterSpec spec, const cluster::NodeSpec& replacement);
-  /// A cache of the brokers' settings in `spec()`.
-  [[nodiscard]] std::map<NodeId, data::ReplicaConfig>& replica_configs() { return replica_configs_; }
   /// Both metadata modes then run on the world, and the migration passes on the requests of the data plane.
   [[nodiscard]] bool is_migrating() const { return spec_->coordination == cluster::Coordination::kMigration; }
   [[nodiscard]] std::vector<NodeId> initial_voters() const;
@@ -107,7 +104,6 @@ class Nodes {
  private:
   world::World* world_;
   std::shared_ptr<const ClusterSpec> spec_;
-  std::map<NodeId, data::ReplicaConfig> replica_configs_;
   std::vector<Host> hosts_;
   std::vector<std::size_t> index_of_;  // by id
   std::size_t touched_ = kNone;

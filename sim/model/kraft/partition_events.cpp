@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "core/metadata/apply.hpp"
-#include "sim/model/kraft/detail/partition_status.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
@@ -34,22 +33,16 @@ void fold_partition(cluster::PartitionFold& fold, const kraft::metadata::Partiti
 }  // namespace
 
 PartitionEvents::Facts PartitionEvents::advance(kraft::NodeId controller,
-                                                const kraft::Ref<kraft::metadata::Image>& image,
-                                                LeadershipWriter& leaderships) {
+                                                const kraft::Ref<kraft::metadata::Image>& image) {
   // ZooKeeper owns the metadata until a migration has copied all of them.
   if (image == image_ || image->migration == kraft::metadata::MigrationPhase::kBefore) return {};
   using kraft::metadata::Topic;
   fold_.count_topics(std::ssize(image->topics) - std::ssize(image_->topics));
   const Topic none;
-  image_->topics.diff(image->topics, [&](const kraft::TopicId& id, const Topic* before, const Topic* after) {
-    leaderships.begin_topic(id, before, after);
-    const auto add = [&](kraft::PartitionId index, const auto* was, const auto* is) {
-      leaderships.add(index, was, is);
-      fold_partition(fold_, was, is);
-    };
+  image_->topics.diff(image->topics, [&](const kraft::TopicId&, const Topic* before, const Topic* after) {
+    const auto add = [&](kraft::PartitionId, const auto* was, const auto* is) { fold_partition(fold_, was, is); };
     (before == nullptr ? none : *before).partitions.diff((after == nullptr ? none : *after).partitions, add);
   });
-  leaderships.add_reconfigured(*image_);
   image_ = image;
   loss_reported_ = false;
 

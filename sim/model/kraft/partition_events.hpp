@@ -12,15 +12,12 @@
 
 namespace kraftsim::kraft_host {
 
-class LeadershipWriter;
-
 class PartitionEvents {
  public:
   using Facts = cluster::PartitionFold::Facts;
 
   /// The changes since the previous call. `image` is the committed image of the active controller.
-  [[nodiscard]] Facts advance(kraft::NodeId controller, const kraft::Ref<kraft::metadata::Image>& image,
-                              LeadershipWriter& leaderships);
+  [[nodiscard]] Facts advance(kraft::NodeId controller, const kraft::Ref<kraft::metadata::Image>& image);
 
   /// The image of the last call.
   [[nodiscard]] const kraft::Ref<kraft::metadata::Image>& committed_image() const { return image_; }

@@ -266,13 +266,6 @@ void QuorumObserver::visit_partitions(const cluster::PartitionVisitor& visitor) 
   visit_partition_statuses(*partition_events_.committed_image(), nodes_->spec(), visitor);
 }
 
-cluster::LeadershipsChanged QuorumObserver::leaderships() {
-  LeadershipWriter writer(*partition_events_.committed_image(), nodes_->spec(), nodes_->hosts(),
-                          nodes_->replica_configs());
-  writer.add_all();
-  return writer.take();
-}
-
 void QuorumObserver::note_leaderships(bool directory_failed) {
   const HostedController* const controller = active_ ? nodes_->at(*active_).controller() : nullptr;
   if (controller == nullptr) return;
@@ -287,12 +280,10 @@ void QuorumObserver::note_leaderships(bool directory_failed) {
   if (const kraft::metadata::Image& before = *partition_events_.committed_image(); before.features != image.features) {
     note_features(*active_, before, image);
   }
-  LeadershipWriter writer(image, nodes_->spec(), nodes_->hosts(), nodes_->replica_configs());
-  for (auto& [id, fact] : partition_events_.advance(*active_, controller->committed_image(), writer)) {
+  for (auto& [id, fact] : partition_events_.advance(*active_, controller->committed_image())) {
     if (world_->trace().enabled()) world_->note(id == NodeId(-1) ? *active_ : id, line(fact));
     nodes_->emit(id, std::move(fact));
   }
-  if (!writer.empty()) nodes_->emit(*active_, writer.take());
   leaderships_.look(
       image, [&](NodeId broker) { return nodes_->unreadable_on(broker, image); },
       [&](NodeId node, cluster::Fact fact) { nodes_->emit(node, std::move(fact)); }, directory_failed);
@@ -341,11 +332,6 @@ void QuorumObserver::metadata_applied(const Host& broker, const node::RaftNews& 
   ready = std::max(ready, world_->done_at({broker.id, kLoaderThread})) + log_creation_time(broker, news);
   propagation_.applied(broker.id, broker.image()->end_offset.value(), ready);
   report_propagation();
-}
-
-void QuorumObserver::log_dir_failed(const Host& broker) {
-  note_leaderships(/*directory_failed=*/true);
-  if (!partition_events_.committed_image()->topics.empty()) nodes_->emit(active_.value_or(broker.id), leaderships());
 }
 
 void QuorumObserver::forget_quorum() {

@@ -39,7 +39,6 @@ class QuorumObserver : public NodesPart {
   void process_ended(const Host& host);
   /// The broker's loader has been charged for applying the news.
   void metadata_applied(const Host& broker, const kraft::node::RaftNews& news);
-  void log_dir_failed(const Host& broker);
   /// The controllers have been formatted, so epochs and offsets begin again.
   void forget_quorum();
 
@@ -48,8 +47,6 @@ class QuorumObserver : public NodesPart {
   [[nodiscard]] const std::vector<NodeId>& voters() const { return voters_; }
   [[nodiscard]] cluster::Membership membership() const;
   void visit_partitions(const cluster::PartitionVisitor& visitor) const;
-  /// Of every partition.
-  [[nodiscard]] cluster::LeadershipsChanged leaderships();
   [[nodiscard]] std::vector<Time> unpropagated() const { return propagation_.pending(); }
 
  private:

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/overloaded.hpp"
+#include "sim/model/kraft/altered_isrs.hpp"
 #include "sim/model/spec/keys/keys.hpp"
 #include "sim/model/spec/quorum_mistakes.hpp"
 #include "sim/model/kafka_engine/dispatch.hpp"
@@ -118,6 +119,9 @@ void KraftCluster::rpc_arrived(Host& host, const world::Arrived& arrived, const 
     host.replicas->receive(rpc);
     return data_->wake(*world_, host.id);
   }
+  // A ZooKeeper-mode broker is sent metadata only after ZooKeeper has them, which can be much later.
+  const auto* const altered = host.beside_zookeeper ? get_if<node::AlterPartitionResponse>(&rpc.body) : nullptr;
+  if (altered != nullptr) data_->learn(*world_, host.id, kMainThread, altered_isrs(*data_, feed_, host.id, *altered));
   // Beside ZooKeeper it passes requests on to the controller that it was told of
   // (MetadataCacheControllerNodeProvider).
   if (host.beside_zookeeper && !host.process.obeys_kraft && rpc.from == cluster::kClientNode) {
@@ -343,7 +347,7 @@ void KraftCluster::answer(Host& host, world::ThreadNumber thread, NodeId to, kra
 void KraftCluster::step_main(Host& host, node::Input&& input) {
   effects_.clear();
   const Time now = world_->local_now({host.id, kMainThread});
-  const bool starts = data_->exists() && host.broker() != nullptr && !host.beside_zookeeper &&
+  const bool starts = host.broker() != nullptr && !host.beside_zookeeper && host.process.logs == Host::Logs::kInUse &&
                       host.broker()->state() == node::BrokerState::kStarting;
   std::optional<node::RaftNews> news;
   if (const auto* heard = get_if<node::RaftNews>(&input); heard != nullptr && nodes_.is_migrating()) news = *heard;
@@ -365,9 +369,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
   if (nodes_.is_gone(host)) return;
   if (starts && host.broker() != nullptr && host.broker()->state() != node::BrokerState::kStarting &&
       host.broker()->state() != node::BrokerState::kShuttingDown) {
-    lose_replicas(host);
-    data_->learn(*world_, host.id, kMainThread, in_use_.all(*host.image()));
-    settle_data();
+    take_up_roles(host, kMainThread, feed_.read_all(*data_, host.id, *host.image()));
   }
   if (host.process.logs != Host::Logs::kInUse) continue_startup(host);
   open_listeners(host);
@@ -424,66 +426,12 @@ std::int64_t KraftCluster::begins_to_lead(NodeId broker, const node::RaftNews& n
   return count;
 }
 
-/// Partitions that come from ZooKeeper may lack replicas that have been there for long, of which nothing else tells.
-std::vector<kraft::metadata::TopicPartition> KraftCluster::lacking(const Host& host) const {
-  std::vector<kraft::metadata::TopicPartition> found;
-  const kraft::metadata::Image& image = *host.image();
-  for (const kraft::metadata::TopicPartition& id : image.replicas_on(host.id)) {
-    const kraft::metadata::Partition& partition = *image.partition(id);
-    const bool lacks = partition.leader == host.id && partition.isr.size() < partition.replicas.size();
-    if (lacks && !has_data(host, id)) found.push_back(id);
-  }
-  return found;
-}
-
-void KraftCluster::told_by(NodeId broker, bool kraft) {
-  Host& host = *nodes_.find(broker);
-  if (host.broker() == nullptr || std::exchange(host.process.obeys_kraft, kraft) == kraft || !kraft) return;
-  nodes_.touch(broker);
-  // The broker now leads and fetches, so its own ISRs and those of its leaders can grow.
-  for (Host& leader : nodes_.hosts()) {
-    if (leader.broker() == nullptr || nodes_.is_gone(leader) || nodes_.awaits_metadata(leader.id)) continue;
-    if (auto found = lacking(leader); !found.empty())
-      expand_isrs(nodes_.touch(leader.id), kLoaderThread, std::move(found));
-  }
-}
-
-void KraftCluster::expand_isrs(Host& leader, world::ThreadNumber from,
-                               std::vector<kraft::metadata::TopicPartition> partitions) {
-  if (nodes_.is_gone(leader)) return;
-  const kraft::metadata::Image& image = *leader.image();
-  node::IsrsWanted restricted;
-  std::erase_if(partitions, [&](const kraft::metadata::TopicPartition& id) {
-    const kraft::metadata::Partition* const partition = image.partition(id);
-    const auto must_wait = [&](NodeId replica) {
-      return nodes_.awaits_metadata(replica) && !kraft::metadata::contains(partition->isr, replica) &&
-             image.can_serve(*partition, replica);
-    };
-    if (partition == nullptr || std::ranges::none_of(partition->replicas, must_wait)) return false;
-    std::vector<NodeId> members;
-    std::ranges::remove_copy_if(partition->replicas, std::back_inserter(members), must_wait);
-    restricted.partitions.emplace_back(id, std::move(members));
-    return true;
-  });
-  if (!partitions.empty()) tell_main(leader, from, node::Returned{std::move(partitions)});
-  if (!restricted.partitions.empty()) tell_main(leader, from, std::move(restricted));
-}
-
 void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   effects_.clear();
   const Time now = world_->local_now({host.id, kLoaderThread});
   get<BrokerThreads>(host.process.above).loader.step(now, news, applied_, effects_);
-  const auto migrates = [](const kraft::records::BatchRef& batch) {
-    return batch->has<kraft::records::ZkMigrationStateRecord>();
-  };
-  // Beside ZooKeeper it asks the controller for ISRs that it was told by last.
-  if (nodes_.awaits_metadata(host.id)) {
-    effects_.returned.clear();
-  } else if (host.beside_zookeeper && std::ranges::any_of(news.committed, migrates)) {
-    std::ranges::move(lacking(host), std::back_inserter(effects_.returned));
-  }
-  // Where there are data, a replica is in sync when it has them.
-  std::erase_if(effects_.returned, [&](const auto& partition) { return has_data(host, partition); });
+  const kraft::Ref<kraft::metadata::Image>& image = get<BrokerThreads>(host.process.above).loader.image();
+  if (feed_.is_behind(*image)) feed_.advance(*world_, *data_, host.replica()->leader_id().value_or(host.id), image);
   settle(host, kLoaderThread);
   if (releases_.is_active() && !nodes_.is_gone(host)) releases_.check_levels(host);
   if (nodes_.is_gone(host)) return;  // Raft's answer ended the process, or its disk did
@@ -499,13 +447,15 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   observer_.metadata_applied(host, news);
   if (host.process.logs == Host::Logs::kUnloaded) continue_startup(host);
   if (host.broker()->state() == node::BrokerState::kStarting) follow_unregistered(host);
-  if (!data_->exists() && !host.replicas) return;
-  data::DataPlane::News changed = in_use_.look(news, *host.image());
   // What a starting broker reads of the past is not for its replicas (MetadataLoader publishes once it has caught up).
   if ((host.broker()->state() == node::BrokerState::kStarting && !host.replicas) || host.beside_zookeeper) return;
-  if (!changed.empty()) world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kPublish));
+  if (host.process.logs != Host::Logs::kInUse) return;
+  data::News changed = feed_.read_changes(*data_, host.id, *host.image());
+  // The cost of a new partition is part of its creation.
+  if (std::ranges::any_of(changed, [](const auto& partition) { return partition.second.version > 0; })) {
+    world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kPublish));
+  }
   data_->learn(*world_, host.id, kLoaderThread, std::move(changed));
-  settle_data();
 }
 
 void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
@@ -518,7 +468,10 @@ void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
     observer_.observe(host, notice);
     if (holds_alternative<node::BrokerStateChanged>(notice)) create_initial_topics();
   }
-  if (active_controller() == host.id) observer_.note_leaderships();
+  if (active_controller() == host.id) {
+    observer_.note_leaderships();
+    feed_.advance(*world_, *data_, host.id, host.controller()->committed_image());
+  }
   if (effects_.migrated) for_migration_.push_back({host.id, *effects_.migrated});
   for (const node::HangUp& hang_up : effects_.hang_ups) {
     world_->give_up(host.id, hang_up.peer, on(hang_up.channel), hang_up.waited);
@@ -537,12 +490,9 @@ void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
     answer(host, thread, to, id, std::move(payload));
   }
   if (thread == kMainThread) world_->set_timer({host.id, kMainThread}, effects_.wake_at);
-  if (effects_.to_raft.empty() && effects_.returned.empty() && effects_.placed.empty()) return;
+  if (effects_.to_raft.empty() && effects_.placed.empty()) return;
   // Last, since Raft may have news for this very thread.
   std::vector<raft::Input> to_raft = std::exchange(effects_.to_raft, {});
-  if (auto returned = std::exchange(effects_.returned, {}); !returned.empty()) {
-    expand_isrs(host, thread, std::move(returned));
-  }
   if (auto placed = std::exchange(effects_.placed, {}); !placed.empty()) {
     tell_main(host, thread, node::Placed{std::move(placed)});
   }

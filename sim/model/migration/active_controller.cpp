@@ -41,6 +41,10 @@ void MigrationCluster::look_who_commands() {
     const kraft::Ref<metadata::Image> image = latest_image();
     const bool has_all = image != nullptr && (image->migration == metadata::MigrationPhase::kUnderWay ||
                                               image->migration == metadata::MigrationPhase::kDone);
+    if (has_all) {
+      zookeeper_.own_partitions(false);
+      kraft_.own_partitions(true);
+    }
     if (has_all && brokers_know_) now = kraft_.active_controller();
     const bool ends = has_all && image->migration == metadata::MigrationPhase::kDone;
     if (ends && !std::exchange(has_ended_, true)) {
@@ -56,8 +60,6 @@ void MigrationCluster::look_who_commands() {
   if (now != active_) {
     active_ = now;
     observe(now.value_or(NodeId(-1)), cluster::ActiveControllerChanged{now});
-    // Changes that KRaft committed while ZooKeeper owned the metadata were not passed on.
-    if (now && kraft_commands_) observe(*now, kraft_.leaderships());
   }
   if (!writes_to_both()) return;
   const kraft::Ref<metadata::Image> before = std::exchange(last_image_, latest_image());
@@ -80,7 +82,8 @@ void MigrationCluster::report_rollback() {
   // The lag alone is no loss, because it may consist of NoOpRecords.
   if (lost.topics > 0 || lost.partitions > 0 || lost.partition_states > 0 || unwritten_change_) observe(leader, lost);
   observe(leader, zookeeper_.truth().counts());
-  observe(leader, zookeeper_.leaderships());
+  kraft_.own_partitions(false);
+  zookeeper_.own_partitions(true);
   last_image_ = {};
   unwritten_change_.reset();
   rolled_back_behind_ = rolled_back_behind_ || lost.records > 0;
@@ -135,8 +138,7 @@ void MigrationCluster::sort_observations() {
                    std::is_same_v<What, cluster::PartitionsLed> || std::is_same_v<What, cluster::BatchCommitted> ||
                    std::is_same_v<What, cluster::CommitAdvanced> || std::is_same_v<What, cluster::TopicsCounted> ||
                    std::is_same_v<What, cluster::IsrChanged> || std::is_same_v<What, cluster::LeadersElected> ||
-                   std::is_same_v<What, cluster::LeadersMoved> || std::is_same_v<What, cluster::LeadershipsChanged> ||
-                   std::is_same_v<What, cluster::MetadataPropagated>;
+                   std::is_same_v<What, cluster::LeadersMoved> || std::is_same_v<What, cluster::MetadataPropagated>;
           },
           observation.fact);
       if (auto* done = get_if<cluster::OperationDone>(&observation.fact)) {

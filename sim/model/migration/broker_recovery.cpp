@@ -15,9 +15,6 @@ void MigrationCluster::advance_recovery() {
   for (const NodeId broker : step.loaded) {
     modes_.at(broker) == Mode::kKraft ? kraft_.logs_loaded(broker) : zookeeper_.logs_loaded(broker);
   }
-  for (const auto& [leader, requests] : step.isrs) {
-    obeys_kraft(leader) ? kraft_.request_isrs(leader, requests) : zookeeper_.request_isrs(leader, requests);
-  }
 }
 
 }  // namespace kraftsim::migration

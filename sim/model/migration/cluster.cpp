@@ -32,14 +32,6 @@ cluster::ClusterSpec part_of(const cluster::ClusterSpec& spec, bool ensemble) {
   return part;
 }
 
-std::vector<zookeeper::PartitionKey> in_use(const data::DataPlane& data) {
-  std::vector<zookeeper::PartitionKey> keys;
-  for (const data::DataPlane::Place& place : data.partitions()) {
-    keys.push_back({zookeeper::TopicNumber(place.topic + 1), place.partition});
-  }
-  return keys;
-}
-
 zookeeper::BrokerConfig client_config(const cluster::ClusterSpec& spec) {
   return zookeeper::broker_config(spec.brokers.front().config);
 }
@@ -108,7 +100,7 @@ MigrationCluster::MigrationCluster(const cluster::ClusterSpec& cluster, std::uin
       data_(&data),
       kraft_(part_of(cluster, false), seed, world, data),
       zookeeper_(part_of(cluster, true), seed, world, data, kAbove),
-      names_(cluster),
+      names_(data),
       shell_(kShell, ensemble_of(cluster), client_config(cluster).session_timeout, client_config(cluster).max_in_flight,
              seed),
       operator_(cluster, seed) {
@@ -117,7 +109,7 @@ MigrationCluster::MigrationCluster(const cluster::ClusterSpec& cluster, std::uin
   for (const cluster::NodeSpec& each : cluster.coordinators) {
     if (!is_controller(each.id)) continue;
     drivers_.try_emplace(each.id, each.id, ensemble_of(cluster), config.session_timeout, config.max_in_flight,
-                        in_use(data), each.service, seed);
+                        each.service, seed);
   }
   for (const cluster::NodeSpec& broker : cluster.brokers) {
     modes_[broker.id] = next_modes_[broker.id] = Mode::kZookeeper;
@@ -129,6 +121,7 @@ void MigrationCluster::attach(world::World& world, data::DataPlane& data) {
   data_ = &data;
   kraft_.attach(world, data);
   zookeeper_.attach(world, data);
+  names_.attach(data);
 }
 
 void MigrationCluster::boot() {
@@ -200,6 +193,7 @@ void MigrationCluster::handle(const world::Happening& happening) {
   settle();
   sort_observations();
   look_who_commands();
+  report_data();
 }
 
 /// For the part of a process that speaks with ZooKeeper.
@@ -320,13 +314,11 @@ void MigrationCluster::settle() {
       more = true;
       if (world_->process(broker) != world::ProcessState::kDown) zookeeper_.end(broker);
     }
-    for (data::DataPlane::WantedIsr& wanted : data_->take_isrs()) {
+    for (const auto& [leader, wanted] : data_->take_isrs()) {
       more = true;
-      obeys_kraft(wanted.leader) ? kraft_.want_isr(std::move(wanted)) : zookeeper_.want_isr(wanted);
+      obeys_kraft(leader) ? kraft_.want_isrs(leader, wanted) : zookeeper_.want_isrs(leader, wanted);
     }
   }
-  for (auto& [broker, reason] : data_->take_reasons()) observe(broker, std::move(reason));
-  for (cluster::Fact& fact : data_->take_facts()) observe(cluster::kClientNode, std::move(fact));
   // Processes that have ended by themselves, in one of their parts.
   for (const auto& [broker, mode] : modes_) {
     if (mode == Mode::kMigrating && world_->process(broker) == world::ProcessState::kDown) kraft_.end(broker);
@@ -338,6 +330,11 @@ void MigrationCluster::settle() {
     timers_[controller] = kNever;
     observe(controller, cluster::MigrationEntered{});
   }
+}
+
+void MigrationCluster::report_data() {
+  for (auto& [broker, reason] : data_->take_reasons()) observe(broker, std::move(reason));
+  for (cluster::Fact& fact : data_->take_facts()) observe(cluster::kClientNode, std::move(fact));
 }
 
 void MigrationCluster::hear(NodeId controller, node::MigrationInput&& input) {
@@ -421,7 +418,6 @@ void MigrationCluster::submit(const cluster::Operation& operation) {
 
 void MigrationCluster::send_on(const cluster::Operation& operation) {
   if (kraft_commands_) return kraft_.submit(operation);
-  zookeeper_.know(operation.topic, names_.topic(operation.topic));
   zookeeper_.submit(operation);
 }
 

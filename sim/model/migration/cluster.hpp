@@ -118,6 +118,7 @@ class MigrationCluster final : public cluster::ControlPlane {
   [[nodiscard]] bool obeys_kraft(NodeId broker) const {
     return modes_.at(broker) == Mode::kKraft || zookeeper_.broker(broker).obeys_kraft();
   }
+  void report_data();
   void hear(NodeId controller, kraft::node::MigrationInput&& input);
   void apply(NodeId controller, DriverHost::Output&& out);
   void note(NodeId controller, const kraft::node::MigrationNotice& notice);

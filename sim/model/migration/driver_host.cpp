@@ -31,7 +31,6 @@ void DriverHost::end() {
   channels_.clear();
   open_.clear();
   without_full_update_.clear();
-  told_.clear();
   poll_at_ = connect_by_ = kraft::kNever;
 }
 
@@ -155,17 +154,12 @@ namespace {
 
 using Scope = zookeeper::LeaderAndIsr::Scope;
 
-zookeeper::PartitionInUse describe_partition(const node::TellBrokers& what, const zookeeper::PartitionKey& key,
-                                             const metadata::Partition& partition) {
-  zookeeper::PartitionInUse told{.key = key, .replicas = {partition.replicas.begin(), partition.replicas.end()}};
-  std::ranges::copy_if(partition.replicas, std::back_inserter(told.active),
-                       [&](NodeId replica) { return what.image->can_serve(partition, replica); });
-  told.state = {.leader = partition.leader,
-                .leader_epoch = partition.leader_epoch.value(),
-                .controller_epoch = what.controller_epoch,
-                .isr = {partition.isr.begin(), partition.isr.end()}};
-  told.version = partition.partition_epoch.value();
-  return told;
+/// Only PartitionState::active.
+data::PartitionState liveness(const metadata::Image& image, const metadata::Partition& partition) {
+  data::PartitionState state;
+  std::ranges::copy_if(partition.replicas, std::back_inserter(state.active),
+                       [&](NodeId replica) { return image.can_serve(partition, replica); });
+  return state;
 }
 
 }  // namespace
@@ -177,6 +171,7 @@ struct DriverHost::RequestBatch {
   std::map<NodeId, zookeeper::StopReplica> stops;
   zookeeper::UpdateMetadata all;
   zookeeper::UpdateMetadata some;
+  data::PartitionUpdates states;  // for UpdateMetadata, which precedes the other requests
 };
 
 /// MigrationPropagator: everything to who is new among them, to the others what has changed.
@@ -222,14 +217,14 @@ void DriverHost::tell(const node::TellBrokers& what, Output& out, Names& names) 
 void DriverHost::add_partition(const node::TellBrokers& what, const metadata::TopicPartition& id,
                                zookeeper::TopicNumber topic, const metadata::Partition& partition, bool changed,
                                RequestBatch& batch) {
-  const zookeeper::PartitionKey key{topic, id.partition_id.value()};
-  std::optional<zookeeper::PartitionInUse> told;
-  if (std::ranges::binary_search(in_use_, key)) told = describe_partition(what, key, partition);
+  data::PartitionState state = liveness(*what.image, partition);
+  state.replicas = partition.replicas;
+  state.isr = partition.isr;
+  state.now = {partition.leader, partition.leader_epoch};
+  state.version = partition.partition_epoch.value();
+  batch.states.add(zookeeper::place_of({topic, id.partition_id.value()}), state);
   ++batch.all.partitions;
   if (changed) ++batch.some.partitions;
-  if (told) batch.all.in_use.push_back(*told);
-  if (told && changed) batch.some.in_use.push_back(*told);
-  if (told) told_[key] = *told;
   const metadata::Partition* const before = what.before ? what.before->partition(id) : nullptr;
   const bool new_epoch = before == nullptr ? what.before != nullptr : before->leader_epoch != partition.leader_epoch;
   for (const NodeId replica : partition.replicas) {
@@ -243,23 +238,20 @@ void DriverHost::add_partition(const node::TellBrokers& what, const metadata::To
     if (partition.leader != kraft::records::kNoLeader && (new_epoch || fresh) && what.before) {
       ++(partition.leader == replica ? request.led : request.followed);
     }
-    if (told) request.in_use.push_back(*told);
   }
 }
 
 /// Who lives is news for the leaders of its partitions. Who leads is as it was told last, even if that has changed.
 void DriverHost::add_liveness_changes(const node::TellBrokers& what, Names& names, RequestBatch& batch) {
-  for (const zookeeper::PartitionKey& key : in_use_) {
-    const metadata::Topic* const topic = what.image->topic(names.topic(key.topic));
-    const metadata::Partition* const partition =
-        topic == nullptr ? nullptr : topic->partitions.find(kraft::PartitionId(key.partition));
-    const bool concerned = partition != nullptr && std::ranges::any_of(partition->replicas, [&](NodeId replica) {
-      return what.touched.brokers.contains(replica);
-    });
-    const auto last = told_.find(key);
-    if (!concerned || last == told_.end()) continue;
-    last->second.active = describe_partition(what, key, *partition).active;
-    batch.some.in_use.push_back(last->second);
+  const auto is_touched = [&](NodeId replica) { return what.touched.brokers.contains(replica); };
+  for (const auto& [topic_id, topic] : what.image->topics) {
+    const zookeeper::TopicNumber number = names.topic(topic.name);
+    for (const auto& [index, partition] : topic.partitions) {
+      if (std::ranges::none_of(partition.replicas, is_touched) || what.touched.partitions.contains({topic_id, index})) {
+        continue;
+      }
+      batch.states.add(zookeeper::place_of({number, index.value()}), liveness(*what.image, partition));
+    }
   }
 }
 
@@ -289,6 +281,7 @@ void DriverHost::add_removed_replicas(const node::TellBrokers& what, RequestBatc
 }
 
 void DriverHost::send_batch(const node::TellBrokers& what, RequestBatch&& batch, Output& out) {
+  batch.all.states = batch.some.states = std::make_shared<const data::PartitionUpdates>(std::move(batch.states));
   for (const NodeId broker : open_) {
     // All get what one needs who has returned: they share a request (ControllerBrokerRequestBatch).
     const bool everything = !batch.fresh.empty();

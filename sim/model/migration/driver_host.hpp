@@ -30,11 +30,9 @@ class DriverHost {
     Duration compute{};                        // on its thread
   };
 
-  /// `in_use`: the partitions that producers and consumers use, in order.
   DriverHost(NodeId self, std::vector<NodeId> servers, Duration session_timeout, std::int32_t max_in_flight,
-             std::vector<zookeeper::PartitionKey> in_use, const cluster::ServiceTimes& times, std::uint64_t seed)
+             const cluster::ServiceTimes& times, std::uint64_t seed)
       : self_(self),
-        in_use_(std::move(in_use)),
         seed_(seed),
         costs_(times, kraft::Rng::stream(seed, self.value(), "migration.service")),
         session_(self, std::move(servers), session_timeout, max_in_flight, seed) {}
@@ -77,14 +75,13 @@ class DriverHost {
   void add_partition(const kraft::node::TellBrokers& what, const kraft::metadata::TopicPartition& id,
                      zookeeper::TopicNumber topic, const kraft::metadata::Partition& partition, bool changed,
                      RequestBatch& batch);
-  void add_liveness_changes(const kraft::node::TellBrokers& what, Names& names, RequestBatch& batch);
+  static void add_liveness_changes(const kraft::node::TellBrokers& what, Names& names, RequestBatch& batch);
   static void add_removed_replicas(const kraft::node::TellBrokers& what, RequestBatch& batch);
   void send_batch(const kraft::node::TellBrokers& what, RequestBatch&& batch, Output& out);
   /// Those that are told, as the image has them: they run with ZooKeeper and live.
   [[nodiscard]] static std::set<NodeId> listeners(const kraft::metadata::Image& image);
 
   NodeId self_;
-  std::vector<zookeeper::PartitionKey> in_use_;
   std::uint64_t seed_;
   zookeeper::ServiceCosts costs_;  // as ZooKeeper's controller has them
   std::int64_t starts_ = 0;
@@ -100,7 +97,6 @@ class DriverHost {
   zookeeper::Channels channels_;
   std::set<NodeId> open_;
   std::set<NodeId> without_full_update_;
-  std::map<zookeeper::PartitionKey, zookeeper::PartitionInUse> told_;  // to all who listen
 };
 
 }  // namespace kraftsim::migration

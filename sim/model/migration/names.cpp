@@ -4,8 +4,9 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/metadata/zookeeper_sync.hpp"
-#include "sim/model/kraft/clients.hpp"
+#include "sim/model/data/data_plane.hpp"
 #include "sim/model/zookeeper/initial_tree.hpp"
+#include "sim/model/zookeeper/packet.hpp"
 
 namespace kraftsim::migration {
 
@@ -53,19 +54,21 @@ zookeeper::DataRef to_data(const metadata::ZnodeData& what) {
 
 }  // namespace
 
-Names::Names(const cluster::ClusterSpec& spec) {
-  for (std::size_t kind = 0; kind < spec.topics.size(); ++kind) {
-    for (std::int32_t i = 0; i < spec.topics[kind].count; ++i) {
-      static_cast<void>(topic(kraft_host::initial_topic_name(spec, kind, i)));
-    }
-  }
+Names::Names(kraftsim::data::DataPlane& plane) : data_(&plane) {
   for (const auto& [name, setting] : zookeeper::initial_settings()) static_cast<void>(setting_number(name));
 }
 
 zookeeper::TopicNumber Names::topic(const std::string& name) {
-  const auto [it, fresh] = topic_numbers_.try_emplace(name, static_cast<std::int32_t>(topics_.size()) + 1);
-  if (fresh) topics_.push_back(name);
-  return zookeeper::TopicNumber(it->second);
+  return zookeeper::key_of({.topic = data_->topic(name)}).topic;
+}
+
+std::optional<zookeeper::TopicNumber> Names::find_topic(const std::string& name) const {
+  const auto topic = data_->classes().find_topic(name);
+  return topic ? std::optional(zookeeper::key_of({.topic = *topic}).topic) : std::nullopt;
+}
+
+const std::string& Names::topic(zookeeper::TopicNumber number) const {
+  return data_->classes().name(zookeeper::place_of({.topic = number}).topic);
 }
 
 std::int32_t Names::setting_number(const std::string& name) {

@@ -8,25 +8,25 @@
 #include <vector>
 
 #include "core/metadata/znode.hpp"
-#include "sim/model/spec/spec.hpp"
 #include "sim/model/zookeeper/ensemble/transaction.hpp"
+
+namespace kraftsim::data {
+class DataPlane;
+}
 
 namespace kraftsim::migration {
 
 class Names {
  public:
-  explicit Names(const cluster::ClusterSpec& spec);
+  /// The data plane numbers the topics.
+  explicit Names(kraftsim::data::DataPlane& plane);
+  void attach(kraftsim::data::DataPlane& plane) { data_ = &plane; }
 
   /// A topic's number; a new one if nobody has named it before.
   [[nodiscard]] zookeeper::TopicNumber topic(const std::string& name);
   /// None: nobody has.
-  [[nodiscard]] std::optional<zookeeper::TopicNumber> find_topic(const std::string& name) const {
-    const auto found = topic_numbers_.find(name);
-    return found == topic_numbers_.end() ? std::nullopt : std::optional(zookeeper::TopicNumber(found->second));
-  }
-  [[nodiscard]] const std::string& topic(zookeeper::TopicNumber number) const {
-    return topics_.at(static_cast<std::size_t>(number.value()) - 1);
-  }
+  [[nodiscard]] std::optional<zookeeper::TopicNumber> find_topic(const std::string& name) const;
+  [[nodiscard]] const std::string& topic(zookeeper::TopicNumber number) const;
   /// Of a topic that ZooKeeper's controller made, which the simulator gives no id.
   [[nodiscard]] static kraft::TopicId id_of(zookeeper::TopicNumber number);
 
@@ -42,9 +42,8 @@ class Names {
   [[nodiscard]] kraft::metadata::ZnodeData data(const zookeeper::Path& path, const zookeeper::DataRef& data) const;
   [[nodiscard]] std::int32_t setting_number(const std::string& name);
 
-  std::vector<std::string> topics_;    // by number, from 1
-  std::map<std::string, std::int32_t> topic_numbers_;
-  std::vector<std::string> settings_;  // likewise
+  kraftsim::data::DataPlane* data_;
+  std::vector<std::string> settings_;  // by number, from 1
   std::map<std::string, std::int32_t> setting_numbers_;
 };
 

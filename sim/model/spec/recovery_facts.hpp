@@ -46,7 +46,7 @@ struct Bottleneck {
     kLeaderDisk,
     kThrottle,  // of a reassignment
     // ---- nothing is copied ----
-    kNoLeader,
+    kLeaderless,
     kLeaderUnreachable,
     kFollowerPaused,
     kFollowerDiskStalled,
@@ -58,7 +58,7 @@ struct Bottleneck {
   std::int64_t bandwidth = 0;             // of the resource in total
   std::int64_t setting = 0;               // the value of the configuration key, if the kind names one
 
-  [[nodiscard]] bool blocks() const { return kind >= Kind::kNoLeader; }
+  [[nodiscard]] bool blocks() const { return kind >= Kind::kLeaderless; }
 };
 
 /// The observed broker copies the records that its replicas lack. Reported at the start, at the end and every second.

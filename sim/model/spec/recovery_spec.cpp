@@ -72,8 +72,9 @@ std::int64_t least_copy_rate(const ClusterSpec& spec, const NodeSpec& broker) {
 
 }  // namespace
 
+std::shared_ptr<const RecoverySpec> without_data() { return std::make_shared<const RecoverySpec>(); }
+
 std::vector<std::string> describe_assumptions(const ClusterSpec& spec) {
-  if (!spec.recovery) return {};
   const RecoverySpec& recovery = *spec.recovery;
   std::int64_t slowest = spec.brokers.empty() ? recovery.disk_bandwidth : kSaturated;
   std::int64_t fastest = spec.brokers.empty() ? recovery.disk_bandwidth : 0;
@@ -92,7 +93,6 @@ std::vector<std::string> describe_assumptions(const ClusterSpec& spec) {
 }
 
 Duration log_recovery_allowance(const ClusterSpec& spec) {
-  if (!spec.recovery) return {};
   const RecoverySpec& recovery = *spec.recovery;
   std::int64_t cpu_percent = 100;
   for (const MachineSpec& machine : spec.machines) cpu_percent = std::max<std::int64_t>(cpu_percent, machine.percent);
@@ -113,7 +113,6 @@ Duration log_recovery_allowance(const ClusterSpec& spec) {
 }
 
 std::optional<Duration> recovery_allowance(const ClusterSpec& spec, Duration downtime, bool wiped) {
-  if (!spec.recovery) return Duration{};
   const Duration starting = spec.recovery->process_start + log_recovery_allowance(spec);
   const AverageBroker average = average_broker(spec);
   const std::int64_t inflow = scaled(spec.recovery->partition_rate(), average.replicas);

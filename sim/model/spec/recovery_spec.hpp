@@ -1,5 +1,5 @@
 // RecoverySpec: the data sizes, byte rates and hardware limits from which start-up, log recovery and replica catch-up
-// times follow. A cluster has one only if its scenario states a topic size, a produce rate or `recovery`.
+// times follow.
 //
 // Every value is resolved: the scenario's, or else the profile's, or else the default below.
 #pragma once
@@ -47,7 +47,7 @@ struct RecoverySpec {
   std::int64_t disk_bandwidth = 400 * kMegabyte;      // of each log directory; see `disk_bandwidth_of`
   std::int64_t network_bandwidth = 1250 * kMegabyte;  // of each broker's interface, in each direction
   std::int32_t disk_concurrency = 16;                 // recovery threads that one log directory can keep busy
-  FileSystem file_system = FileSystem::kExt4;         // also without the recovery model
+  FileSystem file_system = FileSystem::kExt4;
 
   /// The part of a link's one-way latency that is spent in JVM threads, and so is not in TCP's round trip.
   Duration thread_latency{};
@@ -73,14 +73,13 @@ struct RecoverySpec {
   friend bool operator==(const RecoverySpec&, const RecoverySpec&) = default;
 };
 
-/// The sizes and rates that a run assumes, as sentences for reports. Empty if the recovery model is off.
+/// The sizes and rates that a run assumes, as sentences for reports.
 [[nodiscard]] std::vector<std::string> describe_assumptions(const ClusterSpec& spec);
 
-/// An upper estimate of the time that a broker needs to load its logs after an unclean shutdown. Zero if the recovery
-/// model is off.
+/// An upper estimate of the time that a broker needs to load its logs after an unclean shutdown.
 [[nodiscard]] Duration log_recovery_allowance(const ClusterSpec& spec);
 /// An upper estimate of the time from a broker's start until it is in sync again, if it was down for `downtime` or has
-/// lost its disk. Zero if the recovery model is off; none if it may never catch up.
+/// lost its disk. None if it may never catch up.
 [[nodiscard]] std::optional<Duration> recovery_allowance(const ClusterSpec& spec, Duration downtime,
                                                          bool wiped = false);
 

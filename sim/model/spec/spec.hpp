@@ -208,7 +208,7 @@ enum class ClientLibrary : std::uint8_t { kJava, kLibrdkafka };
 enum class OffsetCommit : std::uint8_t { kNone, kAuto, kSync };
 [[nodiscard]] std::string line(OffsetCommit commit);  // "none", "auto", "sync"
 
-/// Alike clients that write to topics, or read them: the first `partitions` of the initial ones.
+/// Alike clients that write to topics, or read them: the first `partitions` of their topics.
 struct DataClients {
   bool reads = false;
   std::int32_t count = 0;
@@ -222,10 +222,11 @@ struct DataClients {
   OffsetCommit commit = OffsetCommit::kNone;  // of consumers
   std::int64_t rate = 0;                      // of all these producers, in bytes per second; 0: not stated
   std::int64_t record_size = 0;               // of the records that make up `rate`
-  bool samples_classes = false;               // `partitions` is not stated; see sampled_partitions.hpp
-  std::int32_t class_partitions = 0;          // the part of `partitions` that was added for that
+  bool is_sampled = false;                    // `partitions` is not stated, so a weighted sample stands for them
+  std::vector<std::string> topics{};          // empty: all initial topics except the internal ones
   bool has_keys = true;                       // of producers: the partition of each record is fixed
   std::string fetch_rack{};                   // of consumers: client.rack
+  Duration objective = std::chrono::seconds(1);  // of producers: a record that is acknowledged later is late
 
   [[nodiscard]] bool is_group() const { return commit != OffsetCommit::kNone; }
   friend bool operator==(const DataClients&, const DataClients&) = default;
@@ -298,6 +299,8 @@ inline constexpr int kMigrationSteps = 4;
 [[nodiscard]] std::string line(MigrationPlan::Step step);  // "controllers", "migrating_brokers" ...
 
 struct RecoverySpec;  // recovery_spec.hpp
+/// The default hardware, with empty topics.
+[[nodiscard]] std::shared_ptr<const RecoverySpec> without_data();
 
 struct ClusterSpec {
   Coordination coordination = Coordination::kKraft;
@@ -320,7 +323,7 @@ struct ClusterSpec {
   std::string release{};  // the scenario's "kafka"; empty if it names none
   std::string metadata_version{};  // KRaft: finalized at the start; empty: the newest that all nodes support
   Duration uptime{};               // before the warm-up; it ages idle connections and cached DNS lookups
-  std::shared_ptr<const RecoverySpec> recovery{};  // null: topics are empty, and processes start instantly
+  std::shared_ptr<const RecoverySpec> recovery = without_data();  // never null
   NodeIds ids{};
   std::vector<std::string> engine_releases{};  // that nodes on the Kafka engine start with or change to
   std::int32_t added_brokers = 0;              // the last so many brokers start only when an operator adds them

@@ -11,22 +11,25 @@
 
 namespace kraftsim::cluster {
 
-/// What the producers of an entry together write to one partition in one interval. Both numbers are positive.
-struct WriteSize {
-  std::int64_t records = 0;
-  std::int64_t record_bytes = 0;
-};
-
 /// The size of a record of producers that state no rate.
 inline constexpr std::int64_t kSmallRecordBytes = 100;
+/// Clients with more partitions than this are simulated on a sample of at least this size.
+inline constexpr std::int64_t kSmallestSample = 24;
+/// Without a rate, a producer writes a record to each of its partitions in every interval, but at most this many.
+inline constexpr std::int64_t kMostRecordsWithoutRate = 500;
 
-/// Each producer writes at least one record, so a low rate makes the records smaller.
-[[nodiscard]] inline WriteSize write_size(const DataClients& producers) {
-  if (producers.rate == 0) return {.records = producers.count, .record_bytes = kSmallRecordBytes};
-  const std::int64_t bytes = scaled(producers.rate, producers.every.count(), kNanosPerSecond) / producers.partitions;
-  const std::int64_t records =
-      std::max<std::int64_t>(producers.count, (bytes + producers.record_size / 2) / producers.record_size);
-  return {.records = records, .record_bytes = std::max<std::int64_t>(1, bytes / records)};
+/// Of producers with a rate.
+[[nodiscard]] inline std::int64_t bytes_per_interval(const DataClients& producers) {
+  return scaled(producers.rate, producers.every.count(), kNanosPerSecond);
+}
+
+/// What the producers of an entry write to all their partitions. Each writes to every simulated partition, so a low
+/// rate makes the records smaller.
+[[nodiscard]] inline std::int64_t records_per_interval(const DataClients& producers) {
+  const std::int64_t most = producers.rate == 0 ? kMostRecordsWithoutRate : kSmallestSample;
+  const std::int64_t each =
+      producers.is_sampled ? std::min<std::int64_t>(producers.partitions, most) : producers.partitions;
+  return std::max(each * producers.count, bytes_per_interval(producers) / producers.record_size);
 }
 
 /// A request takes this much CPU time, and as much again for each kBytesPerRequestCpu of records. Both are assumed.

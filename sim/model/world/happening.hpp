@@ -24,7 +24,7 @@ using kraft::Time;
 
 /// A process may keep several connections to one peer; each is a channel of its own.
 using Channel = std::uint8_t;
-inline constexpr Channel kChannels = 21;
+inline constexpr Channel kChannels = 20;
 
 /// The threads of a process, by number. What each is for, its host knows. Each takes one thing at a time.
 using ThreadNumber = std::uint8_t;

@@ -47,9 +47,12 @@ class Payload : public kraft::Shared<Payload> {
   [[nodiscard]] virtual std::uint64_t fingerprint() const = 0;
   [[nodiscard]] bool is_stream() const { return is_stream_; }
   [[nodiscard]] virtual Stream stream() const { return {.bytes = size_bytes()}; }
+  /// The message measures its connection, and stands for nothing that a real process sends on top of the others.
+  [[nodiscard]] bool only_observes() const { return only_observes_; }
 
  protected:
   bool is_stream_ = false;
+  bool only_observes_ = false;
 };
 using PayloadRef = kraft::Ref<Payload>;
 

@@ -20,6 +20,8 @@ std::int64_t size_of(const Deliver& message) {
   return message.payload ? std::max<std::int64_t>(1, message.payload->size_bytes()) : 1;
 }
 
+bool only_observes(const Deliver& message) { return message.payload && message.payload->only_observes(); }
+
 }  // namespace
 
 Transfer::Transfer(std::uint32_t id, const Flow& flow, const ConnectionProfile& profile, Duration round_trip)
@@ -43,7 +45,12 @@ void Transfer::begin_message(Deliver&& message) {
   uncut_bytes_ = size_of(message);
   uncut_extra_ = message.payload ? message.payload->stream().extra_segments : 0;
   const auto segments = static_cast<std::uint32_t>(segments_for(uncut_bytes_));
-  messages_.push_back({.content = std::move(message), .end = end() + segments});
+  add_message(std::move(message), end() + segments);
+}
+
+void Transfer::add_message(Deliver&& message, std::uint32_t end) {
+  if (!only_observes(message)) traffic_until_ = end;
+  messages_.push_back({.content = std::move(message), .end = end});
 }
 
 /// Appends the next segment of the message that was begun last, and returns its size.
@@ -70,9 +77,12 @@ Transfer::Flight Transfer::adopt(Deliver&& message) {
   return flight;
 }
 
+/// A message that only observes waits until the others are acknowledged. It would otherwise reveal their loss before
+/// the retransmission timeout, and so shorten the stall that it measures.
 Time Transfer::next_write_at() const {
   if (uncut_bytes_ > 0) return Time{};
-  return unsent_.empty() ? kraft::kNever : std::max(unsent_.front().departs, adopts_until_ + Duration(1));
+  if (unsent_.empty() || (only_observes(unsent_.front()) && first_ < traffic_until_)) return kraft::kNever;
+  return std::max(unsent_.front().departs, adopts_until_ + Duration(1));
 }
 
 /// Small messages that have waited for the window share a segment.
@@ -85,7 +95,7 @@ bool Transfer::add_segment(Time now) {
   std::int64_t bytes = cut_segment();
   while (uncut_bytes_ == 0 && next_write_at() <= now && bytes + size_of(unsent_.front()) <= kSegmentBytes) {
     bytes += size_of(unsent_.front());
-    messages_.push_back({.content = std::move(unsent_.front()), .end = end()});
+    add_message(std::move(unsent_.front()), end());
     unsent_.pop_front();
   }
   segments_.back().bytes = bytes;

@@ -108,6 +108,7 @@ class Transfer {
   [[nodiscard]] Time next_write_at() const;
   [[nodiscard]] bool has_room() const;
   void begin_message(Deliver&& message);
+  void add_message(Deliver&& message, std::uint32_t end);
   std::int64_t cut_segment();
   bool add_segment(Time now);
   Flight transmit(std::size_t index, std::size_t count);
@@ -133,6 +134,7 @@ class Transfer {
   std::uint32_t first_ = 0;       // its number
   std::uint32_t received_ = 0;    // all segments before this one have arrived
   std::uint32_t transmissions_ = 0;
+  std::uint32_t traffic_until_ = 0;  // the segment after the last of a message that does not only observe
   bool has_gap_ = false;
   Time last_delivery_{};
 

@@ -35,14 +35,14 @@ ServiceCosts costs(const cluster::ServiceTimes& times, std::uint64_t seed, NodeI
 }  // namespace
 
 Broker::Broker(NodeId self, const BrokerConfig& config, std::vector<NodeId> servers, const Racks& racks,
-               const cluster::ServiceTimes& times, std::uint64_t seed, const std::vector<PartitionKey>& in_use)
+               const cluster::ServiceTimes& times, std::uint64_t seed)
     : self_(self),
       config_(config),
       servers_(std::move(servers)),
       costs_(costs(times, seed, self, "zookeeper.broker")),
       seed_(seed),
       requests_(config.max_in_flight),
-      controller_(self, racks, costs(times, seed, self, "zookeeper.controller"), in_use) {
+      controller_(self, racks, costs(times, seed, self, "zookeeper.controller")) {
   configure(config);
 }
 
@@ -52,7 +52,6 @@ void Broker::configure(const BrokerConfig& config) {
   config_ = config;
   requests_ = Requests(config.max_in_flight);
   controller_.configure(config.controller);
-  catch_ups_.configure({.retry_backoff = config.fetch_backoff, .request_timeout = config.controller.request_timeout});
 }
 
 void Broker::start(Time now, Effects& fx) {
@@ -76,7 +75,6 @@ void Broker::crash() {
   election_held_ = false;
   connect_deadline_ = shutdown_retry_at_ = exit_at_ = ask_again_at_ = kNever;
   shutdown_deadline_ = isr_deadline_ = isr_overdue_at_ = kNever;
-  catch_ups_.close_all();
   epoch_ = {};
   early_.clear();
   previous_session_ = kNoSession;
@@ -90,8 +88,7 @@ void Broker::crash() {
   knows_all_ = false;
   handled_ = std::pair(std::int64_t{0}, std::int64_t{0});
   handling_.clear();
-  joined_.clear();
-  left_.clear();
+  wanted_.clear();
   asked_ = {};
 }
 
@@ -154,7 +151,7 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
                    // /controller can outlast the resignation, if a new ensemble leader has renewed the session.
                    if (controller_.is_active()) fx.observe(self_, cluster::ActiveControllerChanged{});
                    forget_session();
-                   flush(now, fx);
+                   controller_.flush(now, fx);
                    if (is_closing()) {
                      fx.stop = true;
                    } else if (!has_started() && !election_held_) {
@@ -167,7 +164,6 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
                  },
                  [&](const ClientClosed&) {
                    exit_at_ = now + costs_.take(Service::kBrokerExit);
-                   if (!has_started() && !shutting_down_) exit_at_ += unmodelled_start_time_;
                  },
                  [&](const ClientReplied& e) {
                    if (e.result->error == Error::kSessionExpired) {
@@ -263,11 +259,6 @@ void Broker::registered(Time now, Zxid epoch, Effects& fx) {
 
 // ---- packets ----
 
-void Broker::flush(Time now, Effects& fx) {
-  controller_.flush(now, fx);
-  fx.send(catch_ups_.flush(now), channel::kCatchUp);
-}
-
 void Broker::absorb(Time now, Controller::Output& out, Effects& fx) {
   for (auto& [node, fact] : out.facts) fx.observe(node, std::move(fact));
   controller_.flush(now, fx);
@@ -306,15 +297,6 @@ void Broker::receive(Time now, NodeId from, const Message& message, Effects& fx)
           },
           [&](const ControlledShutdown& p) {
             with_controller([&](auto& out) { controller_.shutdown_requested(now, from, p.broker_epoch, out); });
-          },
-          [&](const CaughtUp& p) {
-            for (const PartitionKey& key : p.partitions) joined_.emplace(key, from);
-            fx.respond(from, CaughtUpReply{});
-            ask_for_isrs(now, fx);
-          },
-          [&](const CaughtUpReply&) {
-            if (catch_ups_.front(from) != nullptr) catch_ups_.pop(from);
-            flush(now, fx);
           },
           [&](const AlterPartitionReply& p) {
             if (!is_asking() || p.number != asked_.number) return;
@@ -367,8 +349,6 @@ void Broker::connection_lost(Time now, const world::ConnectionLost& lost, Effect
     absorb(now, client, fx);
   } else if (lost.channel == channel::kControllerToBroker) {
     if (auto reason = controller_.broker_connection_lost(now, peer)) fx.observe(self_, *std::move(reason));
-  } else if (lost.channel == channel::kCatchUp) {
-    catch_ups_.connection_lost(now, peer);
   } else if (lost.channel == channel::kBrokerToController && peer == known_controller_ && is_asking()) {
     fx.observe(self_, reasons::unreachable("AlterPartition", peer));
     isrs_answered(now, false, fx);
@@ -422,7 +402,6 @@ void Broker::timer(Time now, Effects& fx) {
     isr_overdue_at_ = kNever;
     fx.observe(self_, cluster::UnmodelledRelease{cluster::ReleaseGap::kIsrWrittenByLeader});
   }
-  if (catch_ups_.wake_at() <= now) flush(now, fx);
   if (exit_at_ <= now) fx.stop = true;
 }
 
@@ -447,7 +426,7 @@ void Broker::computed(Time now, world::ThreadNumber thread, Effects& fx) {
 
 Time Broker::wake_at() const {
   return std::min({connect_deadline_, client_ ? client_->wake_at() : kNever, controller_.wake_at(),
-                   catch_ups_.wake_at(), ask_again_at_, isr_deadline_, isr_overdue_at_, shutdown_retry_at_,
+                   ask_again_at_, isr_deadline_, isr_overdue_at_, shutdown_retry_at_,
                    shutdown_deadline_, exit_at_, write_at_});
 }
 

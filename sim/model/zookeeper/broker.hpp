@@ -1,9 +1,8 @@
 // Broker: what a Kafka broker in ZooKeeper mode does on the control plane. A value without a pointer to the world.
 //
 // It keeps a ZooKeeper session, registers as an ephemeral, runs for controller, and takes the controller's requests in
-// order (one request handler that computes beside everything else). A follower that is told of a leader whose ISR it is
-// not in catches up at once, where there are no data, and the leader has the controller add it (AlterPartition). Where
-// there are, the data plane says who has caught up and who has not.
+// order (one request handler that computes beside everything else). The data plane says which followers have caught up
+// or fallen behind, and their leader has the controller change the ISR (AlterPartition).
 //
 // A process that cannot start (ZooKeeper not reached in time, its id still registered) exits. Its host ends it if a
 // write to its log directory fails.
@@ -12,7 +11,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -48,7 +46,7 @@ enum class AdminStep : std::uint8_t {
 class Broker {
  public:
   Broker(NodeId self, const BrokerConfig& config, std::vector<NodeId> servers, const Racks& racks,
-         const cluster::ServiceTimes& times, std::uint64_t seed, const std::vector<PartitionKey>& in_use = {});
+         const cluster::ServiceTimes& times, std::uint64_t seed);
 
   /// Of a broker that is down: it starts with these settings.
   void configure(const BrokerConfig& config);
@@ -70,15 +68,8 @@ class Broker {
   /// The same, of a broker whose partitions another has already taken.
   void end(Time now, Effects& fx);
 
-  /// The ISR changes that follow belong to this leader epoch. Pending changes of an earlier one are dropped.
-  void note_leader_epoch(const PartitionKey& key, std::int32_t epoch);
   /// The broker, which leads these partitions, wants replicas in their ISRs or out of them, all in one request.
-  void want_members(Time now, const AlterPartition& changes, Effects& fx);
-  /// As a follower it does not catch up at once in the first `topics` topics, which hold data.
-  void set_topics_with_data(std::int32_t topics) { topics_with_data_ = topics; }
-
-  /// Where processes start instantly, a failed start lasts this much longer, so that a crash loop has a real period.
-  void set_unmodelled_start_time(Duration length) { unmodelled_start_time_ = length; }
+  void want_members(Time now, const std::vector<IsrChange>& changes, Effects& fx);
 
   /// Periodic checkpoints matter only if they fail, so the next one is simulated only on request.
   /// `is_appending`: records arrive continuously for all replicas, so a broker with a replica writes at once.
@@ -169,7 +160,6 @@ class Broker {
   void registration_answered(Time now, Registration::Stage stage, const std::vector<Result>& results, Effects& fx);
   void registered(Time now, Zxid epoch, Effects& fx);
   void controller_timed_out(std::string_view api, NodeId controller, world::Channel channel, Effects& fx);
-  void flush(Time now, Effects& fx);
   void ask_for_shutdown(Time now, Effects& fx);
   void request_shutdown(Time now, NodeId controller, Effects& fx);
   void shutdown_failed(Time now, Effects& fx);
@@ -182,7 +172,7 @@ class Broker {
   void begin_request(Effects& fx);
   void finish_request(Time now, Effects& fx);
   void ask_for_isrs(Time now, Effects& fx);
-  [[nodiscard]] bool is_asking() const { return !asked_.joined.empty() || !asked_.left.empty(); }
+  [[nodiscard]] bool is_asking() const { return !asked_.changes.empty(); }
   void isrs_answered(Time now, bool accepted, Effects& fx);
 
   // ---- broker_admin.cpp ----
@@ -203,7 +193,6 @@ class Broker {
   ServiceCosts costs_;
   std::uint64_t seed_;
   bool election_held_ = false;
-  std::int32_t topics_with_data_ = 0;
 
   // ---- the log directory ----
   bool has_logs_ = false;
@@ -222,7 +211,6 @@ class Broker {
   NodeId shutdown_controller_{-1};          // where that went
   bool finds_controller_ = false;           // in ZooKeeper, for that request
   Time exit_at_ = kraft::kNever;
-  Duration unmodelled_start_time_{};
   std::int32_t sessions_opened_ = 0;  // over all incarnations
   std::optional<Client> client_;
   SessionId previous_session_ = kNoSession;  // of this incarnation
@@ -244,15 +232,12 @@ class Broker {
   std::pair<std::int64_t, std::int64_t> handled_;  // the latest request: its controller's epoch, its number
   std::deque<std::pair<NodeId, MessageRef>> handling_;  // ControllerRequests; the first is worked on
   std::vector<std::pair<NodeId, MessageRef>> early_;    // arrived before it had started
-  std::set<std::pair<PartitionKey, NodeId>> joined_;  // caught up, not yet in the ISR
-  std::set<std::pair<PartitionKey, NodeId>> left_;    // fallen behind, and still in it
-  std::map<PartitionKey, std::int32_t> leader_epochs_;  // of these changes
+  std::map<std::pair<PartitionKey, NodeId>, IsrChange> wanted_;  // the latest for each replica, until it is answered
   AlterPartition asked_;                              // the request in flight; empty: there is none
   Time isr_deadline_ = kraft::kNever;                 // of that request
   Time ask_again_at_ = kraft::kNever;
   Time isr_overdue_at_ = kraft::kNever;  // the controller has delayed a change by then
   std::int64_t last_isr_request_ = 0;
-  RequestQueues catch_ups_;  // to leaders
   std::map<std::int64_t, AdminOperation> admin_;
   std::int64_t last_admin_id_ = 0;
 };

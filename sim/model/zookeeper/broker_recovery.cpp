@@ -21,7 +21,6 @@ void ZookeeperCluster::advance_recovery() {
   data::RecoveryStep step = data_->advance_recovery(*this);
   for (auto& [broker, fact] : step.facts) observe(broker, std::move(fact));
   for (const NodeId broker : step.loaded) logs_loaded(broker);
-  for (const auto& [leader, requests] : step.isrs) request_isrs(leader, requests);
 }
 
 void ZookeeperCluster::logs_loaded(NodeId broker) {
@@ -52,20 +51,8 @@ void ZookeeperCluster::disk_failed(NodeId node) {
 
 void ZookeeperCluster::expect_disk_error(NodeId broker) {
   if (!world_->disk(broker).fails_write(/*sync=*/true)) return;
-  const bool receives_records = spec_->recovery && spec_->recovery->partition_rate() > 0;
+  const bool receives_records = spec_->recovery->partition_rate() > 0;
   brokers_.at(broker).schedule_next_write(world_->local_now(broker), receives_records && world_->refuses_write(broker));
-}
-
-void ZookeeperCluster::request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests) {
-  AlterPartition changes;
-  for (const data::IsrRequest& request : requests) {
-    const PartitionKey key{TopicNumber(request.topic + 1), request.partition};
-    for (const NodeId replica : request.joined) changes.joined.emplace_back(key, replica);
-    for (const NodeId replica : request.left) changes.left.emplace_back(key, replica);
-  }
-  Effects fx;
-  brokers_.at(leader).want_members(world_->local_now(leader), changes, fx);
-  carry_out(leader, fx);
 }
 
 }  // namespace kraftsim::zookeeper

@@ -52,7 +52,7 @@ void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx
     obeys_kraft_ = from_kraft;
     asked_ = {};  // whoever was asked no longer answers
     isr_deadline_ = kNever;
-    if (!joined_.empty() || !left_.empty()) ask_again_at_ = now;
+    if (!wanted_.empty()) ask_again_at_ = now;
   }
   handling_.emplace_back(from, std::move(message));
   if (handling_.size() == 1) begin_request(fx);
@@ -69,8 +69,7 @@ void Broker::begin_request(Effects& fx) {
             if (!std::exchange(has_changed_roles_, true)) cpu += costs_.take(Service::kBrokerFirstUse);
             cpu += costs_.take(Service::kBrokerLead, body.led);
             cpu += costs_.take(Service::kBrokerFollow, body.followed);
-            if (!body.in_use.empty()) cpu += costs_.take(Service::kBrokerPublish);
-            if (body.scope != LeaderAndIsr::Scope::kNew) return cpu;
+            if (body.scope != LeaderAndIsr::Scope::kNew) return cpu + costs_.take(Service::kBrokerPublish);
             cpu += costs_.take(Service::kBrokerCreateLogs);
             return cpu + costs_.take(Service::kBrokerCreateLog, body.partitions);
           },
@@ -103,18 +102,10 @@ void Broker::finish_request(Time now, Effects& fx) {
                    knows_all_ = knows_all_ || body.scope == LeaderAndIsr::Scope::kAll;
                    if (body.scope == LeaderAndIsr::Scope::kAll) replicas_ = body.partitions;
                    if (body.scope == LeaderAndIsr::Scope::kNew && is_news) replicas_ += body.partitions;
-                   fx.learned.insert(fx.learned.end(), body.in_use.begin(), body.in_use.end());
-                   std::map<NodeId, CaughtUp> by_leader;
-                   for (const auto& [leader, key] : body.joining) {
-                     if (key.topic.value() > topics_with_data_) by_leader[leader].partitions.push_back(key);
-                   }
-                   for (auto& [leader, caught_up] : by_leader) {
-                     catch_ups_.push(leader, kraft::share<Message>(std::move(caught_up)));
-                   }
-                   if (!by_leader.empty()) flush(now, fx);
+                   if (body.states) fx.learned.push_back({.states = body.states, .only_own = true});
                  },
                  [&](const UpdateMetadata& body) {
-                   fx.learned.insert(fx.learned.end(), body.in_use.begin(), body.in_use.end());
+                   if (body.states) fx.learned.push_back({.states = body.states});
                    if (!body.live_brokers.empty()) live_brokers_ = body.live_brokers;
                    fx.applied = body.covers;
                    if (body.is_complete) fx.observe(self_, cluster::MetadataApplied{});
@@ -131,39 +122,20 @@ void Broker::finish_request(Time now, Effects& fx) {
 
 // ---- in-sync replicas ----
 
-void Broker::note_leader_epoch(const PartitionKey& key, std::int32_t epoch) {
-  if (std::exchange(leader_epochs_[key], epoch) == epoch) return;
-  const auto of_partition = [&](const auto& change) { return change.first == key; };
-  std::erase_if(joined_, of_partition);
-  std::erase_if(left_, of_partition);
-}
-
-void Broker::want_members(Time now, const AlterPartition& changes, Effects& fx) {
-  for (const auto& member : changes.joined) {
-    left_.erase(member);
-    joined_.insert(member);
-  }
-  for (const auto& member : changes.left) {
-    joined_.erase(member);
-    left_.insert(member);
-  }
+void Broker::want_members(Time now, const std::vector<IsrChange>& changes, Effects& fx) {
+  for (const IsrChange& change : changes) wanted_[{change.key, change.replica}] = change;
   ask_for_isrs(now, fx);
 }
 
 void Broker::ask_for_isrs(Time now, Effects& fx) {
   ask_again_at_ = kNever;
-  if (obeys_kraft_) {  // it finds out for itself who has caught up
-    joined_.clear();
-    left_.clear();
-  }
-  if (is_asking() || (joined_.empty() && left_.empty())) return;
+  if (obeys_kraft_) wanted_.clear();  // the leader asks that controller by another way
+  if (is_asking() || wanted_.empty()) return;
   // Before Kafka 2.7 the change needed the broker's ZooKeeper session instead of the controller.
   isr_overdue_at_ = std::min(isr_overdue_at_, client_ && client_->is_connected() ? now + kNoticeableIsrDelay : now);
   if (known_controller_ == NodeId(-1)) return;
-  asked_ = {.joined = {joined_.begin(), joined_.end()},
-            .left = {left_.begin(), left_.end()},
-            .leader_epochs = leader_epochs_,
-            .number = ++last_isr_request_};
+  asked_ = {.number = ++last_isr_request_};
+  for (const auto& [replica, change] : wanted_) asked_.changes.push_back(change);
   isr_deadline_ = now + config_.controller_timeout;
   fx.request(known_controller_, asked_);
 }
@@ -173,12 +145,10 @@ void Broker::isrs_answered(Time now, bool accepted, Effects& fx) {
   isr_deadline_ = kNever;
   if (accepted) {
     isr_overdue_at_ = kNever;
-    const auto complete = [&](auto& pending, const auto& change) {
-      const auto epoch = asked.leader_epochs.find(change.first);
-      if (epoch == asked.leader_epochs.end() || epoch->second == leader_epochs_[change.first]) pending.erase(change);
-    };
-    for (const auto& item : asked.joined) complete(joined_, item);
-    for (const auto& item : asked.left) complete(left_, item);
+    for (const IsrChange& change : asked.changes) {
+      const auto pending = wanted_.find({change.key, change.replica});
+      if (pending != wanted_.end() && pending->second == change) wanted_.erase(pending);
+    }
     ask_for_isrs(now, fx);
   } else {
     ask_again_at_ = now + kAlterPartitionBackoff;

@@ -12,12 +12,10 @@
 #include "sim/model/host/connections.hpp"
 #include "sim/model/host/machines.hpp"
 #include "sim/model/faults/node_change.hpp"
-#include "sim/model/spec/recovery_spec.hpp"
 #include "sim/model/spec/versions.hpp"
 #include "sim/model/data/recovery_step.hpp"
 #include "sim/model/zookeeper/initial_tree.hpp"
 #include "sim/model/zookeeper/reasons.hpp"
-#include "sim/model/zookeeper/detail/topic_config.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -62,15 +60,6 @@ world::PayloadRef take_segment(Send& last) {
   return kraft::share<CombinedSegment>(std::move(messages));
 }
 
-/// The data plane numbers topics from 0.
-PartitionKey key_of(const data::DataPlane::Place& place) { return {TopicNumber(place.topic + 1), place.partition}; }
-
-std::vector<PartitionKey> in_use(const data::DataPlane& data) {
-  std::vector<PartitionKey> keys;
-  for (const data::DataPlane::Place& place : data.partitions()) keys.push_back(key_of(place));
-  return keys;
-}
-
 bool is_config(const Path& path) {
   return path.kind == Path::Kind::kTopicConfig || path.kind == Path::Kind::kBrokerDefaults;
 }
@@ -93,9 +82,7 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
       truth_(ZnodeTree(make_initial_tree(spec.topics,
                                          racks_of({spec.brokers.begin(), spec.brokers.end() - spec.added_brokers}),
                                          spec.coordination == cluster::Coordination::kMigration))),
-      data_(&data),
-      last_topic_(count_topics(spec.topics)) {
-  number_named_topics();
+      data_(&data) {
   ENSURE(!spec.coordinators.empty());
   ENSURE(!spec.brokers.empty());
   servers_.reserve(spec.coordinators.size());
@@ -113,18 +100,12 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
       cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kBroker);
   world_->set_limits(cluster::kClientNode, cluster::connection_limits(spec, defaults));
   const Racks racks = racks_of(spec.brokers);
-  const bool has_implicit_topic = !spec.topics.empty() && spec.topics.back().is_implicit;
   const world::LinkProfile loopback{.latency = engine::Quantiles(Duration::zero())};
   for (const auto& node : spec.brokers) {
     if (!is_migrating()) world_->add_node(node.id, node.disk);
     brokers_.try_emplace(node.id, node.id, broker_config(node.config), cluster::ids_of(spec.coordinators), racks,
-                         node.service, seed, in_use(*data_));
+                         node.service, seed);
     world_->set_link(node.id, node.id, loopback);  // a controller reaches its own broker through a socket too
-    if (spec.recovery) {
-      brokers_.at(node.id).set_topics_with_data(last_topic_ - (has_implicit_topic ? 1 : 0));
-    } else {
-      brokers_.at(node.id).set_unmodelled_start_time(cluster::RecoverySpec{}.process_start);
-    }
   }
 }
 
@@ -146,7 +127,6 @@ void ZookeeperCluster::boot() {
   for (const cluster::NodeSpec& broker : spec_->brokers) {
     replica_configs_[broker.id] = data::replica_config(broker.config);
   }
-  facts.emplace_back(servers_.begin()->first, leaderships());
   for (auto& [who, fact] : facts) observe(who, std::move(fact));
 }
 
@@ -160,7 +140,7 @@ void ZookeeperCluster::forget_last_event() {
 
 void ZookeeperCluster::handle(const world::Happening& happening) {
   forget_last_event();
-  if (data_->is_active() && data_->handle(*this, happening)) return settle_data();
+  if (data_->handle(*this, happening)) return settle_data();
   Effects& fx = event_effects_;
   fx.clear();
   visit(overloaded{
@@ -211,6 +191,7 @@ void ZookeeperCluster::handle(const world::Happening& happening) {
                  },
              },
              happening.what);
+  settle_data();
 }
 
 void ZookeeperCluster::started(NodeId node, Effects& fx) {
@@ -434,6 +415,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   if (!wiped_.empty() && servers_.contains(node)) note_lost_metadata(node);
   if (!fx.expired.empty() || !fx.committed.empty()) record_decisions(node, fx);
   for (auto& [who, fact] : fx.facts) observe(who, std::move(fact));
+  for (const Decided& decided : fx.decided) pass_on_decision(node, decided);
   const auto [fingerprint, wake] = status(node);
   world_->note_digest(fingerprint);
 
@@ -453,7 +435,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
     propagation_.applied(node, fx.applied.value(), world_->now());
     report_propagation();
   }
-  if (!fx.learned.empty()) learn_partitions(node, fx.learned);
+  for (const Learned& learned : fx.learned) learn_partitions(node, learned);
   if (!fx.ineligible.empty()) reject_expansions(node, fx.ineligible);
   if (!elections_released_ && !fx.committed.empty() && std::ranges::all_of(brokers_, [&](const auto& broker) {
         return truth_.is_registered(broker.first) || !is_member(broker.first);
@@ -477,7 +459,6 @@ void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
     }
   }
   const Time now = world_->local_now(server);
-  cluster::LeadershipsChanged led;
   bool changes_config = false;
   for (const Committed& committed : fx.committed) {
     if (truth_.has_seen(*committed.txn)) continue;
@@ -489,41 +470,12 @@ void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
     };
     if (std::ranges::any_of(recorded.touched, is_state))
       propagation_.committed(world_->now(), committed.txn->zxid.value());
-    for (const Path& path : recorded.touched) partition_reader().add_leaderships(path, led);
     changes_config = changes_config || (has_dynamic_config_ && std::ranges::any_of(recorded.touched, is_config));
   }
-  if (!led.partitions.empty()) facts.emplace_back(truth_.controller().value_or(server), std::move(led));
   if (!fx.committed.empty()) truth_.report_partitions(server, facts);
   for (auto& [who, fact] : facts) observe(who, std::move(fact));
   if (changes_config) config_changed(server);
   report_propagation();
-}
-
-void ZookeeperCluster::learn_partitions(NodeId broker, const std::vector<PartitionInUse>& partitions) {
-  data::DataPlane::News news;
-  for (const PartitionInUse& partition : partitions) {
-    const auto index = data_->find({partition.key.topic.value() - 1, partition.key.partition});
-    ENSURE(index.has_value(), "the controller knows what is in use");
-    data::PartitionState state{.replicas = partition.replicas,
-                               .isr = partition.state.isr,
-                               .active = partition.active,
-                               .now = {partition.state.leader, kraft::LeaderEpoch(partition.state.leader_epoch)},
-                               .version = partition.version,
-                               .min_insync = own_min_insync(truth_.tree(), partition.key.topic),
-                               .reports_ineligible = !brokers_.at(broker).obeys_kraft()};
-    news.emplace_back(*index, std::move(state));
-  }
-  data_->learn(*world_, broker, on(kHandlerThread), std::move(news));
-  settle_data();
-}
-
-void ZookeeperCluster::reject_expansions(NodeId leader, const std::vector<IneligibleReplica>& replicas) {
-  for (const auto& [key, epoch, replica] : replicas) {
-    const auto index = data_->find({key.topic.value() - 1, key.partition});
-    ENSURE(index.has_value(), "only a partition with records has a leader epoch in the request");
-    data_->expansion_rejected(*world_, leader, *index, kraft::LeaderEpoch(epoch), replica);
-  }
-  settle_data();
 }
 
 void ZookeeperCluster::report_expiries(NodeId leader, const std::vector<SessionId>& sessions) {
@@ -547,26 +499,6 @@ void ZookeeperCluster::end(NodeId broker) {
   carry_out(broker, fx);
 }
 
-void ZookeeperCluster::settle_data() {
-  if (is_migrating()) return;
-  for (auto& [node, reason] : data_->take_reasons()) observe(node, std::move(reason));
-  for (cluster::Fact& fact : data_->take_facts()) observe(cluster::kClientNode, std::move(fact));
-  for (const data::DataPlane::WantedIsr& wanted : data_->take_isrs()) want_isr(wanted);
-}
-
-void ZookeeperCluster::want_isr(const data::DataPlane::WantedIsr& wanted) {
-  const PartitionKey key = key_of(data_->partitions()[static_cast<std::size_t>(wanted.partition.value())]);
-  Effects fx;
-  const Time now = world_->local_now(wanted.leader);
-  Broker& leader = brokers_.at(wanted.leader);
-  leader.note_leader_epoch(key, static_cast<std::int32_t>(wanted.leader_epoch.value()));
-  AlterPartition changes;  // in one request, as in Partition.maybeShrinkIsr
-  for (const NodeId replica : wanted.joined) changes.joined.emplace_back(key, replica);
-  for (const NodeId replica : wanted.left) changes.left.emplace_back(key, replica);
-  leader.want_members(now, changes, fx);
-  carry_out(wanted.leader, fx);
-}
-
 void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
   if (const auto* change = get_if<cluster::ActiveControllerChanged>(&fact)) {
     if (change->controller == active_controller_) return;
@@ -586,7 +518,7 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
   const auto* const reason = get_if<cluster::Reason>(&fact);
   if (reason != nullptr && !throttle_.admits(world_->now(), node, *reason)) return;
   observations_.push_back({world_->now(), world_->current_event(), node, std::move(fact)});
-  if (!world_->trace().enabled() || holds_alternative<cluster::LeadershipsChanged>(observations_.back().fact)) return;
+  if (!world_->trace().enabled() || holds_alternative<cluster::ClassesChanged>(observations_.back().fact)) return;
   if (holds_alternative<cluster::MetadataApplied>(observations_.back().fact)) return;
   const NodeId shown_on = node == NodeId(-1) ? leader().value_or(servers_.begin()->first) : node;
   world_->note(shown_on, (reason != nullptr ? "reason: " : "") + line(observations_.back().fact));
@@ -613,14 +545,7 @@ ZookeeperCluster::NodeStatus ZookeeperCluster::status(NodeId node) const {
 // ---- the port's other half ----
 
 PartitionStatusReader ZookeeperCluster::partition_reader() const {
-  const auto topic_name = [this](TopicNumber topic) {
-    std::int32_t number = topic.value() - 1;
-    for (std::size_t kind = 0; kind < spec_->topics.size(); number -= spec_->topics[kind++].count) {
-      if (number < spec_->topics[kind].count) return cluster::initial_topic_name(*spec_, kind, number);
-    }
-    const auto created = topic_names_.find(topic);
-    return created == topic_names_.end() ? "topic-" + std::to_string(topic.value()) : created->second;
-  };
+  const auto topic_name = [this](TopicNumber topic) { return data_->classes().name(place_of({.topic = topic}).topic); };
   return {.tree = truth_.tree(), .brokers = replica_configs_, .topic_name = topic_name};
 }
 

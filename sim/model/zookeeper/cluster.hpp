@@ -64,8 +64,6 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void visit_partitions(const cluster::PartitionVisitor& each) const override { partition_reader().visit_all(each); }
   [[nodiscard]] cluster::Membership membership() const override;
   [[nodiscard]] std::int64_t outdated_partitions(NodeId controller) const override;
-  /// Of every partition.
-  [[nodiscard]] cluster::LeadershipsChanged leaderships() const { return partition_reader().leaderships(); }
   [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override {
     return brokers_.at(broker).metadata();
   }
@@ -83,14 +81,11 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void speak(NodeId node, Effects& fx);
   /// The broker's partitions have other leaders; it closes its session and ends.
   void end(NodeId broker);
-  void want_isr(const data::DataPlane::WantedIsr& wanted);
+  void want_isrs(NodeId leader, const std::vector<data::DataPlane::WantedIsr>& wanted);
+  /// Whether its controller, and not KRaft's, decides the classes of partitions.
+  void own_partitions(bool owns) { owns_partitions_ = owns; }
   /// Acts on a data::RecoveryStep.
   void logs_loaded(NodeId broker);
-  void request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests);
-  /// A topic has this number, which the larger cluster gives out.
-  void know(const std::string& topic, TopicNumber number) {
-    if (topics_.try_emplace(topic, number).second) topic_names_.try_emplace(number, topic);
-  }
   /// Who waits for this operation's answer waits no longer.
   void forget(std::uint64_t operation) { admin_.forget(operation); }
   void forget_last_event();
@@ -159,10 +154,14 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   /// Carries out the acts and removes them.
   void act(NodeId node, std::vector<Act>& acts);
   void record_decisions(NodeId server, const Effects& fx);
-  void learn_partitions(NodeId broker, const std::vector<PartitionInUse>& partitions);
-  void reject_expansions(NodeId leader, const std::vector<IneligibleReplica>& replicas);
   void report_expiries(NodeId leader, const std::vector<SessionId>& sessions);
+  // ---- the data plane (partition_feed.cpp) ----
+  void pass_on_decision(NodeId controller, const Decided& decided);
+  void learn_partitions(NodeId broker, const Learned& learned);
+  void reject_expansions(NodeId leader, const std::vector<IsrChange>& rejected);
+  [[nodiscard]] data::MinInsync min_insync() const;
   void settle_data();
+
   /// Both metadata modes then run on the world, and sim/model/migration passes on what the data plane asks for.
   [[nodiscard]] bool is_migrating() const { return spec_->coordination == cluster::Coordination::kMigration; }
   void advance_recovery();
@@ -172,8 +171,6 @@ class ZookeeperCluster final : public cluster::ControlPlane {
     Time wake_at;
   };
   [[nodiscard]] NodeStatus status(NodeId node) const;
-  /// Makes `number_of` know the initial topics, if an operator's actions can name them.
-  void number_named_topics();
   [[nodiscard]] TopicNumber number_of(const std::string& topic);
   [[nodiscard]] PartitionStatusReader partition_reader() const;
   [[nodiscard]] world::ThreadNumber on(world::ThreadNumber thread) const {
@@ -200,9 +197,8 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   /// The servers' addresses when the broker started, if its release never resolves them again.
   std::map<NodeId, std::map<NodeId, world::Address>> first_addresses_;
   cluster::Propagation propagation_;
-  std::map<std::string, TopicNumber> topics_;
-  std::map<TopicNumber, std::string> topic_names_;  // the inverse of topics_
-  std::int32_t last_topic_ = 0;
+  bool owns_partitions_ = true;
+  std::int64_t deciding_epoch_ = 0;  // of the last controller whose decision the data plane has heard
   std::set<NodeId> to_wipe_;  // when their processes end or start
   std::set<NodeId> wiped_;
   bool has_lost_metadata_ = false;

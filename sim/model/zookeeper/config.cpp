@@ -54,7 +54,6 @@ BrokerConfig broker_config(const cluster::ConfigValues& values) {
       .shutdown_reads_zookeeper = keys::kControlledShutdownReadsZookeeper.enabled(values),
       .controller_timeout = keys::kControllerSocketTimeout.duration(values),
       .connection_timeout = milliseconds_or(values, keys::kZookeeperConnectionTimeout, session),
-      .fetch_backoff = replica.fetch_backoff,
       .migrating = keys::kMigrationEnable.enabled(values),
   };
 }

@@ -43,7 +43,6 @@ struct BrokerConfig {
   bool shutdown_reads_zookeeper = false;  // up to Kafka 2.8
   Duration controller_timeout{};
   Duration connection_timeout{};
-  Duration fetch_backoff{};
   bool migrating = false;  // zookeeper.metadata.migration.enable
 };
 

@@ -351,55 +351,61 @@ void Controller::send(NodeId broker, Channels::Body&& body) {
 
 void Controller::tell(const Partitions& partitions, const std::vector<NodeId>& brokers, UpdateMetadata extra,
                       const LeaderNews& news) {
-  tell_leaders(partitions, brokers, news);
+  data::PartitionUpdates states = states_of(partitions);
+  states.is_complete = news.scope == LeaderAndIsr::Scope::kAll;
+  for (const TopicNumber topic : extra.deleted) states.deleted_topics.push_back(place_of({.topic = topic}).topic);
+  extra.states = decide(std::move(states));
+  tell_leaders(partitions, extra.states, brokers, news);
   extra.partitions = std::ssize(partitions);
   extra.created = led_topics(partitions);
-  extra.in_use = in_use(partitions);
   for (const NodeId broker : brokers) send(broker, extra);
 }
 
-std::vector<PartitionInUse> Controller::in_use(const Partitions& partitions) const {
-  std::vector<PartitionInUse> told;
-  if (in_use_.empty()) return told;
+data::PartitionUpdates Controller::states_of(const Partitions& partitions) const {
+  data::PartitionUpdates states;
+  states.entries.reserve(partitions.size());
   for (const PartitionKey& key : partitions) {
-    if (!std::ranges::binary_search(in_use_, key)) continue;
-    const Partition& partition = at(key);
-    PartitionInUse& about = told.emplace_back();
-    about.key = key;
-    about.replicas = partition.replicas;
-    std::ranges::copy_if(partition.replicas, std::back_inserter(about.active),
-                         [&](NodeId replica) { return may_lead(replica); });
-    about.state = partition.state;
-    about.version = partition.version;
+    const auto& [replicas, state, version] = at(key);
+    if (version < 0 || to_delete_.contains(key.topic)) continue;
+    data::PartitionState told{.replicas = {replicas.begin(), replicas.end()},
+                              .isr = {state.isr.begin(), state.isr.end()},
+                              .now = {state.leader, kraft::LeaderEpoch(state.leader_epoch)},
+                              .version = version};
+    std::ranges::copy_if(replicas, std::back_inserter(told.active), [&](NodeId replica) { return may_lead(replica); });
+    states.add(place_of(key), told);
   }
-  return told;
+  return states;
 }
 
-void Controller::tell_leaders(const Partitions& partitions, const std::vector<NodeId>& brokers,
+States Controller::decide(data::PartitionUpdates states) {
+  decided_.push_back({epoch_, std::make_shared<const data::PartitionUpdates>(std::move(states))});
+  return decided_.back().states;
+}
+
+void Controller::flush(Time now, Effects& fx) {
+  std::ranges::move(decided_, std::back_inserter(fx.decided));
+  decided_.clear();
+  channels_.flush(now, self_, fx);
+}
+
+void Controller::tell_leaders(const Partitions& partitions, const States& states, const std::vector<NodeId>& brokers,
                               const LeaderNews& news) {
   DenseMap<NodeId, LeaderAndIsr> requests;
   requests.reserve(racks_.size());
   for (const PartitionKey& key : partitions) {
     const Partition& partition = at(key);
     if (partition.version < 0) continue;
-    // Where there are data, a follower joins when it has them.
-    const bool has_data = std::ranges::binary_search(in_use_, key);
     for (const NodeId replica : partition.replicas) {
       LeaderAndIsr& request = requests[replica];
       ++request.partitions;
-      const auto& [leader, leader_epoch, controller_epoch, isr] = partition.state;
+      const NodeId leader = partition.state.leader;
       if (news.epochs && leader != kNoLeader) ++(leader == replica ? request.led : request.followed);
-      if (!has_data && leader != kNoLeader && std::ranges::find(isr, replica) == isr.end()) {
-        request.joining.emplace_back(leader, key);
-      }
     }
-  }
-  for (PartitionInUse& partition : in_use(partitions)) {
-    for (const NodeId replica : partition.replicas) requests.at(replica).in_use.push_back(partition);
   }
   for (const NodeId broker : brokers) {
     if (const auto request = requests.find(broker); request != requests.end()) {
       request->second.scope = news.scope;
+      request->second.states = states;
       send(broker, std::move(request->second));
     }
   }

@@ -59,9 +59,8 @@ class Controller {
     }
   };
 
-  /// `in_use`: the partitions that producers and consumers use, in order.
-  Controller(NodeId self, const Racks& racks, ServiceCosts costs, std::vector<PartitionKey> in_use = {})
-      : self_(self), racks_(racks), costs_(std::move(costs)), in_use_(std::move(in_use)) {}
+  Controller(NodeId self, const Racks& racks, ServiceCosts costs)
+      : self_(self), racks_(racks), costs_(std::move(costs)) {}
 
   /// Of a broker that is down.
   void configure(const ControllerConfig& config) {
@@ -83,7 +82,7 @@ class Controller {
   void computed(Time now, Output& out);
 
   /// Sends the requests to brokers that are due. To be called after each of the other functions.
-  void flush(Time now, Effects& fx) { channels_.flush(now, self_, fx); }
+  void flush(Time now, Effects& fx);
 
   // ---- from brokers ----
   void broker_replied(Time now, NodeId broker, const ControllerReply& reply, Output& out);
@@ -225,7 +224,7 @@ class Controller {
     NodeId leader;
     AlterPartition request{};
     Partitions partitions{};
-    std::vector<IneligibleReplica> ineligible{};
+    std::vector<IsrChange> ineligible{};
     Stage stage = Stage::kBegin;
   };
   struct StopFollowers {
@@ -296,10 +295,13 @@ class Controller {
   /// LeaderAndIsr to those that hold replicas of the partitions, then UpdateMetadata to `brokers`.
   void tell(const Partitions& partitions, const std::vector<NodeId>& brokers, UpdateMetadata extra,
             const LeaderNews& news = {});
-  void tell_leaders(const Partitions& partitions, const std::vector<NodeId>& brokers, const LeaderNews& news);
+  void tell_leaders(const Partitions& partitions, const States& states, const std::vector<NodeId>& brokers,
+                    const LeaderNews& news);
   void send(NodeId broker, Channels::Body&& body);
-  /// What brokers are told of those among the partitions that are in use.
-  [[nodiscard]] std::vector<PartitionInUse> in_use(const Partitions& partitions) const;
+  /// Leaves out partitions without a state, and those of topics that are marked for deletion.
+  [[nodiscard]] data::PartitionUpdates states_of(const Partitions& partitions) const;
+  /// Reports the states to the host, which must hear of them before any broker.
+  States decide(data::PartitionUpdates states);
   void check_told(NodeId broker, Output& out);
   void reached(cluster::Phase phase, Output& out) const;
 
@@ -385,7 +387,6 @@ class Controller {
   NodeId self_;
   Racks racks_;
   ServiceCosts costs_;
-  std::vector<PartitionKey> in_use_;
   ControllerConfig config_;
   std::optional<bool> dynamic_unclean_election_;
 
@@ -412,6 +413,7 @@ class Controller {
   std::vector<Result> decoding_;  // what it computes on are these
   Time imbalance_check_at_ = kraft::kNever;
   Channels channels_;
+  std::vector<Decided> decided_;  // since the last flush
   std::map<NodeId, std::int64_t> untold_;  // at the end of a failover: what each broker has still to answer
 };
 

@@ -254,7 +254,8 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
     for (const auto& [broker, zxid] : job.brokers) live_[broker] = zxid;
     know_live_.clear();
     // Those that live already hear who is new.
-    for (const NodeId broker : before) send(broker, UpdateMetadata{.in_use = in_use(partitions_where(held))});
+    const States states = decide(states_of(partitions_where(held)));
+    for (const NodeId broker : before) send(broker, UpdateMetadata{.states = states});
     for (const auto& [broker, zxid] : job.brokers) {
       channels_.open(broker, zxid);
       watches.push_back(exists(broker_path(broker), true));
@@ -267,10 +268,11 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
   }
   std::vector<NodeId> brokers;
   for (const auto& [broker, zxid] : job.brokers) brokers.push_back(broker);
-  tell_leaders(partitions_where(held), brokers, {.scope = LeaderAndIsr::Scope::kAll});
   const Partitions all = partitions_where([](const Partition&) { return true; });
+  const States states = decide(states_of(all));
+  tell_leaders(partitions_where(held), states, brokers, {.scope = LeaderAndIsr::Scope::kAll});
   const UpdateMetadata update{
-      .partitions = std::ssize(all), .created = led_topics(all), .deleted = marked_topics(), .in_use = in_use(all)};
+      .partitions = std::ssize(all), .created = led_topics(all), .deleted = marked_topics(), .states = states};
   for (const NodeId broker : brokers) {
     send(broker, update);
     for (const auto& [topic, awaited] : to_delete_) {
@@ -283,34 +285,23 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
 }
 
 Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
-  // FENCED_LEADER_EPOCH: in its new epoch the leader no longer waits for a replica that it wanted to add.
-  const auto is_fenced = [&](const PartitionKey& key) {
-    const auto epoch = job.request.leader_epochs.find(key);
-    return epoch != job.request.leader_epochs.end() && epoch->second != at(key).state.leader_epoch;
-  };
   if (job.stage == Stage::kBegin) {
-    for (const auto& [key, member] : job.request.joined) {
-      const auto topic = topics_.find(key.topic);
-      if (topic == topics_.end() || is_fenced(key)) continue;
-      const Partition& partition = at(key);
-      if (partition.state.leader != job.leader || contains(partition.state.isr, member)) continue;
-      if (!may_lead(member)) {
-        if (job.request.leader_epochs.contains(key)) {
-          job.ineligible.push_back({.key = key, .leader_epoch = partition.state.leader_epoch, .replica = member});
-        }
-        continue;
-      }
-      if (!contains(partition.replicas, member)) continue;  // a reassignment has removed it
-      if (!wanted_.contains(key)) wanted_[key] = partition.state;
-      wanted_[key].isr.push_back(member);
-      job.partitions.push_back(key);
-    }
-    for (const auto& [key, member] : job.request.left) {
-      if (!topics_.contains(key.topic) || at(key).state.leader != job.leader || member == job.leader) continue;
-      if (is_fenced(key)) continue;
-      const auto [wanted, is_first_change] = wanted_.try_emplace(key, at(key).state);
-      std::erase(wanted->second.isr, member);
+    for (const IsrChange& change : job.request.changes) {
+      const auto& [key, member, leader_epoch, joins] = change;
+      if (!topics_.contains(key.topic) || key.partition >= std::ssize(topics_.at(key.topic))) continue;
+      const auto& [replicas, state, version] = at(key);
+      // FENCED_LEADER_EPOCH: in its new epoch the leader no longer waits for a replica that it wanted to add.
+      if (state.leader != job.leader || state.leader_epoch != leader_epoch) continue;
+      if (contains(state.isr, member) == joins || member == job.leader) continue;
+      if (joins && !may_lead(member)) job.ineligible.push_back(change);
+      if (joins && (!may_lead(member) || !contains(replicas, member))) continue;  // a reassignment may have removed it
+      const auto [wanted, is_first_change] = wanted_.try_emplace(key, state);
       if (is_first_change) job.partitions.push_back(key);
+      if (joins) {
+        wanted->second.isr.push_back(member);
+      } else {
+        std::erase(wanted->second.isr, member);
+      }
     }
     if (!wanted_.empty()) {
       job.stage = Stage::kWritten;
@@ -319,11 +310,9 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
   } else {
     if (resign_if_moved(step)) return Wait::kNothing;
     const Partitions failed = absorb_writes(*step.results);
-    for (const NodeId broker : live_brokers()) {
-      send(broker,
-           UpdateMetadata{.partitions = std::ssize(job.partitions) - std::ssize(failed),
-                          .in_use = in_use(job.partitions)});
-    }
+    const UpdateMetadata update{.partitions = std::ssize(job.partitions) - std::ssize(failed),
+                                .states = decide(states_of(job.partitions))};
+    for (const NodeId broker : live_brokers()) send(broker, update);
     resume_reassignments();
   }
   step.out.reply(job.leader,

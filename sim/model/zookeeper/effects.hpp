@@ -61,6 +61,17 @@ struct Committed {
   std::optional<Time> durable{};   // on the leader's own disk, if it is
 };
 
+/// States of partitions that a controller is about to send, or has found to be deleted.
+struct Decided {
+  std::int64_t controller_epoch = 0;
+  States states{};
+};
+/// States of partitions that a broker has applied.
+struct Learned {
+  States states{};
+  bool only_own = false;  // the request had only those of which it has a replica
+};
+
 struct Effects {
   std::vector<Act> acts;
   std::int64_t write_bytes = 0;  // more than zero: write and sync so much
@@ -69,9 +80,10 @@ struct Effects {
   std::vector<Committed> committed;
   std::vector<SessionId> expired;
   std::vector<std::pair<NodeId, cluster::Fact>> facts;
-  std::vector<PartitionInUse> learned;  // by a broker, from the controller
-  Zxid applied{};                       // by a broker: UpdateMetadata::covers
-  std::vector<IneligibleReplica> ineligible;  // of a broker's AlterPartition request
+  std::vector<Decided> decided;
+  std::vector<Learned> learned;
+  Zxid applied{};                     // by a broker: UpdateMetadata::covers
+  std::vector<IsrChange> ineligible;  // of a broker's AlterPartition request
 
   /// Resets all members, but keeps their capacity.
   void clear() {
@@ -82,6 +94,7 @@ struct Effects {
     committed.clear();
     expired.clear();
     facts.clear();
+    decided.clear();
     learned.clear();
     applied = {};
     ineligible.clear();

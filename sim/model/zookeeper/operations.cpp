@@ -38,21 +38,8 @@ AdminRequest::Kind request_kind(const cluster::Operation& operation) {
 
 }  // namespace
 
-void ZookeeperCluster::number_named_topics() {
-  if (!spec_->workload.has<cluster::OperatorAction>()) return;
-  const PartitionStatusReader reader = partition_reader();
-  for (std::int32_t number = 1; number <= last_topic_; ++number) {
-    topics_.emplace(reader.topic_name(TopicNumber(number)), TopicNumber(number));
-  }
-}
-
 TopicNumber ZookeeperCluster::number_of(const std::string& topic) {
-  const auto [it, fresh] = topics_.try_emplace(topic);
-  if (fresh) {
-    it->second = TopicNumber(++last_topic_);
-    topic_names_.try_emplace(topic_names_.end(), it->second, topic);
-  }
-  return it->second;
+  return key_of({.topic = data_->topic(topic)}).topic;
 }
 
 void ZookeeperCluster::submit(const cluster::Operation& operation) {
@@ -78,7 +65,9 @@ void ZookeeperCluster::submit(const cluster::Operation& operation) {
 }
 
 void ZookeeperCluster::config_changed(NodeId server) {
-  observe(truth_.controller().value_or(server), leaderships());
+  data::PartitionUpdates updates;
+  updates.is_reconfigured = true;
+  if (owns_partitions_) data_->decided(*world_, truth_.controller().value_or(server), updates, min_insync());
   for (const auto& [node, broker] : brokers_) with_stale_config_.insert(node);
   world_->schedule(world_->now(), kDueConfigs, 0);
 }
@@ -86,10 +75,6 @@ void ZookeeperCluster::config_changed(NodeId server) {
 void ZookeeperCluster::deliver_configs() {
   const Znode* const defaults = truth_.tree().find(path(Path::Kind::kBrokerDefaults));
   const std::optional<bool> unclean = defaults == nullptr ? std::nullopt : own_unclean_election(defaults->data);
-  std::vector<std::int32_t> minimums;
-  for (const data::Place& place : data_->partitions()) {
-    minimums.push_back(own_min_insync(truth_.tree(), TopicNumber(place.topic + 1)));
-  }
   for (auto& [node, broker] : brokers_) {
     const std::optional<NodeId> server = broker.session_server();
     const bool is_connected =
@@ -98,9 +83,8 @@ void ZookeeperCluster::deliver_configs() {
     Effects fx;
     broker.reconfigured(world_->local_now(node), unclean, spec_of(node).release, fx);
     carry_out(node, fx);
-    data_->set_min_insync(*world_, node, minimums);
+    data_->set_min_insync(*world_, node, min_insync());
   }
-  settle_data();
 }
 
 }  // namespace kraftsim::zookeeper

@@ -3,15 +3,18 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <type_traits>
 
 #include "core/base/overloaded.hpp"
 #include "sim/model/host/metadata_message.hpp"
 
-// The leader epochs are in the digest already, with the LeaderAndIsr request that announced them.
+// The states of partitions are in the digest already, with the writes to ZooKeeper.
 template <>
-struct kraftsim::engine::Essence<kraftsim::zookeeper::AlterPartition> {
-  static auto of(const zookeeper::AlterPartition& request) { return std::tie(request.joined, request.left); }
+struct kraftsim::engine::Essence<kraftsim::zookeeper::LeaderAndIsr> {
+  static auto of(const zookeeper::LeaderAndIsr& body) {
+    return std::tie(body.scope, body.partitions, body.led, body.followed);
+  }
 };
 // The ineligible replicas follow from the request and the live brokers.
 template <>
@@ -22,7 +25,7 @@ struct kraftsim::engine::Essence<kraftsim::zookeeper::AlterPartitionReply> {
 template <>
 struct kraftsim::engine::Essence<kraftsim::zookeeper::UpdateMetadata> {
   static auto of(const zookeeper::UpdateMetadata& body) {
-    return std::tie(body.partitions, body.created, body.deleted, body.in_use, body.live_brokers, body.covers);
+    return std::tie(body.partitions, body.created, body.deleted, body.live_brokers, body.covers);
   }
 };
 /// The values show in the digest when they are written.
@@ -56,8 +59,7 @@ std::string line(const ControllerRequest& request) {
   const std::string body = visit(
       overloaded{
           [](const LeaderAndIsr& b) {
-            return fmt::format("LeaderAndIsr {} leads={} follows={} joining={}", b.partitions, b.led, b.followed,
-                               b.joining.size());
+            return fmt::format("LeaderAndIsr {} leads={} follows={}", b.partitions, b.led, b.followed);
           },
           [](const UpdateMetadata& b) {
             return fmt::format("UpdateMetadata {} created={} deleted={}", b.partitions, b.created.size(),
@@ -105,7 +107,6 @@ world::Channel channel_of(const Packet& packet) {
           [](const OneOf<ConnectRequest, ConnectResponse, SocketClosed, Ping, Pong, ClientRequest, ClientReply,
                          WatchEvent, SetWatches> auto&) { return channel::kSession; },
           [](const OneOf<ControllerRequest, ControllerReply> auto&) { return channel::kControllerToBroker; },
-          [](const OneOf<CaughtUp, CaughtUpReply> auto&) { return channel::kCatchUp; },
           [](const OneOf<AlterPartition, AlterPartitionReply> auto&) { return channel::kBrokerToController; },
           [](const OneOf<ControlledShutdown, ControlledShutdownReply> auto&) { return channel::kControlledShutdown; },
           [](const OneOf<AdminRequest, AdminReply> auto&) { return channel::kZookeeperAdmin; },
@@ -172,9 +173,10 @@ std::string line(const Packet& packet) {
           },
           [](const ControllerRequest& p) { return line(p); },
           [](const ControllerReply& p) { return fmt::format("ControllerReply #{}", p.number); },
-          [](const CaughtUp& p) { return fmt::format("CaughtUp {}", p.partitions.size()); },
-          [](const CaughtUpReply&) { return std::string("CaughtUpReply"); },
-          [](const AlterPartition& p) { return fmt::format("AlterPartition {} -{}", p.joined.size(), p.left.size()); },
+          [](const AlterPartition& p) {
+            const auto joining = std::ranges::count_if(p.changes, &IsrChange::joins);
+            return fmt::format("AlterPartition {} -{}", joining, std::ssize(p.changes) - joining);
+          },
           [](const AlterPartitionReply& p) {
             return std::string(p.accepted ? "AlterPartitionReply" : "AlterPartitionReply NOT_CONTROLLER");
           },
@@ -217,8 +219,7 @@ std::int64_t bytes(const Packet& packet) {
             const auto partitions = visit([](const auto& body) { return body.partitions; }, p.body);
             return 2 * kSmall + kPartition * partitions;
           },
-          [&](const CaughtUp& p) { return kSmall + 24 * count(p.partitions); },
-          [&](const AlterPartition& p) { return kSmall + kPartition * (count(p.joined) + count(p.left)); },
+          [&](const AlterPartition& p) { return kSmall + kPartition * count(p.changes); },
           [](const AlterPartitionReply&) { return kSmall; },
           [&](const AdminRequest& p) { return kSmall + 24 * count(p.assignments); },
           [kSmall]<FixedSize P>(const P&) { return kSmall; },

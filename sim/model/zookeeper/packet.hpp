@@ -10,6 +10,7 @@
 #include <concepts>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -18,6 +19,7 @@
 
 #include "core/base/error.hpp"
 #include "core/base/variant.hpp"
+#include "sim/model/data/partition_state.hpp"
 #include "sim/model/host/channels.hpp"
 #include "sim/model/spec/operator_action.hpp"
 #include "sim/model/world/fingerprint.hpp"
@@ -154,29 +156,25 @@ struct SetWatches {
 
 // ---- brokers and the controller; the client's administration ----
 
-/// Of a partition that producers and consumers use, a broker is told everything.
-struct PartitionInUse {
-  PartitionKey key{};
-  Replicas replicas{};
-  Replicas active{};  // those that live, and are not about to stop
-  PartitionState state{};
-  std::int32_t version = 0;  // of the state's znode
-};
+/// What a request says of its partitions. All requests that one decision causes share it.
+using States = std::shared_ptr<const data::PartitionUpdates>;
+/// The data plane numbers topics from 0.
+[[nodiscard]] inline data::Place place_of(PartitionKey key) { return {key.topic.value() - 1, key.partition}; }
+[[nodiscard]] inline PartitionKey key_of(data::Place place) { return {TopicNumber(place.topic + 1), place.partition}; }
+
 struct LeaderAndIsr {
   /// All replicas of the broker (KIP-516's FULL), new ones, or some that it has.
   enum class Scope : std::uint8_t { kSome, kNew, kAll } scope = Scope::kSome;
   std::int64_t partitions = 0;
   std::int64_t led = 0;       // those among them that it leads in an epoch that is new to it
   std::int64_t followed = 0;  // those that it follows in one
-  /// Those among them whose ISR the broker is not in, with the leader to catch up with.
-  std::vector<std::pair<NodeId, PartitionKey>> joining{};
-  std::vector<PartitionInUse> in_use{};
+  States states{};            // also of partitions that the broker has no replica of
 };
 struct UpdateMetadata {
   std::int64_t partitions = 0;
   std::vector<TopicNumber> created{};  // the topics in this request whose partitions all have a leader
   std::vector<TopicNumber> deleted{};
-  std::vector<PartitionInUse> in_use{};
+  States states{};
   std::vector<NodeId> live_brokers{};  // empty: the same as in the previous request
   Zxid covers{};                       // for measurement: the partition states written up to here have been sent
   bool is_complete = false;  // from a KRaft controller, with the state of every partition
@@ -197,28 +195,22 @@ struct ControllerReply {
   std::int64_t number = 0;
   bool accepted = true;  // else: the controller's or the broker's epoch was stale
 };
-/// A follower has caught up with the receiver, which leads these partitions.
-struct CaughtUp {
-  std::vector<PartitionKey> partitions{};
-};
-struct CaughtUpReply {};
-/// A leader asks for members to be added to ISRs, or taken out of them.
-struct AlterPartition {
-  std::vector<std::pair<PartitionKey, NodeId>> joined{};
-  std::vector<std::pair<PartitionKey, NodeId>> left{};
-  std::map<PartitionKey, std::int32_t> leader_epochs{};  // in which the leader decided; only of partitions with records
-  std::int64_t number = 0;
-};
-/// A replica of a partition with records that the controller has not added to the ISR (INELIGIBLE_REPLICA).
-struct IneligibleReplica {
+/// A leader asks for a member to be added to an ISR, or removed from it.
+struct IsrChange {
   PartitionKey key{};
-  std::int32_t leader_epoch = 0;  // of the request
   NodeId replica{};
+  std::int32_t leader_epoch = 0;  // in which the leader decided
+  bool joins = false;
+  friend bool operator==(const IsrChange&, const IsrChange&) = default;
+};
+struct AlterPartition {
+  std::vector<IsrChange> changes{};
+  std::int64_t number = 0;
 };
 struct AlterPartitionReply {
   std::int64_t number = 0;
   bool accepted = false;  // else: not the controller
-  std::vector<IneligibleReplica> ineligible{};
+  std::vector<IsrChange> ineligible{};  // rejected with INELIGIBLE_REPLICA
 };
 struct ControlledShutdown {
   Zxid broker_epoch{};
@@ -262,7 +254,7 @@ using Packet =
     kraft::Variant<Notification, FollowerInfo, NotLeading, LeaderInfo, AckEpoch, Sync, AckNewLeader, UpToDate, Proposal,
                    Ack, Commit, QuorumPing, QuorumPong, Forward, Revalidate, Revalidated, LeaderGone, ConnectRequest,
                    ConnectResponse, SocketClosed, Ping, Pong, ClientRequest, ClientReply, WatchEvent, SetWatches,
-                   ControllerRequest, ControllerReply, CaughtUp, CaughtUpReply, AlterPartition, AlterPartitionReply,
+                   ControllerRequest, ControllerReply, AlterPartition, AlterPartitionReply,
                    ControlledShutdown, ControlledShutdownReply, AdminRequest, AdminReply>;
 
 [[nodiscard]] std::string line(const Packet& packet);

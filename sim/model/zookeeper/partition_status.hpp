@@ -19,9 +19,6 @@ struct PartitionStatusReader {
 
   /// Every partition, in order of topic number and index.
   void visit_all(const cluster::PartitionVisitor& visitor) const;
-  [[nodiscard]] cluster::LeadershipsChanged leaderships() const;
-  /// Adds the partitions that a change of this znode can affect.
-  void add_leaderships(const Path& path, cluster::LeadershipsChanged& changed) const;
 };
 
 }  // namespace kraftsim::zookeeper

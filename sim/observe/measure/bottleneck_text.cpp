@@ -30,7 +30,7 @@ std::string bottleneck_text(const cluster::Bottleneck& bottleneck, cluster::Nami
     case Limit::kThrottle:
       return fmt::format("the throttle of the reassignment ({}){}", rate,
                          leader.empty() ? "" : " on " + leader + ", which also counts the in-sync followers");
-    case Limit::kNoLeader:
+    case Limit::kLeaderless:
       return leader.empty() ? "those partitions have no leader" : "their leader, " + leader + ", is unavailable";
     case Limit::kLeaderUnreachable: return "it cannot reach " + leader;
     case Limit::kFollowerPaused: return "it is paused";

@@ -109,6 +109,7 @@ void add_write_statistics(const std::vector<cluster::WriteStatistics>& statistic
     for (const cluster::WriteInterval& each : own.intervals())
       impact.peak_lag = std::max(impact.peak_lag, each.peak_lag);
     const cluster::DataClients& clients = data.clients[index];
+    impact.late = std::min(own.late(clients.objective), impact.records + impact.blocked);
     if (!clients.reads && clients.acks == cluster::Acks::kNone) continue;  // nothing is acknowledged
     add_intervals(own, client, end, data);
     if (impact.records == 0) continue;
@@ -150,6 +151,13 @@ std::optional<std::int64_t> failed_per_million(const Data& data, std::size_t cli
   const ClientImpact& impact = data.impacts[client];
   if (data.clients[client].reads || impact.records == 0) return std::nullopt;
   return kMillion - cluster::scaled(impact.records - impact.undelivered, kMillion, impact.records);
+}
+
+std::optional<std::int64_t> late_per_million(const Data& data, std::size_t client) {
+  const ClientImpact& impact = data.impacts[client];
+  const std::int64_t all = impact.records + impact.blocked;
+  if (data.clients[client].reads || all == 0) return std::nullopt;
+  return kMillion - cluster::scaled(all - impact.late, kMillion, all);
 }
 
 }  // namespace kraftsim::measure

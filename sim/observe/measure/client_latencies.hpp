@@ -23,5 +23,7 @@ void add_write_statistics(const std::vector<cluster::WriteStatistics>& statistic
 [[nodiscard]] std::string latency_text(const Data& data, std::int32_t client);
 /// The records that producers failed, per million that they wrote, rounded up.
 [[nodiscard]] std::optional<std::int64_t> failed_per_million(const Data& data, std::size_t client);
+/// The records that missed their objective, per million that the application wrote or tried to write, rounded up.
+[[nodiscard]] std::optional<std::int64_t> late_per_million(const Data& data, std::size_t client);
 
 }  // namespace kraftsim::measure

@@ -10,7 +10,7 @@ namespace kraftsim::measure {
 void DataFlow::stands(const cluster::PartitionStands& what) {
   Client& client = clients_[what.client];
   if (client.open.empty()) client.outages.emplace_back();
-  client.open.try_emplace(what.partition, what.since);
+  client.open.try_emplace(what.partition, what);
 }
 
 void DataFlow::flows(const cluster::PartitionFlows& what, Time at) {
@@ -18,16 +18,16 @@ void DataFlow::flows(const cluster::PartitionFlows& what, Time at) {
   if (client.open.empty() && client.recovered != at) client.outages.emplace_back();
   const auto open = client.open.extract(what.partition);
   // Records that were given up meanwhile (delivery.timeout.ms) had waited before the one that got through.
-  const Time from = open.empty() ? what.since : std::min(what.since, open.mapped());
-  client.outages.back().push_back({.from = from, .to = at, .partition = what.partition});
+  const Time from = open.empty() ? what.since : std::min(what.since, open.mapped().since);
+  client.outages.back().push_back({.from = from, .to = at, .partitions = what.weight, .partition = what.partition});
   client.recovered = at;
 }
 
 std::vector<DataStandstill> DataFlow::standstills(Time began, Time end) const {
   std::vector<DataStandstill> standstills;
   for (auto [index, client] : clients_) {
-    for (const auto& [partition, since] : client.open) {
-      client.outages.back().push_back({.from = since, .to = end, .over = false, .partition = partition});
+    for (const auto& [partition, stall] : client.open) {
+      client.outages.back().push_back({.from = stall.since, .to = end, .partitions = stall.weight, .over = false, .partition = partition});
     }
     for (std::vector<PartitionWait>& waits : client.outages) {
       DataStandstill outage{.client = index, .from = end};
@@ -40,9 +40,8 @@ std::vector<DataStandstill> DataFlow::standstills(Time began, Time end) const {
         outage.longest = std::max(outage.longest, wait.length());
         outage.over = outage.over && wait.over;
         outage.waits.push_back(wait);
-        partitions.insert(wait.partition);
+        if (partitions.insert(wait.partition).second) outage.partitions += wait.partitions;
       }
-      outage.partitions = std::ssize(partitions);
       if (!partitions.empty()) standstills.push_back(std::move(outage));
     }
   }

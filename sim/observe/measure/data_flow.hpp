@@ -38,7 +38,7 @@ class DataFlow {
 
  private:
   struct Client {
-    std::map<std::int32_t, Time> open;                // by partition
+    std::map<std::int32_t, cluster::PartitionStands> open;        // by partition
     std::vector<std::vector<PartitionWait>> outages;  // the last one continues while `open` is not empty
     Time recovered = kraft::kNever;                   // when a partition last did
   };

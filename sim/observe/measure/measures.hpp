@@ -206,6 +206,7 @@ struct ClientImpact {
   std::int64_t undelivered = 0;  // of these, failed; for consumers also lost
   std::int64_t blocked = 0;    // not written, because the producers' buffers were full
   std::int64_t peak_lag = 0;   // of consumers
+  std::int64_t late = 0;       // of `records` and `blocked`, those that missed DataClients::objective
 };
 
 /// The latencies of one set of clients are kept as this many quantiles, at equal distances. The last is the maximum.

@@ -20,13 +20,10 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
   inputs_.clients = spec.workload.data_clients;
   std::int64_t rate = 0;
   for (const cluster::DataClients& each : inputs_.clients) rate += each.reads ? 0 : each.rate;
-  inputs_.clients_carry_rate = spec.recovery && spec.recovery->produce_rate == rate;
-  inputs_.models_recovery = spec.recovery != nullptr;
+  inputs_.clients_carry_rate = spec.recovery->produce_rate == rate;
   for (const auto* const nodes : {&spec.coordinators, &spec.brokers}) {
     inputs_.runs_kafka_servers |= std::ranges::count(*nodes, cluster::Engine::kKafka, &cluster::NodeSpec::engine) > 0;
   }
-  inputs_.replicates_with_kafka = spec.kafka_replication;
-  inputs_.reassigns = spec.workload.any<cluster::OperatorAction>(&cluster::OperatorAction::moves_replicas);
   inputs_.has_auto_join = std::ranges::any_of(spec.coordinators, [](const cluster::NodeSpec& node) {
     return keys::kQuorumAutoJoinEnable.enabled(node.config);
   });
@@ -163,7 +160,6 @@ void Recorder::process(NodeId node, ProcessState state, Time at) {
     roles_.leave(node, at);
     failovers_.down(node);
     if (cluster::is_broker(node)) not_ready_.insert(node);
-    follow_unregistered_.erase(node);
   } else if (before == ProcessState::kDown) {
     failovers_.up(node);
     if (inputs_.start_delay == Duration{}) note_restart(node, at);
@@ -233,9 +229,7 @@ void Recorder::look_at_broker(NodeId broker, Time at) {
   const bool is_serving = serves(broker);
   causes_.serves(broker, is_serving, at);
   BrokerHealth health{.can_lead = is_serving,
-                      .is_ready = presence_.runs(broker) &&
-                                  (!not_ready_.contains(broker) || follow_unregistered_.contains(broker)),
-                      .can_append = !has_blocked_appends(broker),
+                      .can_follow = presence_.runs(broker) && !not_ready_.contains(broker) && !has_blocked_appends(broker),
                       .has_metadata = !not_ready_.contains(broker)};
   for (const auto* nodes : {&brokers_, &inputs_.controllers}) {
     if (!presence_.has_broken_links()) break;

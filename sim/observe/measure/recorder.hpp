@@ -170,7 +170,6 @@ class Recorder {
 
   std::vector<NodeId> brokers_;
   std::set<NodeId> not_ready_;     // brokers that have started and are not yet let in
-  std::set<NodeId> follow_unregistered_;
   std::set<NodeId> not_added_;     // brokers that an operator adds, until their first registration
   Time second_{};                  // the one in which connects are being counted
   std::int64_t connects_ = 0;

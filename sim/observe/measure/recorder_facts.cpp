@@ -15,8 +15,8 @@ Episode& Recorder::record(Kind kind, const Observation& observation, std::any pa
   return episodes()[episodes().add(std::move(episode))];
 }
 
-template <> void Recorder::on(const Observation& observation, const cluster::LeadershipsChanged& changed) {
-  availability_->committed(observation.node, changed, observation.at);
+template <> void Recorder::on(const Observation& observation, const cluster::ClassesChanged& changed) {
+  availability_->classes_changed(changed, observation.at);
 }
 
 template <> void Recorder::on(const Observation& observation, const cluster::UpgradeObserved& upgrade) {
@@ -72,11 +72,6 @@ template <> void Recorder::on(const Observation& observation, const cluster::Bro
 template <> void Recorder::on(const Observation& observation, const cluster::MetadataApplied&) {
   availability_->metadata_applied(observation.node, observation.at);
   if (not_ready_.erase(observation.node) > 0) look_at_broker(observation.node, observation.at);
-}
-
-template <> void Recorder::on(const Observation& observation, const cluster::FollowsUnregistered&) {
-  follow_unregistered_.insert(observation.node);
-  look_at_broker(observation.node, observation.at);
 }
 
 template <> void Recorder::on(const Observation& observation, const cluster::LogsFlushed&) {
@@ -223,12 +218,12 @@ template <> void Recorder::on(const Observation&, const cluster::BufferLimitsRat
   inputs_.small_buffer = inputs_.small_buffer.value_or(limit);
 }
 
-template <> void Recorder::on(const Observation& observation, const cluster::FetcherStalled& stall) {
-  availability_->fetcher_changed({stall.follower, stall.leader}, observation.at - stall.waited, observation.at);
+template <> void Recorder::on(const Observation& observation, const cluster::WritesWait& wait) {
+  availability_->writes_wait(wait, observation.at);
 }
 
-template <> void Recorder::on(const Observation& observation, const cluster::FetcherResumed& resumed) {
-  availability_->fetcher_changed({resumed.follower, resumed.leader}, std::nullopt, observation.at);
+template <> void Recorder::on(const Observation& observation, const cluster::WritesResume& resumed) {
+  availability_->writes_resume(resumed.id, observation.at);
 }
 
 template <> void Recorder::on(const Observation& observation, const cluster::GroupChanged& change) {

@@ -32,12 +32,9 @@ struct RunInputs {
   world::DnsProfile dns{};
   bool has_topics = false;
   bool has_zookeeper_disk_size = false;  // a capacity that is not enforced
-  bool models_recovery = false;
-  bool runs_kafka_servers = false;     // a node's engine is kafka or kafka-full
-  bool replicates_with_kafka = false;  // which excludes the recovery model
-  bool reassigns = false;
-  bool is_supervised = false;     // any node is
-  kraft::Duration start_delay{};  // of a JVM, as far as a start has shown it
+  bool runs_kafka_servers = false;       // a node's engine is kafka or kafka-full
+  bool is_supervised = false;            // any node is
+  kraft::Duration start_delay{};         // of a JVM, as far as a start has shown it
   std::set<cluster::ReleaseGap> release_gaps{};
   DeletionWaits deletions{};
   FaultsSeen faults{};

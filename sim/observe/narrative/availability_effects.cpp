@@ -21,9 +21,7 @@ std::vector<std::string> acks_all_effects(const Measures& measures) {
     cause += fmt::format(" of {}, with replication factor {}", longest.group.min_isr, longest.group.replicas);
   }
   const std::int64_t open = availability.at(measures.end).total();
-  if (availability.longest_at_least) {
-    cause += "; its end is unknown, because ISR shrinks of partitions without producers require \"recovery\"";
-  } else if (open > 0) {
+  if (open > 0) {
     cause += "; " + grouped(open) + " not recovered by the end of the run";
   }
   return {fmt::format("up to {} of {} could not acknowledge acks=all writes (longest outage {}{}: {})",
@@ -40,7 +38,7 @@ std::vector<std::string> controller_view_effects(const Measures& measures) {
 }
 
 std::int64_t covered_partitions(const Measures& measures, bool readers) {
-  std::int64_t covered = 0;  // every group of clients uses the first partitions
+  std::int64_t covered = 0;
   for (const cluster::DataClients& clients : measures.data.clients) {
     if (clients.reads == readers) covered = std::max<std::int64_t>(covered, clients.partitions);
   }

@@ -96,8 +96,10 @@ std::string durations_text(const Narrative& narrative, const Wave& wave) {
 void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave) {
   const RunInputs& seen = narrative.seen();
   const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
-  std::set<std::int32_t> partitions;
-  for (const PartitionWait& wait : wave.waits) partitions.insert(wait.partition);
+  std::set<std::int32_t> sampled;
+  std::int64_t partitions = 0;
+  for (const PartitionWait& wait : wave.waits)
+    partitions += sampled.insert(wait.partition).second ? wait.partitions : 0;
   const PartitionWait& longest = wave.longest();
   const bool needs_followers = clients.reads || clients.acks == cluster::Acks::kAll;
   const Causes of_longest = causes_of_stall(narrative, client, longest);
@@ -114,10 +116,10 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
     why += name_failure_text(narrative, *dns);
     reasons.push_back(name_failure_reason(narrative, *dns));
   }
-  std::string length = (partitions.size() > 1 ? " for up to " : " for ") + about(longest.length());
+  std::string length = (partitions > 1 ? " for up to " : " for ") + about(longest.length());
   if (!longest.over) {
     length = " " + narrative.lasting(longest.length(), /*open=*/true);
-  } else if (partitions.size() > 1 && is_uneven(wave, longest.length())) {
+  } else if (partitions > 1 && is_uneven(wave, longest.length())) {
     length = ", " + durations_text(narrative, wave);
   }
   Causes causes;
@@ -128,13 +130,13 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
   narrative.add({.at = at,
                  .kind = clients.reads ? Kind::kReadingStood : Kind::kWritingStood,
                  .text = fmt::format("{}{} cannot {} {} of {}{}{}", onset_text(wave), who(seen.clients, client),
-                                     clients.reads ? "read" : "write to", grouped(std::ssize(partitions)),
+                                     clients.reads ? "read" : "write to", grouped(partitions),
                                      plural(clients.partitions, "partition", "partitions"), length, why),
                  .duration = longest.length(),
                  .reasons = std::move(reasons),
                  .open = !longest.over,
                  .client = client,
-                 .count = std::ssize(partitions),
+                 .count = partitions,
                  .total = clients.partitions},
                 causes);
 }
@@ -146,7 +148,8 @@ std::int64_t records_within(const std::vector<cluster::DataClients>& all, const 
   for (const cluster::DataClients& producers : all) {
     if (producers.reads || (!clients.reads && &producers != &clients)) continue;
     const std::int64_t per_write =
-        cluster::write_size(producers).records * std::min(producers.partitions, clients.partitions);
+        cluster::scaled(cluster::records_per_interval(producers), std::min(producers.partitions, clients.partitions),
+                        producers.partitions);
     records += cluster::scaled(per_write, length.count(), producers.every.count());
   }
   return records;
@@ -270,13 +273,6 @@ void add_acks_all_events(Narrative& narrative) {
         .open = !wave.is_over(),
         .count = count,
         .total = availability.partitions};
-    if (availability.longest_at_least.value_or(Duration::max()) < longest.length()) {
-      entry.duration = availability.longest_at_least;
-      entry.open = true;
-      entry.text = fmt::format("{} of {} cannot acknowledge acks=all writes for at least {} ({})", grouped(count),
-                               plural(availability.partitions, "partition", "partitions"), about(*entry.duration),
-                               title(condition));
-    }
     if (is_repetition) entry.visibility.state = Visibility::State::kHidden;
     narrative.add(std::move(entry), causes);
   }

@@ -1,10 +1,10 @@
 // The common heading, and the formats of a result that has none of its own.
 #include "sim/report/data/result.hpp"
 
-#include "sim/report/assumptions.hpp"
 #include "sim/report/html/static_page.hpp"
 #include "sim/report/junit.hpp"
 #include "sim/report/markup.hpp"
+#include "sim/scenario/assumptions.hpp"
 
 namespace kraftsim::report {
 
@@ -21,7 +21,7 @@ Field verdict_field(Field verdict) {
 }
 
 ScenarioIdentity identity_of(const scenario::Scenario& scenario) {
-  return {scenario.name, scenario.hash, assumptions(scenario)};
+  return {scenario.name, scenario.hash, assumptions_of(scenario).sentences};
 }
 
 Fields identity_fields() {

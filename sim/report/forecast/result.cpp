@@ -156,7 +156,8 @@ Layout layout() {
       field("episodes", "episodes that ran", [](const Report& report) { return report.outcomes->size(); }),
       field("episodes_planned", "those that were planned",
             [](const forecast::Plan& plan) { return plan.episodes.size(); }),
-      field("objective_ns", "the time within which a write is not late", &Settings::objective),
+      field("objective_ns", "the time within which a write is not late; null if each entry has its own",
+            &Settings::objective),
       field("long_outage_ns", "the duration above which an outage is long", &Settings::long_outage),
       field("repair_time_ns", "the time in which an operator repairs the cluster", &Settings::repair_time),
       tolerated_runs_field()};

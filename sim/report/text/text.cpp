@@ -10,7 +10,6 @@
 #include "core/base/digest.hpp"
 #include "sim/observe/measure/catalogue/queries.hpp"
 #include "sim/observe/narrative/impact.hpp"
-#include "sim/report/assumptions.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/detail/text/clients_text.hpp"
@@ -18,6 +17,7 @@
 #include "sim/report/detail/text/final_state_section.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/run/skip_rules.hpp"
+#include "sim/scenario/assumptions.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
@@ -148,7 +148,7 @@ std::string verdict_section(const RunResult& run, const Paint& paint) {
 
 /// The assumptions follow only the first run of a report, and a gap of the model that it has too is not repeated.
 std::string run_caveats_text(const scenario::Scenario& scenario, const RunResult& run, const RunResult& first) {
-  if (&run == &first) return paragraph(assumptions_text(scenario)) + not_modelled_text(run.measures.not_modelled);
+  if (&run == &first) return paragraph(assumptions_of(scenario).text) + not_modelled_text(run.measures.not_modelled);
   std::vector<measure::NotModelled> own;
   std::vector<std::string> shared;
   for (const measure::NotModelled& gap : run.measures.not_modelled) {

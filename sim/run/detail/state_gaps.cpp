@@ -33,7 +33,7 @@ bool depends_on_assumed_elr(const cluster::ClusterSpec& spec, const measure::Epi
 
 /// The size of a partition of the offsets topic; 0 unless the topic states it. Compaction keeps it small.
 std::int64_t offsets_partition_bytes(const cluster::ClusterSpec& spec) {
-  for (std::size_t group = 0; spec.recovery && group < spec.topics.size(); ++group) {
+  for (std::size_t group = 0; group < spec.recovery->partition_sizes.size(); ++group) {
     const cluster::TopicSpec& topics = spec.topics[group];
     if (topics.is_implicit || !topics.find(cluster::kOffsetsTopic)) continue;
     const cluster::PartitionSize& size = spec.recovery->partition_sizes[group];

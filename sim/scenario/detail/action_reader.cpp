@@ -158,7 +158,7 @@ constexpr auto kRequestTypes = std::to_array<RequestType>({
      "Moves replicas from one broker to another, or changes the replication factor.",
      "Moves replicas from one broker to another, or changes the replication factor, as kafka-reassign-partitions.sh "
      "does. Partitions that already have a replica on the destination stay as they are, and so do the topics of "
-     "`create_topics`. Copying takes time only with the recovery model."},
+     "`create_topics`."},
     {"preferred_election", ActionKind::kPreferredElection, topic_filter_key,
      "Moves leaders back to the preferred replicas.",
      "Makes the first replica of each partition its leader, as kafka-leader-election.sh --election-type PREFERRED "
@@ -358,10 +358,7 @@ std::int32_t initial_partitions(const ClusterSpec& spec, const std::string& name
 /// What is wrong with the topic that the action names; empty if nothing is.
 std::string topic_mistake(ActionKind kind, const std::string& name, const ClusterSpec& spec) {
   const bool is_initial = initial_partitions(spec, name) > 0;
-  if (kind == ActionKind::kCreateTopic) {
-    const bool had_data = is_initial && spec.recovery && spec.workload.deletes(name);
-    return had_data ? "with the recovery model, an initial topic cannot be created again; use another name" : "";
-  }
+  if (kind == ActionKind::kCreateTopic) return {};
   const auto creates_it = [&](const OperatorAction& other) {
     return other.kind == ActionKind::kCreateTopic && other.topic == name;
   };
@@ -375,21 +372,6 @@ std::string topic_mistake(ActionKind kind, const std::string& name, const Cluste
     return "the deletion of the topic that consumer groups commit to is not modelled";
   }
   return {};
-}
-
-/// Returns false if no partition remains for the clients.
-bool leave_out_deleted_topics(ClusterSpec& spec) {
-  std::int64_t remaining = 0;
-  for (std::size_t group = 0; group < spec.topics.size() && !spec.topics[group].is_implicit; ++group) {
-    for (std::int32_t number = 0; number < spec.topics[group].count; ++number) {
-      if (!spec.workload.deletes(cluster::initial_topic_name(spec, group, number)))
-        remaining += spec.topics[group].partitions;
-    }
-  }
-  for (cluster::DataClients& clients : spec.workload.data_clients) {
-    clients.partitions = static_cast<std::int32_t>(std::min<std::int64_t>(clients.partitions, remaining));
-  }
-  return remaining > 0 || spec.workload.data_clients.empty();
 }
 
 }  // namespace
@@ -450,10 +432,6 @@ void check_action_topics(const ObjectView& root, Scenario& scenario, Problems& p
     } else if (std::string wrong = view.has("topic") ? topic_mistake(kind, view.text("topic"), spec) : "";
                !wrong.empty()) {
       view.wrong(problems, "topic", std::move(wrong));
-    } else if (kind == ActionKind::kDeleteTopic && !std::ranges::all_of(scenario.clusters, leave_out_deleted_topics)) {
-      view.wrong(problems, "topic",
-                 "clients of a deleted topic are not modelled, and no other topic remains for them; add one, or remove "
-                 "the clients");
     }
   }
 }

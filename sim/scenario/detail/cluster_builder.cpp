@@ -270,18 +270,14 @@ void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
 
 cluster::Workload ClusterBuilder::workload(const ClusterSpec& spec) const {
   const Coordination mode = spec.coordination;
-  std::int64_t partitions = 0;
-  for (const cluster::TopicSpec& topics : spec.topics) partitions += std::int64_t{topics.count} * topics.partitions;
+  const bool has_topics = !spec.topics.empty() || cluster_.has("checkpoint");
   cluster::Workload load;
   for (const ClientsEntry& entry : clients_entries(scenario_)) {
     const StatedClients stated = read_clients(entry.view);
     if (stated.sessions.count > 0) load.zookeeper_clients.push_back(stated.sessions);
     for (cluster::DataClients& clients : data_clients_of(entry, spec.release, mode)) {
-      if (!cluster_.has("checkpoint")) {  // otherwise add_checkpoint limits it
-        clients.partitions = static_cast<std::int32_t>(std::min<std::int64_t>(clients.partitions, partitions));
-      }
       overlay_config(stated.config, mode, KeyRole::kClient, clients.config);
-      if (clients.partitions > 0) load.data_clients.push_back(std::move(clients));
+      if (has_topics) load.data_clients.push_back(std::move(clients));
     }
   }
   for (const ObjectView& item : scenario_.objects("workload")) {

@@ -231,7 +231,7 @@ void topics_keys(Keys& keys, StatedTopics& topics) {
             "(kafka-topics.sh --replica-assignment). By default the controller chooses.");
   keys.size({.name = "size", .max = kLargestSize}, topics.size,
             "Size of one copy of each topic, such as \"10GB\", divided evenly among its partitions. Retention keeps it "
-            "constant. Turns the recovery model on.");
+            "constant.");
 }
 
 void create_topics_keys(Keys& keys, cluster::CreateTopicsLoad& load) {

@@ -1,10 +1,11 @@
-// A profile supplies the constants of its hardware, but only the scenario turns the model on.
+// A profile supplies the constants of its hardware, and the scenario its sizes and rates.
 #include "sim/scenario/detail/recovery_reader.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>
+#include <numeric>
 
 #include "sim/model/spec/fault_words.hpp"
 #include "sim/model/spec/recovery_costs.hpp"
@@ -49,8 +50,7 @@ void hardware_keys(Keys& keys, cluster::RecoverySpec& spec) {
 }
 
 void recovery_profile_keys(Keys& keys, cluster::RecoverySpec& spec) {
-  keys.type("recovery_profile",
-            "Constants of the recovery model. They apply only to scenarios that turn the model on.");
+  keys.type("recovery_profile", "Constants of the recovery model.");
   hardware_keys(keys, spec);
 }
 
@@ -63,8 +63,8 @@ struct StatedRecovery {
 
 void recovery_keys(Keys& keys, StatedRecovery& recovery) {
   keys.type("recovery",
-            "The recovery model: process start-up, log recovery and replica catch-up take time. Constants default to "
-            "the profile's, and every report states the values in use.");
+            "The sizes, rates and hardware that determine how long process start-up, log recovery and replica catch-up "
+            "take. Constants default to the profile's, and every report states the values in use.");
   keys.size(
       {.name = "partition_size", .max = kLargestSize}, recovery.partition_size,
       "Size of each partition of the topics that have no `size`, including those of a checkpoint. Defaults to 100MB.");
@@ -108,35 +108,42 @@ void read_sizes(const ObjectView& scenario, const std::vector<cluster::TopicSpec
     spec.partitions += partitions;
     total = std::min(total + cluster::scaled(spec.partition_sizes.back().bytes, partitions), cluster::kSaturated);
   }
+  if (problems.any()) return;  // an earlier limit may have the same cause
   if (total > kLargestTotalSize) {
     scenario.object("cluster").wrong(problems, "topics",
                                      fmt::format("expected topics of at most {} in total, got at least {}",
                                                  cluster::about_bytes(kLargestTotalSize), cluster::about_bytes(total)));
   }
   if (spec.partitions > kMostRecoveryPartitions) {
-    scenario.object("cluster").wrong(problems, "topics",
-                                     fmt::format("expected at most {} partitions with the recovery model, got {}",
-                                                 kMostRecoveryPartitions, spec.partitions));
+    scenario.object("cluster").wrong(
+        problems, "topics",
+        fmt::format("expected at most {} partitions, got {}", kMostRecoveryPartitions, spec.partitions));
   }
 }
 
-std::optional<std::int64_t> rate_of_clients(const ObjectView& scenario, Problems& problems) {
-  std::optional<std::int64_t> total;
-  for (const ObjectView& load : scenario.objects("workload")) {
-    if (const auto rate = bounded_rate(load.object("clients"), "rate", problems)) total = total.value_or(0) + *rate;
+/// The rate of each `clients` entry: as stated, or as it follows from the size of its records.
+std::vector<std::int64_t> rates_of_clients(const std::vector<ClientsEntry>& entries, const cluster::ClusterSpec& spec,
+                                           Problems& problems) {
+  std::vector<std::int64_t> rates;
+  for (const ClientsEntry& entry : entries) {
+    const auto& all = spec.workload.data_clients;
+    const auto producers =
+        std::ranges::find_if(all, [&](const auto& each) { return each.name == entry.name && !each.reads; });
+    const std::int64_t derived = producers == all.end() ? 0 : std::min(producers->rate, kHighestRate);
+    rates.push_back(bounded_rate(entry.view, "rate", problems).value_or(derived));
   }
-  return total;
+  return rates;
 }
 
 /// A rate that no group of clients states is divided among the producers. Without producers it has acks=all.
-std::int64_t rate_without_min_isr(const ObjectView& scenario, std::int64_t total) {
-  const std::vector<ClientsEntry> entries = clients_entries(scenario);
-  const bool has_rates = std::ranges::any_of(entries, [](const ClientsEntry& entry) { return entry.view.has("rate"); });
+std::int64_t rate_without_min_isr(const std::vector<ClientsEntry>& entries, const std::vector<std::int64_t>& rates,
+                                  std::int64_t total) {
+  const bool has_rates = std::ranges::any_of(rates, [](std::int64_t rate) { return rate > 0; });
   std::int64_t all = 0;
   std::int64_t unchecked = 0;
-  for (const ClientsEntry& entry : entries) {
-    const StatedClients clients = read_clients(entry.view);
-    const std::int64_t weight = has_rates ? clients.settings.rate : clients.producers;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    const StatedClients clients = read_clients(entries[i].view);
+    const std::int64_t weight = has_rates ? rates[i] : clients.producers;
     all += weight;
     if (clients.settings.acks != cluster::Acks::kAll) unchecked += weight;
   }
@@ -150,23 +157,22 @@ std::vector<ObjectType> recovery_objects() { return {describe(recovery_keys), de
 void read_recovery(const Value& root, const Value* profile, Scenario& scenario, Problems& problems) {
   if (scenario.clusters.empty()) return;
   const ObjectView view(object_type("scenario"), &root, {}, root.place);
-  std::optional<std::int64_t> produce_rate = rate_of_clients(view, problems);
-  const bool has_sizes = std::ranges::any_of(view.object("cluster").objects("topics"),
-                                             [](const ObjectView& topics) { return topics.has("size"); });
-  if (!view.has("recovery") && !produce_rate && !has_sizes) return;
-
   const ObjectView of_profile = ObjectView(object_type("profile"), profile, {}, root.place).object("recovery");
   check_limits(of_profile, object_type("recovery_profile"), problems);
   check_limits(view.object("recovery"), object_type("recovery"), problems);
   StatedRecovery stated{.spec = read(of_profile, recovery_profile_keys)};
   overlay(view.object("recovery"), recovery_keys, stated);
-  if (!produce_rate) produce_rate = stated.produce_rate;
 
   const cluster::ClusterSpec& first = scenario.clusters.front();  // every metadata mode has its brokers and topics
+  const std::vector<ClientsEntry> entries = clients_entries(view);
+  const std::vector<std::int64_t> rates = rates_of_clients(entries, first, problems);
+  const std::int64_t of_clients = std::accumulate(rates.begin(), rates.end(), std::int64_t{0});
+  std::optional<std::int64_t> produce_rate = of_clients > 0 ? of_clients : stated.produce_rate;
+  if (first.kafka_replication) stated.partition_size = produce_rate = 0;  // Kafka's logs hold only simulated records
   cluster::RecoverySpec& spec = stated.spec;
   spec.produce_rate = produce_rate.value_or(std::ssize(first.brokers) * cluster::kDefaultProduceRatePerBroker);
   spec.produce_rate_stated = produce_rate.has_value();
-  spec.rate_without_min_isr = rate_without_min_isr(view, spec.produce_rate);
+  spec.rate_without_min_isr = rate_without_min_isr(entries, rates, spec.produce_rate);
   read_sizes(view, first.topics, stated, problems);
   const auto shared = std::make_shared<const cluster::RecoverySpec>(std::move(spec));
   for (cluster::ClusterSpec& each : scenario.clusters) each.recovery = shared;

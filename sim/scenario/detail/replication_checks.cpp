@@ -16,17 +16,21 @@ void check_kafka_replication(const ObjectView& root, const cluster::ClusterSpec&
     view.wrong(problems, key,
                fmt::format(R"(engine "kafka-full" does not support {}, because {}; use engine "kafka")", what, reason));
   };
-  if (root.has("recovery")) refuse(root, "recovery", "the recovery model", kNoVolume);
+  const ObjectView recovery = root.object("recovery");
+  const auto refuse_data = [&](const ObjectView& view, const char* key) {
+    if (view.size(key).value_or(0) > 0) refuse(view, key, "topics with initial data", kNoVolume);
+  };
+  refuse_data(recovery, "partition_size");
+  if (recovery.has("produce_rate")) refuse(recovery, "produce_rate", "a stated rate", kNoVolume);
   for (const ObjectView& load : root.objects("workload")) {
     const ObjectView clients = load.object("clients");
     if (clients.has("rate")) refuse(clients, "rate", "a stated rate", kNoVolume);
+    if (clients.has("record_size")) refuse(clients, "record_size", "a stated record size", kNoVolume);
     if (clients.has("commit")) refuse(clients, "commit", "consumer groups", "it does not run Kafka's coordinators");
   }
 
   const ObjectView cluster = root.object("cluster");
-  for (const ObjectView& topics : cluster.objects("topics")) {
-    if (topics.has("size")) refuse(topics, "size", "topics with initial data", kNoVolume);
-  }
+  for (const ObjectView& topics : cluster.objects("topics")) refuse_data(topics, "size");
   std::int64_t replicas = 0;
   for (const cluster::TopicSpec& topics : spec.topics) {
     replicas += std::int64_t{topics.count} * topics.partitions * topics.replication;
@@ -48,7 +52,7 @@ void check_kafka_replication(const ObjectView& root, const cluster::ClusterSpec&
 void check_schema_requests(const ObjectView& root, const Scenario& scenario, Problems& problems) {
   const auto can_generate = [](const cluster::ClusterSpec& spec) {
     const auto on_kafka = std::ranges::count(spec.coordinators, cluster::Engine::kKafka, &cluster::NodeSpec::engine);
-    const bool has_native_data = !spec.kafka_replication && (spec.recovery || !spec.workload.data_clients.empty());
+    const bool has_native_data = !spec.kafka_replication && !spec.workload.data_clients.empty();
     return on_kafka == std::ssize(spec.coordinators) && !has_native_data;
   };
   if (std::ranges::all_of(scenario.clusters, can_generate)) return;
@@ -57,7 +61,7 @@ void check_schema_requests(const ObjectView& root, const Scenario& scenario, Pro
     if (administration.text("requests") != "schema") continue;
     administration.wrong(problems, "requests",
                          R"("schema" requires coordination "kraft" alone, and either engine "kafka-full" or engine )"
-                         R"("kafka" without clients and "recovery")");
+                         R"("kafka" without clients)");
   }
 }
 

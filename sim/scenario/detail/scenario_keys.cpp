@@ -120,8 +120,7 @@ void scenario_keys(Keys& keys, StatedScenario& stated) {
               "Overrides the profile's service times (CPU time per operation).");
   pauses_key(keys, environment);
   keys.unbound({.name = "recovery", .kind = Kind::kObject, .of = "recovery"},
-               "Turns the recovery model on and overrides its constants. {} assumes typical sizes and rates. Without "
-               "the model, topics are empty and processes start instantly.");
+               "The sizes, rates and hardware from which start-up, log recovery and catch-up times follow.");
   keys.object({.name = "raft_paper"}, raft_paper_keys, stated.raft_paper,
               "Uses the election algorithm of the Raft papers instead of Kafka's (kraft only).");
   keys.unbound(list_of("workload", "workload"), "Client and administrative load.");
@@ -216,8 +215,8 @@ void expectation_keys(Keys& keys, Expectation& expected) {
       {.name = "over", .fallback = "run"}, expected.over_sweep, {{"run", false}, {"sweep", true}},
       "The samples that a metric's bounds apply to: those of each run, or those of all seeds of a sweep together.");
   keys.unbound({.name = "clients"},
-               "The name of the clients entry that a limit on produce_latency, end_to_end_latency, failed_writes_ppm "
-               "or consumer_lag applies to. By default every entry must meet it.");
+               "The name of the clients entry that a limit on produce_latency, end_to_end_latency, late_writes_ppm, "
+               "failed_writes_ppm or consumer_lag applies to. By default every entry must meet it.");
   for (const std::string_view quantile : {"min", "p50", "p90", "p95", "p99", "p99.9", "max"}) {
     keys.unbound({.name = quantile, .kind = Kind::kObject, .of = "bound"}, "Bounds on this quantile.");
   }

@@ -64,7 +64,7 @@ TEST_CASE("heartbeats follow 2 s after each answer, one at a time") {
   }
 }
 
-TEST_CASE("a broker that is back is in the ISRs again, for which their leaders ask") {
+TEST_CASE("leaders ask once for the ISRs that their replicas want") {
   Cluster cluster = running(3, 3);
   cluster.request(NodeId(cluster.active().value()), CreateTopicsRequest{{{"isrs", 6, 3}}});
   cluster.run_for(1s);
@@ -77,6 +77,11 @@ TEST_CASE("a broker that is back is in the ISRs again, for which their leaders a
   cluster.kill(NodeId(102));
   CHECK(cluster.run_until_true(20s, [&] { return in_sync() == 12; }));
   cluster.start(NodeId(102));
+  cluster.run_for(5s);
+  CHECK(in_sync() == 12);  // being unfenced is not enough
+  for (const auto& [id, partition] : latest(cluster).topic("isrs")->partitions) {
+    cluster.want_isr(partition.leader, {latest(cluster).id_of("isrs", id), partition.replicas});
+  }
   CHECK(cluster.run_until_true(20s, [&] { return in_sync() == 18; }));
   const Time asked = cluster.first_seen("AlterPartition(");
   CHECK(asked < cluster.now());

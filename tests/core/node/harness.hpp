@@ -176,6 +176,9 @@ class Cluster {
   std::vector<std::pair<NodeId, RaftNews>> news;
   std::function<void(NodeId, const Controller&)> after_controller_step;
 
+  /// As the leader's ReplicaManager would.
+  void want_isr(NodeId leader, const AlterPartitionManager::Wanted& isr) { give(leader, IsrsWanted{{isr}}); }
+
  private:
   struct BrokerThreads {
     MetadataLoader loader;
@@ -253,7 +256,6 @@ class Cluster {
       Effects done;
       threads->loader.step(now_, fresh, cache_, done);
       for (raft::Input& input : done.to_raft) give_raft(id, std::move(input));
-      if (!done.returned.empty()) give(id, Returned{std::move(done.returned)});
       if (!done.placed.empty()) give(id, Placed{std::move(done.placed)});
     } else {
       give(id, std::move(fresh));

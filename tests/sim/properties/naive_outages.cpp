@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/model/kraft/kraft_cluster.hpp"
+#include "sim/model/data/data_plane.hpp"
 
 namespace kraftsim::properties {
 
@@ -44,8 +44,13 @@ void NaiveOutages::take(const cluster::Observation& observation) {
   const cluster::Fact& fact = observation.fact;
   const bool counts = observation.at >= zero_;
   if (const auto* const changed = get_if<cluster::ActiveControllerChanged>(&fact)) active_ = changed->controller;
-  if (const auto* const led = get_if<cluster::PartitionsLed>(&fact)) led_[observation.node] = led->partitions;
-  if (const auto* const offline = get_if<cluster::LeaderlessPartitions>(&fact)) leaderless_ = offline->leaderless;
+  if (const auto* const wait = get_if<cluster::WritesWait>(&fact)) awaits_leader_[wait->id] = !wait->has_leader;
+  if (const auto* const resumed = get_if<cluster::WritesResume>(&fact)) awaits_leader_[resumed->id] = false;
+  if (const auto* const changed = get_if<cluster::ClassesChanged>(&fact)) {
+    for (const cluster::ClassMove& move : changed->moves) {
+      if (move.to != cluster::kNoClass) awaits_leader_.try_emplace(move.to, awaits_leader_[move.from]);
+    }
+  }
   if (const auto* const fence = get_if<cluster::BrokerFenceChanged>(&fact); fence != nullptr && !fence->fenced) {
     if (!fence->awaits_metadata) restarting_.erase(observation.node);
   }
@@ -81,29 +86,17 @@ void NaiveOutages::look(const scenario::Run& run) {
   const world::World& world = run.plane().world();
   active_runs_ = active_ && world.process(*active_) == world::ProcessState::kUp;
   std::set<NodeId> serving;
-  unserved_ = leaderless_;
   for (const cluster::NodeSpec& broker : spec_.brokers) {
     if (world.process(broker.id) == world::ProcessState::kDown) restarting_.insert(broker.id);
-    if (serves(world, broker.id)) {
-      serving.insert(broker.id);
-    } else {
-      unserved_ += led_[broker.id];
-    }
-  }
-  if (spec_.coordination != cluster::Coordination::kKraft) return;
-  const auto& plane = *run.cluster().kraft();
-  for (const kraft_host::Host& host : plane.hosts()) {
-    if (run.observations().empty() || host.id != plane.active_controller() || host.controller() == nullptr) continue;
-    leaders_.clear();
-    for (const auto& [topic_id, topic] : host.controller()->committed_image()->topics) {
-      for (const auto& [id, partition] : topic.partitions) leaders_[{topic.name, id.value()}] = partition.leader;
-    }
+    if (serves(world, broker.id)) serving.insert(broker.id);
   }
   unserved_partitions_.clear();
-  if (unserved_ == 0) return;
-  for (const auto& [partition, leader] : leaders_) {
-    if (!serving.contains(leader)) unserved_partitions_.insert(partition);
+  const data::PartitionClasses& classes = run.cluster().data().classes();
+  for (data::ClassId id = 0; id < classes.end(); ++id) {
+    if (serving.contains(classes.key(id).leader) && !awaits_leader_[id]) continue;
+    unserved_partitions_.insert(classes.members(id).begin(), classes.members(id).end());
   }
+  unserved_ = std::ssize(unserved_partitions_);
 }
 
 }  // namespace kraftsim::properties

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/model/data/partition_state.hpp"
 #include "sim/run/runner.hpp"
 
 namespace kraftsim::properties {
@@ -27,7 +28,7 @@ class NaiveOutages {
 
   Figure writing;
   Figure reading;
-  Figure partitions;  // `longest` only with KRaft, where each partition is followed in the controller's image
+  Figure partitions;
   std::int64_t most_partitions = 0;
   kraft::Duration without_running_controller{};
   std::vector<kraft::Time> commits;    // by the active KRaft controller, since time 0
@@ -49,13 +50,11 @@ class NaiveOutages {
   Time now_{};
   std::optional<NodeId> active_;
   bool active_runs_ = false;
-  std::set<NodeId> restarting_;  // down, or not unfenced since
-  std::map<NodeId, std::int64_t> led_;
-  std::int64_t leaderless_ = 0;
+  std::set<NodeId> restarting_;                     // down, or not unfenced since
+  std::map<cluster::ClassId, bool> awaits_leader_;  // its canary does
   std::int64_t unserved_ = 0;
-  std::map<std::pair<std::string, std::int32_t>, NodeId> leaders_;
-  std::set<std::pair<std::string, std::int32_t>> unserved_partitions_;
-  std::map<std::pair<std::string, std::int32_t>, Time> unserved_since_;
+  std::set<data::Place> unserved_partitions_;
+  std::map<data::Place, Time> unserved_since_;
   std::map<std::pair<std::int32_t, std::int32_t>, Time> stalled_since_;
 };
 

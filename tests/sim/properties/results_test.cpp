@@ -123,9 +123,7 @@ TEST_CASE("outage figures equal a naive recomputation") {
     const bool is_hidden = hidden_by(measures, measure::Subject::kPartitions).has_value();
     CHECK(metric(measures, "unavailable_partitions").open == (naive.partitions.open || is_hidden));
     CHECK(metric(measures, "unavailable_partitions_most").value == naive.most_partitions);
-    if (mode == Coordination::kKraft) {
-      CHECK(metric(measures, "unavailable_partitions_longest").value == naive.partitions.longest.count());
-    }
+    CHECK(metric(measures, "unavailable_partitions_longest").value == naive.partitions.longest.count());
 
     Duration controller{};
     Duration changes{};

@@ -81,7 +81,7 @@ def test_the_series_agree_with_the_metrics_of_the_run(tmp_path, options):
     assert sum(point[3] for point in commits) == run["latencies"]["commit_latency"]["count"]
     assert max((point[2] for point in commits), default=None) == run["latencies"]["commit_latency"]["max"]
     # The broker is still paused at the end, and several groups of producers wait for the same partitions.
-    assert 0 < series["unwritable"]["points"][-1][1] <= series["unwritable"]["of"] == 24
+    assert 0 < series["unwritable"]["points"][-1][1] <= series["unwritable"]["of"] == 300
     reported = sum(int(row["value"]) for row in csv.DictReader(table.stdout.splitlines())
                    if row["metric"].endswith("=UnderReplicatedPartitions") and int(row["at_ns"]) == 20 * 10**9
                    and row["node"] != "broker 1")

@@ -13,6 +13,7 @@ namespace {
 
 Scenario with(const std::string& faults, const std::string& liveness, int controllers = 3, int brokers = 1) {
   return read_text(R"({"version": 1, "description": "d", "duration": "8s", "warm_up": "1s", "profile": "lan",
+    "recovery": {"process_start": "0s"},
     "cluster": {"controllers": {"count": )" + std::to_string(controllers) + R"(}, "brokers": {"count": )" +
                        std::to_string(brokers) + R"(}}, "faults": )" + faults + R"(, "liveness": )" + liveness + "}",
                    "liveness.json");

@@ -129,9 +129,11 @@ def test_brokers_keep_serving_when_an_isolated_controller_fences_them():
 
 
 @both_modes
-def test_an_outage_that_an_unsimulated_isr_shrink_would_end_is_a_lower_bound(mode):
-    cut = {"at": "1s", "cut": {"from": "broker:2", "to": "broker:3", "both": True}}
-    assert availability(mode, [cut])["longest_at_least_ns"] == 30 * SECOND
+def test_an_isr_shrink_ends_an_outage_without_clients(mode):
+    cut = {"at": "1s", "cut": {"from": "broker:1", "to": "broker:3", "both": True}}
+    outages = availability(mode, [cut])["outages"]
+    assert 30 * SECOND <= max(outage["longest_ns"] for outage in outages) < 46 * SECOND
+    assert not any(outage["lower_bound"] for outage in outages)
 
 
 def test_a_fenced_leader_serves_until_it_learns_of_the_fencing():

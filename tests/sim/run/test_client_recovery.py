@@ -4,7 +4,7 @@ import random
 from statistics import median
 
 import pytest
-from scenario_cli import entries, run, samples, small_cluster
+from scenario_cli import NO_DATA, entries, run, samples, small_cluster
 
 both_modes = pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 SECOND = 1e9
@@ -37,7 +37,7 @@ def test_a_zookeeper_mode_controller_that_returns_during_its_own_failover_keeps_
             {"at": "21s", "pause": {"node": "brokers", "for": "8s"}},
         ]
     )
-    [lost] = entries(run(scenario | {"coordination": "zookeeper"}), "records_lost")
+    [lost] = entries(run(scenario | {"coordination": "zookeeper"} | NO_DATA), "records_lost")
     assert "before a controller had replaced it as leader" in lost["text"]
 
 
@@ -106,7 +106,9 @@ def test_a_follower_that_fetches_before_the_new_leader_is_ready_stalls_producers
         scenario["cluster"]["brokers"] = {"config": {"replica.fetch.backoff.ms": backoff_ms}}
         scenario["workload"][0]["clients"]["every"] = "50ms"
         # At other phases the first write comes up to one write interval into the backoff.
-        [runs] = samples(scenario | {"coordination": mode, "timer_phase": "fixed"}, 9, "unavailable_writing_longest")
+        [runs] = samples(
+            scenario | {"coordination": mode, "timer_phase": "fixed"} | NO_DATA, 9, "unavailable_writing_longest"
+        )
         return median(run[0] for run in runs) / SECOND
 
     assert 1 <= stall(1000) < 2.5

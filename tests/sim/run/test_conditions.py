@@ -6,7 +6,7 @@ import json
 import subprocess
 
 import pytest
-from scenario_cli import BIN, entries, kraftsim, run
+from scenario_cli import BIN, NO_DATA, entries, kraftsim, run
 
 SECOND = 1_000_000_000
 CLUSTER = {"topics": [{"count": 2, "partitions": 3, "replication": 3, "min_insync_replicas": 2}]}
@@ -16,7 +16,7 @@ IN_SYNC = {"metric": "UnderReplicatedPartitions", "below": 1}
 
 
 def after_crash(when: dict, at: str = "6s", **fault: object) -> dict:
-    return {"cluster": CLUSTER, "faults": [CRASH, {"at": at, "when": when} | PAUSE | fault]}
+    return {"cluster": CLUSTER, "faults": [CRASH, {"at": at, "when": when} | PAUSE | fault]} | NO_DATA
 
 
 def pauses(result: dict) -> list[float]:

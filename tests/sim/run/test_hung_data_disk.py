@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from scenario_cli import entries, run, warnings
+from scenario_cli import entries, run
 
 SECOND = 10**9
 STALL = {"at": "5s", "stall_disk": {"node": "broker:2", "for": "70s"}}
@@ -121,15 +121,6 @@ def test_a_slow_disk_blocks_only_below_the_inbound_rate():
     above = slowed("30MB/s")
     assert "appends_blocked" not in kinds(above)
     assert "data_disk" not in gaps(above)
-
-
-def test_without_the_recovery_model_the_keys_are_named():
-    slow = {"at": "5s", "slow_disk": {"node": "broker:2", "bandwidth": "1MB/s", "for": "70s"}}
-    scenario = cluster([slow], duration="10s")
-    assert "/faults/0/slow_disk/node" not in warnings(scenario)
-    del scenario["recovery"]
-    assert "recovery.page_cache" in gaps(run(scenario))["data_disk"]
-    assert "recovery.produce_rate" in warnings(scenario)["/faults/0/slow_disk/node"]
 
 
 @pytest.mark.parametrize(("at", "is_unknown"), [("12s", True), ("60s", False)])

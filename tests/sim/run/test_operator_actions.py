@@ -16,6 +16,7 @@ from degraded_cases import (
     timeline,
 )
 from scenario_cli import on_scenario, run, table
+from seed_search import first_run
 
 both_modes = pytest.mark.parametrize("mode", MODES)
 
@@ -238,7 +239,11 @@ def test_a_reassignment_does_not_complete_before_it_is_requested():
             },
         ],
     }
-    assert "to replication factor 4 completes after 0 us" in timeline(run(scenario, "--seed", "92702784"))
+    first_run(
+        lambda seed: timeline(run(scenario, "--seed", str(seed))),
+        lambda text: "to replication factor 4 completes after 0 us" in text,
+        150,
+    )
 
 
 @pytest.mark.parametrize(

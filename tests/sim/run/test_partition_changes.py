@@ -45,7 +45,6 @@ def test_the_source_has_nothing_left_to_move_afterwards(mode):
     result = run(scenario)
     first, second = entries(result, "reassignment")
     assert first["total"] > 0 and not first["lower_bound"] and second["total"] == 0
-    assert "the time that a reassignment needs to copy" in str(result["not_modelled"])
 
 
 def test_a_reassignment_waits_for_a_dead_destination_and_continues_when_it_returns(mode):

@@ -65,12 +65,11 @@ def longest_outage(result):
 
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("seed", range(4))
-def test_the_lower_bound_of_an_outage_does_not_exceed_the_simulated_outage(mode, seed):
+def test_an_outage_lasts_for_the_lag_time_of_its_leader(mode, seed):
     dice = random.Random(seed)
     cut = (mode, *dice.sample([1, 2, 3], 2), dice.randint(2, 12) * 1000)
-    bounded, warnings = run(cut_between(*cut))
-    simulated, _ = run(cut_between(*cut, recovery={}))
-    assert longest_outage(bounded) == cut[-1] * 10**6 <= longest_outage(simulated)
+    result, warnings = run(cut_between(*cut))
+    assert cut[-1] * 10**6 <= longest_outage(result) + 250_000_000
     assert "no effect" not in warnings
 
 

@@ -6,7 +6,7 @@ import json
 import subprocess
 
 import pytest
-from scenario_cli import BIN, entries, on_scenario, run, warnings
+from scenario_cli import BIN, entries, on_scenario, run
 
 SECOND = 10**9
 MODES = ["kraft", "zookeeper"]
@@ -182,8 +182,10 @@ def test_a_follower_that_cannot_reach_its_leaders_leaves_their_isrs_and_catches_
     shrunk = entries(result, "isr_shrunk")[0]
     assert 35 < start(shrunk) < 51 and "replica.lag.time.max.ms" in shrunk["text"]
     # Each follows 10 partitions on the other, which receive 1 MB/s.
-    assert [seconds(entry) for entry in entries(result, "catch_up")] == pytest.approx([8, 8], abs=0.5)
-    assert start(entries(result, "isr_expanded")[0]) == pytest.approx(93, abs=0.7)
+    # In ZooKeeper mode one of them is the controller. It stays in the other's ISRs, which then acknowledge nothing.
+    expected = [8, 8] if mode == "kraft" else [8]
+    assert [seconds(entry) for entry in entries(result, "catch_up")] == pytest.approx(expected, abs=0.5)
+    assert start(entries(result, "isr_expanded")[-1]) == pytest.approx(93, abs=0.7)
 
 
 def hasty_roll(mode: str, second_stop: str, **topics) -> dict:
@@ -268,22 +270,16 @@ def test_a_produce_rate_that_cannot_be_replicated_is_reported():
 
 
 def test_every_report_states_the_assumed_sizes(tmp_path):
-    scenario = {"duration": "1s", "recovery": {}, "cluster": {"topics": [{"partitions": 6, "replication": 2}]}}
+    scenario = {"duration": "1s", "cluster": {"topics": [{"partitions": 6, "replication": 2}]}}
+    line = "Assumed: partitions of 100 MB, logs that grow by 3 MB/s, and 3 s to start a process (recovery)."
+    assert line in on_scenario("run", scenario).splitlines()
+    scenario["recovery"] = {"produce_rate": "1MB/s"}
     sentence = "6 partitions of 100 MB (a default; set cluster.topics[].size or recovery.partition_size), or 400 MB"
     page = tmp_path / "run.html"
     assert sentence in " ".join(on_scenario("run", scenario, "--html", str(page)).split())
     assert sentence in page.read_text()
     assert sentence in " ".join(on_scenario("sweep", scenario, "--seeds", "1-2", "--jobs", "1").split())
     assert sentence in json.loads(on_scenario("run", scenario, "--format", "json"))["scenario"]["assumptions"][0]
-
-
-def test_without_the_model_the_report_names_its_keys():
-    scenario = cluster([CRASH])
-    del scenario["recovery"], scenario["cluster"]["topics"][0]["size"]
-    result = run(scenario)
-    assert "cluster.topics[].size" in gaps(result)["log_recovery"]
-    assert "workload[].clients.rate" in gaps(result)["replica_catch_up"]
-    assert "has no effect" in warnings(scenario)["/cluster/brokers/config/num.recovery.threads.per.data.dir"]
 
 
 @pytest.mark.parametrize(

@@ -329,4 +329,6 @@ def test_heartbeats_keep_their_schedule(mode):
         if mode == "zookeeper":  # sessions expire at a tick, whose phase is arbitrary
             scenario["cluster"]["zookeeper"] = {"config": {"tickTime": 100, "maxSessionTimeout": 40000}}
         whole, skipping = (samples(each, 6, "fenced_after")[0] for each in (scenario, scenario | SKIP))
-        assert [run[-1] for run in skipping] == pytest.approx([run[-1] for run in whole], abs=3e8)
+        *differences, largest = sorted(abs(one[-1] - other[-1]) for one, other in zip(skipping, whole, strict=True))
+        # A session that expires next to a periodic check can be noticed by the following one, 1.125 s later.
+        assert max(differences) < 3e8 and (largest < 3e8 or largest == pytest.approx(1.125e9, rel=0.01))

@@ -6,7 +6,7 @@ import json
 import subprocess
 
 import pytest
-from scenario_cli import BIN, entries, kraftsim, on_scenario, run
+from scenario_cli import BIN, NO_DATA, entries, kraftsim, on_scenario, run
 
 SECOND = 1_000_000_000
 TOPICS = [{"count": 2, "partitions": 3, "replication": 3, "min_insync_replicas": 2}]
@@ -21,7 +21,7 @@ def scenario(supervision: dict | None, faults: list[dict], duration: str = "60s"
     cluster = (
         {"topics": TOPICS} | more.pop("cluster", {}) | ({} if supervision is None else {"supervision": supervision})
     )
-    return {"duration": duration, "warm_up": "1s", "cluster": cluster, "faults": faults} | more
+    return {"duration": duration, "warm_up": "1s", "cluster": cluster, "faults": faults} | NO_DATA | more
 
 
 def times(result: dict, kind: str) -> list[float]:

@@ -5,7 +5,7 @@ import random
 import subprocess
 
 import pytest
-from scenario_cli import BIN, run
+from scenario_cli import BIN, NO_DATA, run
 
 INCONCLUSIVE = 4
 TOPICS = [{"partitions": 6, "replication": 3, "min_insync_replicas": 2}]
@@ -25,7 +25,7 @@ def never_more_than(metric):
 ACKS_0 = with_fault(
     {"partition": {"isolate": "broker:1", "for": "20s"}}, workload=[{"clients": {"producers": 1, "acks": "0"}}]
 )
-NARROW_DISK = with_fault({"slow_disk": {"node": "broker:1", "bandwidth": "1MB/s", "for": "20s"}})
+ABSORBED_STALL = with_fault({"stall_disk": {"node": "broker:1", "for": "20s"}}, recovery={"file_system": "xfs"})
 SLOW_CPU = with_fault({"slow_cpu": {"node": "broker:1", "percent": 100_000, "for": "10s"}})
 LOSSY_LINK = with_fault({"bad_link": {"from": "broker:1", "to": "brokers", "both": True, "loss": 0.99}}, workload=[])
 SLOW_LINK = with_fault(
@@ -47,9 +47,9 @@ ALWAYS_LOSSY_LINK = {
 # A scenario, a metric that its simulation cannot measure, and the row of the impact table that shows the metric.
 HIDDEN = {
     "acks=0": (ACKS_0, "records_lost", "data_loss"),
-    "disk bandwidth, clients": (NARROW_DISK, "unavailable_writing_longest", "producers"),
-    "disk bandwidth, partitions": (NARROW_DISK, "unavailable_acks_all_longest", "partitions"),
-    "disk bandwidth, consumers": (NARROW_DISK, "unavailable_reading_longest", "consumers"),
+    "absorbed stall, clients": (ABSORBED_STALL, "unavailable_writing_longest", "producers"),
+    "absorbed stall, partitions": (ABSORBED_STALL, "unavailable_acks_all_longest", "partitions"),
+    "absorbed stall, consumers": (ABSORBED_STALL, "unavailable_reading_longest", "consumers"),
     "slow link": (SLOW_LINK, "unavailable_controller_longest", "controller"),
     "corrupt disk": (with_fault({"bit_rot": {"node": "broker:1"}}), "partitions_with_loss", "data_loss"),
     "slow fsync": (SLOW_FSYNC, "unavailable_controller_longest", "controller"),
@@ -101,7 +101,7 @@ def test_a_slow_minority_leaves_the_controller_known_to_be_available(mode):
 
 def test_a_count_of_fencings_does_not_pass_while_a_broker_is_still_starting():
     crash = {"crash": {"node": "broker:2", "machine": True, "restart_after": "5s"}}
-    scenario = with_fault(crash, workload=[], expect=[{"metric": "brokers_fenced", "most": 0}])
+    scenario = with_fault(crash, workload=[], expect=[{"metric": "brokers_fenced", "most": 0}], **NO_DATA)
     assert run(scenario, "--seed", "1121")["verdict"] == "failed"
     assert run(scenario | {"duration": "12s"}, "--seed", "1121")["reason"] == "lower_bound"
 
@@ -170,7 +170,7 @@ def test_a_cluster_without_topics_does_not_win_a_comparison_of_partitions(tmp_pa
 
 @pytest.mark.parametrize("output", ["csv", "openmetrics", "perfetto"])
 def test_a_format_without_room_for_caveats_prints_them_on_standard_error(tmp_path, output):
-    assert "not modelled" in command(tmp_path, "run", NARROW_DISK, "--format", output).stderr.lower()
+    assert "not modelled" in command(tmp_path, "run", ABSORBED_STALL, "--format", output).stderr.lower()
 
 
 def test_a_single_run_says_that_it_does_not_evaluate_an_expectation_over_a_sweep(tmp_path):

@@ -122,12 +122,13 @@ def test_lost_records_lead_the_summary():
 
 
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
-def test_the_bandwidth_of_a_broker_disk_is_not_modelled_without_a_rate(mode):
-    scenario = small_cluster([{"at": "10s", "slow_disk": {"node": "broker:2", "bandwidth": "1MB/s", "for": "30s"}}])
+def test_a_stall_that_the_page_cache_absorbs_is_not_modelled(mode):
+    scenario = small_cluster([{"at": "10s", "stall_disk": {"node": "broker:2", "for": "30s"}}])
+    scenario["recovery"] = {"file_system": "xfs"}
     result = run(scenario | {"coordination": mode, "expect": below("unavailable_writing_longest", "1s")})
     assert result["summary"] == "the effect on producers and consumers is not modelled"
     assert impact(result)["producers"] == impact(result)["consumers"] == "not_simulated"
-    assert [gap["mechanism"] for gap in result["not_modelled"]] == ["data_disk"]
+    assert [gap["mechanism"] for gap in result["not_modelled"]] == ["file_system_stall"]
     assert result["verdict"] == "inconclusive"
     assert result["expect"][0]["observed"].startswith("not modelled")
 
@@ -135,9 +136,9 @@ def test_the_bandwidth_of_a_broker_disk_is_not_modelled_without_a_rate(mode):
 @pytest.mark.parametrize(
     ("fault", "mechanisms"),
     [
-        ({"crash": {"node": "broker:1", "restart_after": "20s"}}, ["log_recovery", "replica_catch_up"]),
-        ({"crash": {"node": "broker:1", "wipe": True, "restart_after": "20s"}}, ["log_recovery", "replica_catch_up"]),
-        ({"stop": {"node": "broker:1", "restart_after": "20s"}}, ["replica_catch_up"]),
+        ({"crash": {"node": "broker:1", "restart_after": "20s"}}, []),
+        ({"bit_rot": {"node": "broker:1"}}, ["data_corruption"]),
+        ({"stop": {"node": "broker:1", "restart_after": "20s"}}, []),
         ({"crash": {"node": "broker:1"}}, []),
         ({"clock": {"node": "controller:1", "forward": "30s"}}, []),
         ({"crash": {"node": "controller:1", "restart_after": "20s"}}, []),
@@ -146,7 +147,6 @@ def test_the_bandwidth_of_a_broker_disk_is_not_modelled_without_a_rate(mode):
 def test_gaps_in_the_model_are_reported(fault, mechanisms):
     result = run(small_cluster([{"at": "10s"} | fault]))
     assert [gap["mechanism"] for gap in result["not_modelled"]] == mechanisms
-    assert not mechanisms or "no client-visible impact" not in result["summary"]
 
 
 def at_most(metric, count):

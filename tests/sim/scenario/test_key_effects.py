@@ -11,7 +11,7 @@ import functools
 import json
 
 import pytest
-from scenario_cli import kraftsim, run, warnings
+from scenario_cli import INSTANT_START, kraftsim, run, warnings
 
 MODES = ("kraft", "zookeeper", "migration")
 KEYS = json.loads(kraftsim("list", "config", "--format", "json"))
@@ -101,7 +101,7 @@ SITUATIONS = {
     ),
     "late heartbeats": (
         [fault(1, "slow_cpu", "active_controller", 30, percent=100000)],
-        setting("broker.heartbeat.interval.ms", 2, "controllers") | {"/workload/1/create_topics/every": "50ms"},
+        setting("broker.heartbeat.interval.ms", 2, "controllers") | {"/workload/1/create_topics/every": "20ms"},
     ),
     "ensemble restarts": ([fault(at, "crash", "zookeeper:leader", 2) for at in range(1, 25, 4)], {}),
     "ensemble without DNS": ([fault(1, "crash", "coordinators", 5), fault(2, "dns_failure", "coordinators", 12)], {}),
@@ -121,7 +121,7 @@ SITUATIONS = {
     "full buffer": (SILENT_BROKER, setting("buffer.memory", 300, "clients")),
     "slow clients": ([fault(1, "bad_link", None, 20, **{"from": "clients", "to": "brokers"}, latency="7s")], {}),
     "librdkafka": (SILENT_BROKER, LIBRDKAFKA),
-    "librdkafka restart": (BROKER_RESTART, LIBRDKAFKA | {"/cluster/topics/0/replication": 1}),
+    "librdkafka restart": (BROKER_RESTART, LIBRDKAFKA | setting("client.leader.discovery", False, "clients")),
     "group": ([fault(1, "pause", "group_coordinator:1", 35)], GROUP),
     "synchronous group": ([fault(1, "pause", "group_coordinator:1", 35)], {"/workload/0/clients/commit": "sync"}),
     "librdkafka group": (
@@ -155,7 +155,7 @@ SITUATIONS = {
     "snapshot": (CATCH_UP, CLEANING | NO_RETENTION),
     "unclean election enabled later": (
         [*LAST_REPLICA, fault(28, "restart", "controller:1", config={"unclean.leader.election.enable": True})],
-        {"/cluster/controllers/count": 1},
+        {"/cluster/controllers/count": 1, "/recovery": INSTANT_START["recovery"]},
     ),
     "log directory": (
         [fault(1, "pause", "coordinators", 8), fault(2, "fail_log_dir", "broker:1")],
@@ -252,7 +252,7 @@ CASES = {
     "group.consumer.heartbeat.interval.ms": (15000, "consumer protocol of librdkafka"),
     "client.rack": ("a", "with selector"),
     "replica.selector.class": (SELECTOR, "with client rack"),
-    "enable.idempotence": (False, "fresh metadata", "fresh metadata, other broker"),
+    "enable.idempotence": (False, "fresh metadata", "fresh metadata, other broker", "full buffer"),
     "partitioner.adaptive.partitioning.enable": (False, "no keys"),
     "default.replication.factor": (2, "new topic"),
     "controller.reassignment.checks.remaining.replicas": (BOTH, "reassignments", "remaining replica down"),

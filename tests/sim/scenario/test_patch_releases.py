@@ -7,7 +7,7 @@ import subprocess
 
 import jsonschema
 import pytest
-from scenario_cli import BIN, ROOT, run, warnings
+from scenario_cli import BIN, NO_DATA, ROOT, run, warnings
 
 SCHEMA = json.loads((ROOT / "scenarios/schema/scenario.schema.json").read_text())
 SILENT_CONTROLLER = {
@@ -78,6 +78,6 @@ def test_a_broker_catches_up_in_fetches_of_the_size_of_its_release(release, limi
         topics = [{"count": 20, "partitions": 1000, "replication": 3}]  # about 2 MiB of metadata
         cluster = {"controllers": {"config": config}, "brokers": {"config": config}, "topics": topics}
         faults = [{"at": "1s", "crash": {"node": "broker:1", "restart_after": "1s", "wipe": True}}]
-        return run({"kafka": release, "duration": "5s", "cluster": cluster, "faults": faults})["digest"]
+        return run({"kafka": release, "duration": "5s", "cluster": cluster, "faults": faults} | NO_DATA)["digest"]
 
     assert digest() == digest(limit) != digest(other)

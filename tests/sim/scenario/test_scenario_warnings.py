@@ -69,14 +69,6 @@ def test_only_metrics_are_bounded_over_a_sweep():
         warnings({"expect": [{"verdict": "live", "over": "sweep"}]})
 
 
-@pytest.mark.parametrize("mode", ["kraft", "zookeeper", "migration"])
-@pytest.mark.parametrize("node", ["broker:1", ["coordinator:1", "broker:any"]])
-def test_the_bandwidth_of_a_broker_disk_is_not_modelled_without_a_rate(mode, node):
-    fault = {"at": "1s", "slow_disk": {"node": node, "bandwidth": "1MB/s", "for": "9s"}}
-    (message,) = warnings({"coordination": mode, "faults": [fault]}).values()
-    assert "not modelled" in message and "will not notice" not in message
-
-
 AUTO_JOIN = {"kraft_version": 1, "config": {"controller.quorum.auto.join.enable": True}}
 
 

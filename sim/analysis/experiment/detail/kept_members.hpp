@@ -26,7 +26,7 @@ template <class Struct> struct KeptMembers;
 
 KRAFTSIM_KEPT(check::KnownBugHit, name, summary, invariant, detail, first_at, count, affects_safety);
 KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config, name, rack, library, commit, rate,
-              record_size, samples_classes, class_partitions, has_keys, fetch_rack);
+              record_size, is_sampled, topics, has_keys, fetch_rack, objective);
 KRAFTSIM_KEPT(cluster::DiskUsage, node, capacity, peak_bytes, filled, full_after, bounded_at, log_bytes_per_hour,
               snapshot_bytes, segment_bytes, held_by_segment);
 KRAFTSIM_KEPT(cluster::GateWait, node, before_restart, from, to, obstacle);
@@ -45,7 +45,7 @@ KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, fa
 KRAFTSIM_KEPT(measure::LatencyQuantiles, client, end, latency, outcome, is_unsampled);
 KRAFTSIM_KEPT(measure::LatencyInterval, client, from, to, completed, pending, failed, mean, longest, peak_lag);
 KRAFTSIM_KEPT(measure::ClientImpact, longest, open, partitions, failed, rebalances, reread, commits_longest,
-              commits_open, records, pending, undelivered, blocked, peak_lag);
+              commits_open, records, pending, undelivered, blocked, peak_lag, late);
 KRAFTSIM_KEPT(measure::ClientStall, client, partition, leader, from, length, open);
 KRAFTSIM_KEPT(measure::Entry, at, kind, nodes, text, cause, duration, reasons, open, client, count, total, faults,
               obstructions, planned, visibility);

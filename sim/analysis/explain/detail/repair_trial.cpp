@@ -26,9 +26,8 @@ bool may_still_change(const Run& run, const measure::Measures& measures, Duratio
   // A preferred leader election can return partitions to a broker that is still impaired.
   const bool has_fault = measures.final_state && !measures.final_state->lasting_faults.empty();
   if (!measures.ends_degraded()) return has_fault && unchanged < kSlowestTimer + confirmation;
-  const bool is_recovering = (measures.recovery.catch_up_open || measures.recovery.log_recovery_open) &&
-                             std::ranges::count(degraded(measures), Pending::Kind::kReplicas, &Pending::kind) > 0;
-  if (!run.faults_are_over() || is_recovering) return true;
+  const bool lacks_replicas = std::ranges::count(degraded(measures), Pending::Kind::kReplicas, &Pending::kind) > 0;
+  if (!run.faults_are_over() || (lacks_replicas && run.recovery_makes_progress())) return true;
   const auto is_down = [](const Pending& item) { return item.kind == Pending::Kind::kDown; };
   const bool needs_operator = !measures.supervisor_restarts && std::ranges::all_of(degraded(measures), is_down);
   return !needs_operator && unchanged < kSlowestTimer + confirmation;

@@ -154,7 +154,7 @@ class NodeFaults {
 
   /// The phases of a flaky link follow from the length that it is generated for, and must not grow with a longer one.
   void add_other_faults(const std::vector<NodeId>& nodes, const scenario::FailureDomain& domain) {
-    for (const scenario::DomainFaultType& type : scenario::domain_fault_types()) {
+    for (const scenario::DomainFaultType& type : scenario::domain_fault_types(!settings_.types.empty())) {
       if (!is_selected(settings_, type.name) || type.name == kCrash || type.name == kCut) continue;
       if (type.suitable({domain}, spec_).empty()) continue;
       scenario::Dice dice(0, "explore");

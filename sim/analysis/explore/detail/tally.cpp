@@ -206,10 +206,6 @@ void Tally::evaluate(Branch& branch) const {
   // A placement need not cause what an expectation measures: a follower's crash causes no failover. The exploration is
   // inconclusive only if no placement has a value.
   if (run.only_lacks_samples()) run.set_passed();
-  const std::optional<measure::Availability>& availability = run.measures.availability;
-  if (run.reason.code == scenario::ReasonCode::kLowerBound && availability && availability->longest_at_least) {
-    run.detail += R"(; a leader removes a lagging follower from the ISR only with producers or "recovery": {})";
-  }
   if (run.verdict != Verdict::kHeld) return;
   if (property != nullptr && property->apply(variant->document_of(branch), run) != Verdict::kHeld) return;
   // With a node down for good, some partitions may never recover. Only the liveness check knows what must.

@@ -112,7 +112,11 @@ Values unseen_background(const Configuration& configuration, const Settings& set
   most[kController] = std::max(of_pauses, seconds(timeouts.controller, noise.commit));
   most[kLeaderless] = std::max(of_pauses, of_sessions) * partitions;
   most[kAcksAll] = most[kWriting] = std::max({of_pauses, of_sessions, seconds(measure::kNoticed, idle.slowest_write)});
-  most[kLateWrites] = std::max(of_sessions, seconds(settings.objective, idle.slowest_write));
+  Duration objective = settings.objective.value_or(Duration::max());
+  for (const cluster::DataClients& clients : spec.workload.data_clients) {
+    if (!settings.objective && !clients.reads) objective = std::min(objective, clients.objective);
+  }
+  most[kLateWrites] = std::max(of_sessions, seconds(objective, idle.slowest_write));
   most[kLongOutages] = events(settings.long_outage / 2, idle.slowest_write);
   const auto loses_with_leader = [](const cluster::DataClients& clients) {
     return !clients.reads && clients.acks != cluster::Acks::kAll;

@@ -73,6 +73,8 @@ constexpr auto kAddedToRuns = std::to_array<Row>({
     {"measures/data", "impacts stalls produce_latencies end_to_end_latencies intervals"},
     {"measures/data/clients/*",
      "name rack library commit rate record_size samples_classes class_partitions has_keys fetch_rack"},
+    {"measures/data/clients/*", "is_sampled topics objective"},
+    {"measures/data/impacts/*", "late"},
     {"measures/data/impacts/*", "records pending undelivered blocked peak_lag"},
     {"measures/data/produce_latencies/*", "is_unsampled"},
     {"measures/data/end_to_end_latencies/*", "is_unsampled"},
@@ -176,6 +178,10 @@ Document upgraded_run(Document json) {
       for (const std::string& name : list) add_member(object, name, Document());
     });
   }
+  at_path(json, "measures/data/clients/*", [](Document& clients) {  // `partitions` includes what these describe
+    clients.erase("samples_classes");
+    clients.erase("class_partitions");
+  });
   scenario::RunResult run = report::parse_run(std::move(json));
   if (!has_typed_members) derive_typed_members(run.measures);
   if (!has_reason && run.verdict == scenario::Verdict::kInconclusive) run.reason.subject = run.detail;

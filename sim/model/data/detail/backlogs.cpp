@@ -3,8 +3,7 @@
 #include "sim/model/data/detail/backlogs.hpp"
 
 #include <algorithm>
-
-#include <boost/container/small_vector.hpp>
+#include <utility>
 
 #include "sim/model/spec/recovery_costs.hpp"
 
@@ -15,51 +14,46 @@ void ReplicaState::add_lag(std::int64_t change) {
   lag = std::clamp<std::int64_t>(lag + change, 0, most);
 }
 
-ReplicaCohorts Backlogs::cohorts_of(std::int32_t partition) const {
+ReplicaCohorts Backlogs::cohorts_of(std::int32_t id) const {
   ReplicaCohorts cohorts;
-  for (const Membership& replica : replicas_[static_cast<std::size_t>(partition)]) {
-    cohorts.push_back(&flows_.at(replica.flow).cohorts.at(replica.cohort));
+  if (id < 0 || id >= std::ssize(classes_)) return cohorts;
+  for (const Membership& replica : classes_[static_cast<std::size_t>(id)].replicas) {
+    cohorts.push_back(&flows_.at({replica.follower, replica.leader}).cohorts.at(replica.cohort));
   }
   return cohorts;
 }
 
-void Backlogs::replace(std::int32_t partition, std::span<const ReplicaState> states) {
-  std::vector<Membership>& present = replicas_[static_cast<std::size_t>(partition)];
-  boost::container::small_vector<Membership, 4> next(states.size());
-  for (const Membership& replica : present) {
-    const auto same = std::ranges::find(states, flows_.at(replica.flow).cohorts.at(replica.cohort).state);
-    if (same == states.end()) {
-      erase(replica);
-    } else {
-      next[static_cast<std::size_t>(same - states.begin())] = replica;
-    }
-  }
-  for (std::size_t i = 0; i < states.size(); ++i) {
-    if (next[i].cohort == 0) next[i] = insert(partition, states[i]);
-  }
-  present.assign(next.begin(), next.end());
+void Backlogs::replace(std::int32_t id, std::int64_t partitions, std::span<const ReplicaState> states) {
+  if (id >= std::ssize(classes_)) classes_.resize(static_cast<std::size_t>(id) + 1);
+  Class& its = classes_[static_cast<std::size_t>(id)];
+  const Class before = std::exchange(its, {.partitions = partitions});
+  for (const Membership& replica : before.replicas) erase(replica, before.partitions);
+  if (partitions == 0) return;
+  for (const ReplicaState& state : states) its.replicas.push_back(insert(id, partitions, state));
 }
 
-Backlogs::Membership Backlogs::insert(std::int32_t partition, const ReplicaState& state) {
-  const std::pair key(state.broker, state.leader);
-  std::map<std::uint64_t, Cohort>& cohorts = flows_[key].cohorts;
+Backlogs::Membership Backlogs::insert(std::int32_t id, std::int64_t partitions, const ReplicaState& state) {
+  std::map<std::uint64_t, Cohort>& cohorts = flows_[{state.broker, state.leader}].cohorts;
   auto cohort = std::ranges::find_if(cohorts, [&](const auto& each) { return each.second.state == state; });
-  if (cohort == cohorts.end()) cohort = cohorts.emplace(++last_cohort_, Cohort{.state = state}).first;
-  cohort->second.partitions.push_back(partition);
-  cohort->second.request_now();
-  return {.flow = key, .cohort = cohort->first, .position = cohort->second.partitions.size() - 1};
+  if (cohort == cohorts.end()) {
+    cohort = cohorts.emplace(++last_cohort_, Cohort{.state = state, .was_behind = state.must_catch_up()}).first;
+  }
+  cohort->second.classes.push_back(id);
+  cohort->second.partitions += partitions;
+  return {state.broker, state.leader, cohort->first, cohort->second.classes.size() - 1};
 }
 
-void Backlogs::erase(const Membership& membership) {
-  std::map<std::uint64_t, Cohort>& cohorts = flows_.at(membership.flow).cohorts;
-  std::vector<std::int32_t>& partitions = cohorts.at(membership.cohort).partitions;
-  const std::int32_t moved = partitions.back();
-  partitions[membership.position] = moved;
-  partitions.pop_back();
-  for (Membership& replica : replicas_[static_cast<std::size_t>(moved)]) {
+void Backlogs::erase(const Membership& membership, std::int64_t partitions) {
+  std::map<std::uint64_t, Cohort>& cohorts = flows_.at({membership.follower, membership.leader}).cohorts;
+  Cohort& cohort = cohorts.at(membership.cohort);
+  const std::int32_t moved = cohort.classes.back();
+  cohort.classes[membership.position] = moved;
+  cohort.classes.pop_back();
+  cohort.partitions -= partitions;
+  for (Membership& replica : classes_[static_cast<std::size_t>(moved)].replicas) {
     if (replica.cohort == membership.cohort) replica.position = membership.position;
   }
-  if (partitions.empty()) cohorts.erase(membership.cohort);
+  if (cohort.classes.empty()) cohorts.erase(membership.cohort);
 }
 
 }  // namespace kraftsim::data

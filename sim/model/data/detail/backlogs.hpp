@@ -1,7 +1,7 @@
 // Backlogs: how far every replica of the initial topics is behind its leader.
 //
 // Replicas with the same follower, leader and state form a cohort, whose backlog changes as one number. Advancing time
-// therefore costs as much as there are pairs of brokers, and only metadata changes cost per partition.
+// therefore costs as much as there are pairs of brokers, and only metadata changes cost per class.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,6 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/inline_vector.hpp"
-#include "core/base/time.hpp"
 
 namespace kraftsim::data {
 
@@ -29,9 +28,8 @@ struct ReplicaState {
   std::int32_t in_sync_followers = 0;  // of the partition, if there is a throttle
   bool in_isr = false;
   bool under_min_isr = false;  // the leader rejects acks=all writes before it appends them
-  bool is_stale = false;       // since it was last caught up, it has restarted or exceeded replica.lag.time.max.ms
+  bool is_stale = false;       // since it was last caught up, it has restarted
   bool knows_leader = true;    // false: the leader changed while the broker was fenced
-  kraft::Time behind_since = kraft::kNever;
 
   /// It must copy its backlog before it is in sync. A running member of the ISR recovers from a short stall at once.
   [[nodiscard]] bool must_catch_up() const { return lag > 0 && (!in_isr || is_stale); }
@@ -42,20 +40,15 @@ struct ReplicaState {
 
 struct Cohort {
   ReplicaState state{};
-  std::vector<std::int32_t> partitions{};
-  // ---- of the ISR change that the cohort needs ----
-  enum class Change : std::uint8_t { kNone, kJoin, kLeave } change = Change::kNone;
-  kraft::Time request_at{};
-  kraft::Duration request_delay{};
+  std::vector<std::int32_t> classes{};
+  std::int64_t partitions = 0;  // of these together
+  bool grows = false;           // in the last step, records were produced that it did not fetch
+  bool was_behind = false;      // `must_catch_up`, as it was last reported
 
-  [[nodiscard]] std::int64_t count() const { return std::ssize(partitions); }
-  void request_now() {
-    request_at = {};
-    request_delay = {};
-  }
+  [[nodiscard]] std::int64_t count() const { return partitions; }
 };
 
-/// The cohorts of one partition's replicas.
+/// The cohorts of the replicas of one class of partitions.
 using ReplicaCohorts = kraft::InlineVector<const Cohort*, 4>;
 
 /// The replicas that one broker fetches from one leader.
@@ -68,11 +61,10 @@ class Backlogs {
  public:
   using Flows = std::map<std::pair<kraft::NodeId, kraft::NodeId>, ReplicaFlow>;  // by follower and leader
 
-  explicit Backlogs(std::int64_t partitions) : replicas_(static_cast<std::size_t>(partitions)) {}
-
-  /// In the order of the assignment. Empty until the partition is created.
-  [[nodiscard]] ReplicaCohorts cohorts_of(std::int32_t partition) const;
-  void replace(std::int32_t partition, std::span<const ReplicaState> states);
+  /// In the order of the assignment. Empty for a class without partitions.
+  [[nodiscard]] ReplicaCohorts cohorts_of(std::int32_t id) const;
+  /// The class has so many partitions from now on, with these replicas.
+  void replace(std::int32_t id, std::int64_t partitions, std::span<const ReplicaState> states);
 
   /// A cohort's state may be changed in place, except for its broker and leader.
   [[nodiscard]] Flows& flows() { return flows_; }
@@ -85,14 +77,19 @@ class Backlogs {
 
  private:
   struct Membership {
-    std::pair<kraft::NodeId, kraft::NodeId> flow{};
+    kraft::NodeId follower{};
+    kraft::NodeId leader{};
     std::uint64_t cohort = 0;
-    std::size_t position = 0;  // in Cohort::partitions
+    std::size_t position = 0;  // in Cohort::classes
   };
-  [[nodiscard]] Membership insert(std::int32_t partition, const ReplicaState& state);
-  void erase(const Membership& membership);
+  struct Class {
+    kraft::InlineVector<Membership, 3> replicas{};
+    std::int64_t partitions = 0;
+  };
+  [[nodiscard]] Membership insert(std::int32_t id, std::int64_t partitions, const ReplicaState& state);
+  void erase(const Membership& membership, std::int64_t partitions);
 
-  std::vector<std::vector<Membership>> replicas_;  // by partition
+  std::vector<Class> classes_;
   Flows flows_;
   std::uint64_t last_cohort_ = 0;
 };

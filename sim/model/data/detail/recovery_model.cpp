@@ -5,13 +5,12 @@
 
 #include <boost/container/small_vector.hpp>
 
-#include "sim/model/data/config.hpp"
 #include "sim/model/data/page_cache.hpp"
 
 namespace kraftsim::data {
 namespace {
 
-/// The resolution of the model, and the interval at which ISR changes are batched.
+/// The resolution of the model.
 constexpr kraft::Duration kRecoveryTick = std::chrono::milliseconds(250);
 /// A broker that has started without a backlog is in its ISRs within this time.
 constexpr kraft::Duration kRejoinTime = std::chrono::seconds(2);
@@ -23,25 +22,7 @@ void add_once(std::vector<NodeId>& nodes, NodeId node) {
 
 }  // namespace
 
-RecoveryModel::RecoveryModel(const cluster::ClusterSpec& spec, const std::vector<Place>& sampled)
-    : spec_(spec.recovery), backlogs_(spec.recovery->partitions) {
-  Layout layout;
-  std::int32_t first = 0;
-  for (std::size_t group = 0; group < spec.topics.size() && !spec.topics[group].is_implicit; ++group) {
-    for (std::int32_t i = 0; i < spec.topics[group].count; ++i) {
-      layout.topics.push_back({.name = cluster::initial_topic_name(spec, group, i),
-                               .first = first,
-                               .partitions = spec.topics[group].partitions,
-                               .size = spec_->partition_sizes[group]});
-      layout.by_name.emplace(layout.topics.back().name, layout.topics.size() - 1);
-      first += spec.topics[group].partitions;
-    }
-  }
-  for (const Place& place : sampled) {
-    if (place.topic >= std::ssize(layout.topics)) continue;
-    sampled_.push_back(layout.topics[static_cast<std::size_t>(place.topic)].first + place.partition);
-  }
-  layout_ = std::make_shared<const Layout>(std::move(layout));
+RecoveryModel::RecoveryModel(const cluster::ClusterSpec& spec) : spec_(spec.recovery) {
   for (const cluster::NodeSpec& node : spec.brokers) {
     brokers_.push_back({.id = node.id,
                         .log_dirs = node.log_dirs,
@@ -50,21 +31,15 @@ RecoveryModel::RecoveryModel(const cluster::ClusterSpec& spec, const std::vector
   }
 }
 
-std::optional<std::int32_t> RecoveryModel::find(const std::string& topic, std::int32_t index) const {
-  const auto found = layout_->by_name.find(topic);
-  if (found == layout_->by_name.end() || index >= layout_->topics[found->second].partitions) return std::nullopt;
-  return layout_->topics[found->second].first + index;
-}
-
-std::size_t RecoveryModel::topic_of(std::int32_t partition) const {
-  const auto after = std::ranges::upper_bound(layout_->topics, partition, {}, &Topic::first);
-  return static_cast<std::size_t>(after - layout_->topics.begin()) - 1;
-}
-
 std::int64_t RecoveryModel::produced_in(kraft::Duration time) const {
   if (spec_->partitions == 0) return 0;
   return cluster::scaled(spec_->produce_rate, time.count(),
                          spec_->partitions * (cluster::kNanosPerSecond / kMillibytesPerByte));
+}
+
+std::int64_t RecoveryModel::accepted(const Cohort& cohort, std::int64_t produced) const {
+  if (!cohort.state.under_min_isr || produced == 0) return produced;
+  return cluster::scaled(produced, spec_->rate_without_min_isr, spec_->produce_rate);
 }
 
 std::int64_t RecoveryModel::disk_bandwidth(const world::World& world, const Broker& broker) {
@@ -75,6 +50,12 @@ std::int64_t RecoveryModel::disk_bandwidth(const world::World& world, const Brok
 // ---- time ----
 
 void RecoveryModel::wake(world::World& world) {
+  if (std::exchange(is_idle_, false)) {
+    const std::int64_t produced = produced_in(world.now() - std::exchange(advanced_to_, world.now()));
+    for (auto& [ends, flow] : backlogs_.flows()) {
+      for (auto& [id, cohort] : flow.cohorts) cohort.state.add_lag(cohort.grows ? accepted(cohort, produced) : 0);
+    }
+  }
   world.cancel(timer_);
   timer_ = world.schedule(world.now(), kDueRecovery, 0);
 }
@@ -84,16 +65,17 @@ bool RecoveryModel::is_recovering() const {
                              [](const Broker& broker) { return broker.catch_up || broker.logs == Logs::kLoading; });
 }
 
-void RecoveryModel::apply_phases(kraft::Time now, const cluster::TimerPhases& phases) {
-  for (Broker& broker : brokers_) {
-    kraft::reschedule(broker.next_isr_check, kIsrCheckTask, broker.lag_time_max / 2, now, phases.tasks(broker.id));
-  }
+bool RecoveryModel::makes_progress() const {
+  return std::ranges::any_of(brokers_, [](const Broker& broker) {
+    return broker.logs == Logs::kLoading ||
+           (broker.catch_up && broker.catch_up->copy_rate > broker.catch_up->produce_rate);
+  });
 }
 
 RecoveryStep RecoveryModel::advance(cluster::ControlPlane& plane) {
   world::World& world = plane.world();
   for (Broker& broker : brokers_) sample(plane, broker);
-  advance_replication(world);
+  is_idle_ = advance_replication(world) && !is_recovering();
   // A recovery then ends at most 1 % late. Without one, backlogs only grow, which any step computes exactly.
   const kraft::Duration suspended = world.now() - std::min(world.now(), suspended_at_);
   kraft::Duration wait = std::max(kRecoveryTick, suspended / (is_recovering() ? 100 : 10));
@@ -106,7 +88,7 @@ RecoveryStep RecoveryModel::advance(cluster::ControlPlane& plane) {
   for (auto& [broker, departure] : std::exchange(departures_, {}))
     step_.facts.emplace_back(broker, std::move(departure));
   advanced_to_ = world.now();
-  timer_ = world.schedule(world.now() + wait, kDueRecovery, 0);
+  if (!is_idle_) timer_ = world.schedule(world.now() + wait, kDueRecovery, 0);
   return std::exchange(step_, {});
 }
 
@@ -117,9 +99,7 @@ void RecoveryModel::sample(const cluster::ControlPlane& plane, Broker& broker) {
   if (listens && !std::exchange(broker.has_listened, true)) {
     broker.is_fenced = false;
     broker.listens_since = world.now();
-    broker.next_isr_check = world.now() + broker.lag_time_max / 2;
   }
-  broker.is_starting = !broker.has_listened && world.exists(broker.id);
   const bool fetches_early = broker.logs == Logs::kLoaded && broker.fetches_unregistered && !broker.has_listened;
   broker.cannot_fetch.reset();
   if (!listens && !fetches_early) {
@@ -134,10 +114,10 @@ void RecoveryModel::sample(const cluster::ControlPlane& plane, Broker& broker) {
 
 // ---- the life of a broker's process ----
 
-bool RecoveryModel::starts(NodeId id, const cluster::ConfigValues& config) {
+bool RecoveryModel::starts(world::World& world, NodeId id, const cluster::ConfigValues& config) {
+  wake_if_idle(world);
   Broker& broker = at(id);
   broker.config = cluster::recovery_config(config);
-  broker.lag_time_max = replica_config(config).lag_time_max;
   broker.has_listened = false;
   broker.logs = broker.has_run ? Logs::kClosed : Logs::kLoaded;
   return std::exchange(broker.has_run, true);
@@ -204,6 +184,7 @@ bool RecoveryModel::close_logs(NodeId id) {
 }
 
 void RecoveryModel::ended(world::World& world, NodeId id) {
+  wake(world);
   Broker& broker = at(id);
   const cluster::CrashFault how = std::exchange(broker.next_crash, {});
   std::int64_t dropped = 0;
@@ -235,100 +216,116 @@ void RecoveryModel::ended(world::World& world, NodeId id) {
   }
   broker.logs = Logs::kClosed;
   broker.has_listened = false;
-  broker.is_starting = false;
-  wake(world);
 }
 
 // ---- metadata ----
 
-void RecoveryModel::observe(const cluster::Observation& observation) {
-  if (const auto* changed = get_if<cluster::LeadershipsChanged>(&observation.fact)) {
-    changed->visit([&](const cluster::PartitionStatus& status) {
-      if (const auto partition = find(status.topic, status.index)) update(observation.at, *partition, status);
-    });
-  } else if (const auto* fence = get_if<cluster::BrokerFenceChanged>(&observation.fact)) {
-    at(observation.node).is_fenced = fence->fenced;
-    backlogs_.for_cohorts_on(observation.node, [](Cohort& cohort) { cohort.request_now(); });
-  }
+void RecoveryModel::store(const PartitionClasses& classes, ClassId id, std::span<const ReplicaState> states) {
+  backlogs_.replace(id, std::ssize(classes.members(id)), states);
 }
 
-void RecoveryModel::throttle(const cluster::Operation& reassignment) {
-  for (const cluster::ReplicaAssignment& assignment : reassignment.assignments) {
-    if (const auto partition = find(assignment.topic, assignment.index)) throttles_[*partition] = reassignment.throttle;
+void RecoveryModel::moved(world::World& world, const PartitionClasses& classes, const PartitionClasses::Move& move,
+                          std::int32_t min_isr) {
+  using States = boost::container::small_vector<ReplicaState, 4>;
+  const PartitionClasses::Key& key = classes.key(move.to == kNoClass ? move.from : move.to);
+  if (key.size == PartitionClasses::kEmpty) return;
+  wake_if_idle(world);
+  const auto states_in = [](const ReplicaCohorts& cohorts) {
+    States states;
+    for (const Cohort* cohort : cohorts) states.push_back(cohort->state);
+    return states;
+  };
+  const ReplicaCohorts cohorts = backlogs_.cohorts_of(move.from);
+  const States before = states_in(cohorts);
+  States after = move.to == move.from ? States() : states_in(backlogs_.cohorts_of(move.to));
+  if (move.to != kNoClass && after.empty()) {
+    if (!before.empty()) note_departure(world, cohorts, key, min_isr, move.partitions);
+    const auto throttle = throttles_.find(classes.members(move.to).front());
+    for (const NodeId broker : key.replicas) {
+      after.push_back(next_state({before.data(), before.size()}, broker, key, min_isr,
+                                 throttle == throttles_.end() ? 0 : throttle->second));
+    }
   }
+  for (const ReplicaState& state : before) at(state.broker).replicas -= move.partitions;
+  for (const ReplicaState& state : after) at(state.broker).replicas += move.partitions;
+  if (move.from != kNoClass && move.from != move.to) store(classes, move.from, {before.data(), before.size()});
+  if (move.to != kNoClass) store(classes, move.to, {after.data(), after.size()});
 }
 
-void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluster::PartitionStatus& status) {
-  const ReplicaCohorts before = backlogs_.cohorts_of(partition);
-  const cluster::PartitionSize size = layout_->topics[topic_of(partition)].size;
-  const auto state_of = [&](NodeId broker) {
-    const auto known = std::ranges::find(before, broker, [](const Cohort* cohort) { return cohort->state.broker; });
-    if (known != before.end()) return (*known)->state;
-    const std::int64_t lag = before.empty() ? 0 : cluster::scaled(size.bytes, kMillibytesPerByte);
-    const auto throttle = throttles_.find(partition);
-    return ReplicaState{.broker = broker,
+ReplicaState RecoveryModel::next_state(std::span<const ReplicaState> before, NodeId broker,
+                                       const PartitionClasses::Key& key, std::int32_t min_isr,
+                                       std::int64_t throttle) const {
+  const cluster::PartitionSize size = spec_->partition_sizes.at(static_cast<std::size_t>(key.size));
+  const auto state_of = [&](NodeId replica) {
+    const auto known = std::ranges::find(before, replica, &ReplicaState::broker);
+    if (known != before.end()) return *known;
+    return ReplicaState{.broker = replica,
                         .leader = kNobody,
                         .size = size.bytes,
                         .is_bounded = size.stated,
-                        .lag = lag,
-                        .throttle = throttle == throttles_.end() ? 0 : throttle->second};
+                        .lag = before.empty() ? 0 : cluster::scaled(size.bytes, kMillibytesPerByte),
+                        .throttle = throttle};
   };
-  const NodeId leader = status.leader.value_or(kNobody);
-  boost::container::small_vector<ReplicaState, 4> states;
-  for (const NodeId broker : status.replicas) {
-    ReplicaState& state = states.emplace_back(state_of(broker));
-    state.in_isr = std::ranges::count(status.isr, broker) > 0;
-    if (state.in_isr) state.throttle = 0;
-    state.in_sync_followers =
-        state.throttle == 0 || status.isr.empty() ? 0 : static_cast<std::int32_t>(status.isr.size()) - 1;
-    state.under_min_isr = std::ssize(status.isr) < status.min_isr;
-    if (std::exchange(state.leader, leader) != leader && leader != kNobody) {
-      // What the new leader lacks is truncated everywhere. One that is down is replaced before anyone fetches from it.
-      if (at(leader).logs == Logs::kLoaded) state.add_lag(-state_of(leader).lag);
-      state.knows_leader = !at(broker).is_fenced;
-      state.behind_since = kraft::kNever;
-    }
-    ++at(broker).replicas;
+  ReplicaState state = state_of(broker);
+  state.in_isr = contains(key.isr, broker);
+  if (state.in_isr) state.throttle = 0;
+  state.in_sync_followers = state.throttle == 0 || key.isr.empty() ? 0 : static_cast<std::int32_t>(key.isr.size()) - 1;
+  state.under_min_isr = std::ssize(key.isr) < min_isr;
+  if (std::exchange(state.leader, key.leader) != key.leader && key.leader != kNobody) {
+    // What the new leader lacks is truncated everywhere. One that is down is replaced before anyone fetches from it.
+    if (at(key.leader).logs == Logs::kLoaded) state.add_lag(-state_of(key.leader).lag);
+    state.knows_leader = !at(broker).is_fenced;
   }
-  for (const Cohort* cohort : before) --at(cohort->state.broker).replicas;
-  if (!before.empty() && !states.empty()) note_departure(now, before, status);
-  backlogs_.replace(partition, {states.data(), states.size()});
+  return state;
 }
 
-void RecoveryModel::note_departure(kraft::Time now, const ReplicaCohorts& before,
-                                   const cluster::PartitionStatus& after) {
+void RecoveryModel::note_departure(const world::World& world, const ReplicaCohorts& before,
+                                   const PartitionClasses::Key& after, std::int32_t min_isr, std::int64_t partitions) {
+  const kraft::Time now = world.now();
   NodeId departed = before.front()->state.leader;
   if (departed == kNobody) return;
-  if (after.leader) {
+  if (after.leader != kNobody) {
     const auto in_isr = [](const Cohort* cohort) { return cohort->state.in_isr; };
-    if (std::ssize(after.isr) >= after.min_isr || std::ranges::count_if(before, in_isr) < after.min_isr) return;
-    const auto left = std::ranges::find_if(before, [&](const Cohort* cohort) {
-      return in_isr(cohort) && std::ranges::count(after.isr, cohort->state.broker) == 0;
-    });
+    if (std::ssize(after.isr) >= min_isr || std::ranges::count_if(before, in_isr) < min_isr) return;
+    const auto left = std::ranges::find_if(
+        before, [&](const Cohort* cohort) { return in_isr(cohort) && !contains(after.isr, cohort->state.broker); });
     departed = (*left)->state.broker;
   }
   cluster::LeftDuringRecovery* departure = nullptr;
   for (const Cohort* cohort : before) {
     const ReplicaState& state = cohort->state;
     const Broker& broker = at(state.broker);
-    const bool has_just_started = broker.logs == Logs::kLoaded && !broker.is_fenced &&
-                                  (broker.is_starting || now - broker.listens_since <= kRejoinTime);
+    const bool is_starting = !broker.has_listened && world.exists(broker.id);
+    const bool has_just_started =
+        broker.logs == Logs::kLoaded && !broker.is_fenced && (is_starting || now - broker.listens_since <= kRejoinTime);
     const bool catches_up = (broker.catch_up && state.lag > 0) || has_just_started;
-    if (state.in_isr || (!catches_up && !broker.is_starting)) continue;
+    if (state.in_isr || (!catches_up && !is_starting)) continue;
     departure = &departures_.try_emplace(departed, cluster::LeftDuringRecovery{.since = now}).first->second;
     add_once(catches_up ? departure->catching_up : departure->starting, broker.id);
     if (broker.catch_up) departure->remaining = std::max(departure->remaining, broker.catch_up->remaining);
-    departure->backlog = std::min(departure->backlog + state.lag / kMillibytesPerByte, cluster::kSaturated);
+    departure->backlog =
+        std::min(departure->backlog + cluster::scaled(state.lag, partitions, kMillibytesPerByte), cluster::kSaturated);
   }
-  if (departure != nullptr) ++(after.leader ? departure->under_min_isr : departure->offline);
+  if (departure != nullptr) (after.leader != kNobody ? departure->under_min_isr : departure->offline) += partitions;
 }
 
-std::vector<NodeId> RecoveryModel::behind_in(std::int32_t partition) const {
-  std::vector<NodeId> behind;
-  for (const Cohort* cohort : backlogs_.cohorts_of(partition)) {
+Brokers RecoveryModel::behind_in(ClassId id) const {
+  Brokers behind;
+  for (const Cohort* cohort : backlogs_.cohorts_of(id)) {
     if (cohort->state.must_catch_up()) behind.push_back(cohort->state.broker);
   }
   return behind;
+}
+
+std::vector<ClassId> RecoveryModel::take_changed() {
+  std::vector<ClassId> changed;
+  for (auto& [ends, flow] : backlogs_.flows()) {
+    for (auto& [id, cohort] : flow.cohorts) {
+      if (std::exchange(cohort.was_behind, cohort.state.must_catch_up()) == cohort.state.must_catch_up()) continue;
+      changed.insert(changed.end(), cohort.classes.begin(), cohort.classes.end());
+    }
+  }
+  return changed;
 }
 
 }  // namespace kraftsim::data

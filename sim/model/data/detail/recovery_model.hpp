@@ -1,49 +1,52 @@
 // RecoveryModel: the time that brokers need to load their logs and to catch up, for every partition of the initial
 // topics. Bytes are quantities: one timer advances all backlogs by the state of processes, disks and links.
 //
-// It learns leaders and ISRs from the committed metadata, and knows nothing of the protocol that changes them.
+// It learns leaders and ISRs from the classes of partitions, and only reports which replicas are behind. While every
+// running broker is in sync, it is idle and sets no timer.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
-#include <string>
+#include <span>
 #include <vector>
 
 #include "sim/model/data/detail/backlogs.hpp"
 #include "sim/model/data/message.hpp"
-#include "sim/model/data/partitions_in_use.hpp"
+#include "sim/model/data/partition_classes.hpp"
 #include "sim/model/data/recovery_step.hpp"
 #include "sim/model/faults/fault_process.hpp"
-#include "sim/model/host/timer_phases.hpp"
 #include "sim/model/spec/recovery_costs.hpp"
 
 namespace kraftsim::data {
 
 class RecoveryModel {
  public:
-  /// The `sampled` partitions have real replicas, which request their own ISR changes. The model leaves out an implicit
-  /// offsets topic, which has no size.
-  RecoveryModel(const cluster::ClusterSpec& spec, const std::vector<Place>& sampled);
+  /// It leaves out an implicit offsets topic and the topics that the run creates, which are empty.
+  explicit RecoveryModel(const cluster::ClusterSpec& spec);
 
-  /// Their numbers in the model, in ascending order.
-  [[nodiscard]] const std::vector<std::int32_t>& sampled() const { return sampled_; }
-  /// Limits the rate at which the replicas that the reassignment adds are copied.
-  void throttle(const cluster::Operation& reassignment);
+  /// Limits the rate at which the replicas that a reassignment adds to the partition are copied; 0: no limit.
+  void throttle(Place partition, std::int64_t rate) { throttles_[partition] = rate; }
 
   /// Makes the model advance at the present time.
   void wake(world::World& world);
+  [[nodiscard]] bool is_idle() const { return is_idle_; }
+  /// To be called before anything changes that an idle model would not notice.
+  void wake_if_idle(world::World& world) {
+    if (is_idle_) wake(world);
+  }
   /// While the cluster is suspended, the steps grow with the time since then. kNever ends that.
   void suspend_from(kraft::Time time) { suspended_at_ = time; }
   /// A broker loads its logs or catches up.
   [[nodiscard]] bool is_recovering() const;
-  void apply_phases(kraft::Time now, const cluster::TimerPhases& phases);
+  /// A broker loads its logs, or copies records faster than they are produced.
+  [[nodiscard]] bool makes_progress() const;
   [[nodiscard]] RecoveryStep advance(cluster::ControlPlane& plane);
 
   // ---- the life of a broker's process ----
   /// False for the cluster's initial start, at which there is nothing to load.
-  [[nodiscard]] bool starts(NodeId id, const cluster::ConfigValues& config);
+  [[nodiscard]] bool starts(world::World& world, NodeId id, const cluster::ConfigValues& config);
   /// `fetches_unregistered`: as in KRaft mode, the broker learns its leaders without a registration.
   void load_logs(world::World& world, NodeId id, bool fetches_unregistered);
   [[nodiscard]] bool is_loading(NodeId broker) const { return at(broker).logs == Logs::kLoading; }
@@ -53,31 +56,22 @@ class RecoveryModel {
   void ended(world::World& world, NodeId id);
 
   // ---- metadata ----
-  void observe(const cluster::Observation& observation);
-  [[nodiscard]] bool covers(const std::string& topic, std::int32_t index) const {
-    return find(topic, index).has_value();
-  }
-  /// The followers that must not fetch the partition yet.
-  [[nodiscard]] std::vector<NodeId> behind_in(std::int32_t partition) const;
+  void set_fenced(NodeId broker, bool is_fenced) { at(broker).is_fenced = is_fenced; }
+  /// `classes` have just made the move. `min_isr` is that of its destination.
+  void moved(world::World& world, const PartitionClasses& classes, const PartitionClasses::Move& move,
+             std::int32_t min_isr);
+  /// The followers that must not fetch the class yet.
+  [[nodiscard]] Brokers behind_in(ClassId id) const;
+  /// The classes in which time or a process's end has changed that, since the last call.
+  [[nodiscard]] std::vector<ClassId> take_changed();
 
  private:
-  struct Topic {
-    std::string name{};
-    std::int32_t first = 0;  // the number of its first partition
-    std::int32_t partitions = 0;
-    cluster::PartitionSize size{};
-  };
-  struct Layout {
-    std::vector<Topic> topics{};
-    std::map<std::string, std::size_t> by_name{};
-  };
   enum class Logs : std::uint8_t { kClosed, kLoading, kLoaded };
   struct Broker {
     NodeId id{};
     std::int64_t log_dirs = 1;
     std::int64_t disk_bandwidth = 0;  // of all log directories, without faults
     cluster::RecoveryConfig config{};
-    kraft::Duration lag_time_max{};
     std::int64_t replicas = 0;
     // ---- its disk ----
     bool has_run = false;
@@ -94,12 +88,10 @@ class RecoveryModel {
     bool has_listened = false;
     kraft::Time listens_since{};
     bool is_fenced = false;
-    kraft::Time next_isr_check{};
     std::optional<cluster::CatchUp> catch_up{};
     kraft::Time next_report{};
     bool is_overloaded = false;
     // ---- as last sampled ----
-    bool is_starting = false;
     bool serves = false;                                      // as a leader
     std::optional<cluster::Bottleneck::Kind> cannot_fetch{};  // as a follower
   };
@@ -109,23 +101,28 @@ class RecoveryModel {
     return brokers_.at(static_cast<std::size_t>(broker.value() - cluster::kFirstBroker));
   }
   [[nodiscard]] Broker& at(NodeId broker) { return const_cast<Broker&>(std::as_const(*this).at(broker)); }
-  [[nodiscard]] std::optional<std::int32_t> find(const std::string& topic, std::int32_t index) const;
-  [[nodiscard]] std::size_t topic_of(std::int32_t partition) const;
   /// The millibytes that are produced to one partition in this time.
   [[nodiscard]] std::int64_t produced_in(kraft::Duration time) const;
+  /// The part of `produced` that the leader appends. Below min.insync.replicas it rejects acks=all writes.
+  [[nodiscard]] std::int64_t accepted(const Cohort& cohort, std::int64_t produced) const;
   [[nodiscard]] static std::int64_t disk_bandwidth(const world::World& world, const Broker& broker);
 
   void sample(const cluster::ControlPlane& plane, Broker& broker);
   [[nodiscard]] cluster::LogLoading plan_loading(const world::World& world, const Broker& broker) const;
   void advance_loading(const world::World& world, Broker& broker);
-  void update(kraft::Time now, std::int32_t partition, const cluster::PartitionStatus& status);
-  void note_departure(kraft::Time now, const ReplicaCohorts& before, const cluster::PartitionStatus& after);
-  void advance_replication(const world::World& world);
+  /// Gives the class these replicas, and as many partitions as it has now.
+  void store(const PartitionClasses& classes, ClassId id, std::span<const ReplicaState> states);
+  /// Of this broker's replica, when a class whose replicas were as in `before` gets this key.
+  [[nodiscard]] ReplicaState next_state(std::span<const ReplicaState> before, NodeId broker,
+                                        const PartitionClasses::Key& key, std::int32_t min_isr,
+                                        std::int64_t throttle) const;
+  void note_departure(const world::World& world, const ReplicaCohorts& before, const PartitionClasses::Key& after,
+                      std::int32_t min_isr, std::int64_t partitions);
+  /// Returns whether every running broker is in sync.
+  [[nodiscard]] bool advance_replication(const world::World& world);
 
   std::shared_ptr<const cluster::RecoverySpec> spec_;
-  std::shared_ptr<const Layout> layout_;
-  std::vector<std::int32_t> sampled_;
-  std::map<std::int32_t, std::int64_t> throttles_;  // of the latest reassignment of each partition
+  std::map<Place, std::int64_t> throttles_;  // of the latest reassignment of each partition
   std::vector<Broker> brokers_;
   Backlogs backlogs_;
   std::map<NodeId, cluster::LeftDuringRecovery> departures_;  // since the last step
@@ -134,6 +131,7 @@ class RecoveryModel {
   kraft::Time suspended_at_ = kraft::kNever;
   kraft::Time next_overload_check_{};
   engine::Handle timer_;
+  bool is_idle_ = false;
 };
 
 }  // namespace kraftsim::data

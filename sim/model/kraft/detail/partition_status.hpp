@@ -39,37 +39,4 @@ class StatusReader {
 void visit_partition_statuses(const kraft::metadata::Image& image, const cluster::ClusterSpec& spec,
                               const cluster::PartitionVisitor& visitor);
 
-struct Host;
-
-/// Builds the cluster::LeadershipsChanged that leads to an image.
-class LeadershipWriter {
- public:
-  using Partition = kraft::metadata::Partition;
-  using Topic = kraft::metadata::Topic;
-
-  LeadershipWriter(const kraft::metadata::Image& image, const cluster::ClusterSpec& spec,
-                   const std::vector<Host>& hosts, ReplicaConfigs& configs)
-      : image_(image), hosts_(hosts), reader_(image, spec, configs) {}
-
-  /// `before` is null for a created topic or partition, and `after` for a deleted one.
-  void begin_topic(const kraft::TopicId& id, const Topic* before, const Topic* after);
-  void add(kraft::PartitionId index, const Partition* before, const Partition* after);
-  /// Adds the topics whose min.insync.replicas differs from that in `before`, and those that were recreated.
-  void add_reconfigured(const kraft::metadata::Image& before);
-  void add_all();
-  [[nodiscard]] bool empty() const { return changed_.partitions.empty(); }
-  [[nodiscard]] cluster::LeadershipsChanged take() { return std::move(changed_); }
-
- private:
-  void add_topic(const kraft::TopicId& id);
-
-  const kraft::metadata::Image& image_;
-  const std::vector<Host>& hosts_;
-  StatusReader reader_;
-  std::vector<const Host*> with_failed_dirs_;
-  std::vector<kraft::TopicId> recreated_;  // topics that have the name of a deleted one
-  kraft::TopicId topic_{};
-  cluster::LeadershipsChanged changed_;
-};
-
 }  // namespace kraftsim::kraft_host

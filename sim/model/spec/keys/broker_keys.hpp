@@ -110,8 +110,7 @@ inline constexpr Declaration kNumRecoveryThreadsPerDataDir{
     .default_value = 2,
     .min = 1,
     .max = kIntMax,
-    .uses = {Use{Component::kRecovery,
-                 "Threads per log directory that load and recover logs at start-up. Requires the recovery model."}},
+    .uses = {Use{Component::kRecovery, "Threads per log directory that load and recover logs at start-up."}},
     .history = {DefaultChange{"KIP-1030", "4.0", 1,
                               "Two threads per log directory load and recover logs at start-up. Before, one did."}},
 };
@@ -123,8 +122,7 @@ inline constexpr Declaration kNumReplicaFetchers{
     .default_value = 1,
     .min = 1,
     .max = kIntMax,
-    .uses = {Use{Component::kRecovery,
-                 "Fetcher threads per leader, which limit the speed of a catch-up. Requires the recovery model."}},
+    .uses = {Use{Component::kRecovery, "Fetcher threads per leader, which limit the speed of a catch-up."}},
 };
 
 inline constexpr Declaration kLogSegmentBytes{
@@ -136,7 +134,7 @@ inline constexpr Declaration kLogSegmentBytes{
     .max = kIntMax,
     .uses = {Use{Component::kRecovery,
                  "Segment size of topic logs. After an unclean shutdown, the active segment of every log is validated. "
-                 "Requires the recovery model. From Kafka 4.1, a broker requires at least 1 MiB."}},
+                 "From Kafka 4.1, a broker requires at least 1 MiB."}},
 };
 /// A broker of this series or a later one does not start with smaller segments (KIP-1030).
 inline constexpr std::string_view kFirstReleaseWithLargeSegments = "4.1";
@@ -151,7 +149,7 @@ inline constexpr Declaration kReplicaSocketReceiveBufferBytes{
     .max = kIntMax,
     .uses = {Use{Component::kRecovery,
                  "A fetcher thread receives at most this much per round trip; -1 lets the operating system size the "
-                 "buffer. Requires the recovery model."}},
+                 "buffer."}},
 };
 
 inline constexpr Declaration kSocketSendBufferBytes{
@@ -163,7 +161,7 @@ inline constexpr Declaration kSocketSendBufferBytes{
     .max = kIntMax,
     .uses = {Use{Component::kRecovery,
                  "A leader sends a fetcher thread at most twice this much per round trip, because Linux doubles the "
-                 "value; -1 lets the operating system size the buffer. Requires the recovery model."}},
+                 "value; -1 lets the operating system size the buffer."}},
 };
 
 inline constexpr Declaration kBrokerBindsWhenReady{

@@ -176,8 +176,6 @@ void Server::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
           [&](const WatchEvent& p) { not_for_servers(p); },
           [&](const ControllerRequest& p) { not_for_servers(p); },
           [&](const ControllerReply& p) { not_for_servers(p); },
-          [&](const CaughtUp& p) { not_for_servers(p); },
-          [&](const CaughtUpReply& p) { not_for_servers(p); },
           [&](const AlterPartition& p) { not_for_servers(p); },
           [&](const AlterPartitionReply& p) { not_for_servers(p); },
           [&](const ControlledShutdown& p) { not_for_servers(p); },

@@ -82,8 +82,7 @@ struct Availability {
   std::optional<std::int64_t> controller_offline{};
   /// At least this many of them were still served at one time, by leaders that had not received the change.
   std::int64_t served_while_offline = 0;
-  /// Set if the longest outage is only known to last this long: its leader would have removed a lagging follower from
-  /// the ISR, which is simulated only for partitions with producers or with the recovery model.
+  /// Only in saved results of release 0.6.0 or earlier: the longest outage is known to last this long, and no more.
   std::optional<kraft::Duration> longest_at_least{};
 
   /// The partitions that were unavailable at this time, after all changes at it.

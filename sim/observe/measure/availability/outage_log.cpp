@@ -9,19 +9,24 @@ constexpr Duration kOutageBucket = std::chrono::milliseconds(100);
 constexpr Duration kPropagationAllowance = std::chrono::seconds(1);
 
 void add_to_group(PartitionGroup& group, OutageLog::Affected affected) {
-  const auto& [replicas, min_isr, topic] = affected.settings;
   group.partitions += affected.partitions;
-  group.replicas = replicas;
-  group.min_isr = min_isr;
-  const auto place = std::ranges::lower_bound(group.topics, topic);
-  if (place != group.topics.end() && *place == topic) return;
-  group.topics.insert(place, topic);
-  if (!topic.empty() && group.topics.size() <= PartitionGroup::kMostTopics) return;
-  group.topics.pop_back();
+  group.replicas = affected.replicas;
+  group.min_isr = affected.min_isr;
+  add_topics(group.topics, affected.topics, PartitionGroup::kMostTopics + 1);
+  if (!group.topics.empty() && group.topics.size() <= PartitionGroup::kMostTopics) return;
+  if (!group.topics.empty()) group.topics.pop_back();
   group.has_more_topics = true;
 }
 
 }  // namespace
+
+void add_topics(std::vector<std::string>& topics, const std::vector<std::string>& others, std::size_t most) {
+  for (const std::string& topic : others) {
+    const auto place = std::ranges::lower_bound(topics, topic);
+    if (place == topics.end() || *place != topic) topics.insert(place, topic);
+    if (topics.size() > most) topics.pop_back();
+  }
+}
 
 void OutageLog::enter(OutageProgress& outage, std::optional<PartitionCondition> condition, Affected affected,
                       Time now) {
@@ -55,7 +60,7 @@ void OutageLog::add_outage(const OutageProgress& progress, Affected affected, Ti
   const auto condition =
       static_cast<PartitionCondition>(std::ranges::max_element(progress.spent) - progress.spent.begin());
   const OutageKey key(from.time_since_epoch() / kOutageBucket, to.time_since_epoch() / kOutageBucket, has_ended_,
-                      condition, affected.settings.replicas, affected.settings.min_isr);
+                      condition, affected.replicas, affected.min_isr);
   PartitionOutage& outage =
       outages_.try_emplace(key, PartitionOutage{.from = from, .open = has_ended_, .condition = condition})
           .first->second;
@@ -63,11 +68,10 @@ void OutageLog::add_outage(const OutageProgress& progress, Affected affected, Ti
   outage.to = std::max(outage.to, to);
   outage.longest = std::max(outage.longest, to - from);
   add_to_group(outage.group, affected);
-  longest_known_ = std::max(longest_known_, Time(std::min(now, progress.known_until) - began_) - from);
 }
 
 void OutageLog::add_loss(LossCause cause, Affected affected, Time now) {
-  const std::tuple key(cause, affected.settings.replicas, affected.settings.min_isr);
+  const std::tuple key(cause, affected.replicas, affected.min_isr);
   const PartitionLoss first{.at = Time(now - began_), .cause = cause};
   add_to_group(losses_.try_emplace(key, first).first->second.group, affected);
 }
@@ -130,7 +134,6 @@ AvailabilityResult OutageLog::finish(Time now) && {
   std::ranges::stable_sort(availability.outages, {}, &PartitionOutage::from);
   for (auto& [key, loss] : losses_) availability.losses.push_back(std::move(loss));
   std::ranges::stable_sort(availability.losses, {}, &PartitionLoss::at);
-  if (longest_known_ < availability.longest()) availability.longest_at_least = longest_known_;
   return std::move(result_);
 }
 

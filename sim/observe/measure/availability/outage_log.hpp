@@ -14,12 +14,8 @@ namespace kraftsim::measure {
   return condition == PartitionCondition::kNoLeader || condition == PartitionCondition::kLeaderUnavailable;
 }
 
-struct PartitionSettings {
-  std::int32_t replicas = 0;
-  std::int32_t min_isr = 0;
-  std::string topic{};  // empty unless results name topics
-  friend bool operator==(const PartitionSettings&, const PartitionSettings&) = default;
-};
+/// Keeps the first `most` of both, in ascending order.
+void add_topics(std::vector<std::string>& topics, const std::vector<std::string>& others, std::size_t most);
 
 struct OutageProgress {
   std::optional<PartitionCondition> condition{};  // none: available
@@ -27,7 +23,6 @@ struct OutageProgress {
   Time from{};
   Time condition_from{};
   Time unserved_from{};
-  Time known_until = kraft::kNever;  // see Availability::longest_at_least
   std::array<Duration, kPartitionConditions> spent{};
 };
 
@@ -41,7 +36,9 @@ class OutageLog {
  public:
   struct Affected {
     std::int64_t partitions;
-    const PartitionSettings& settings;
+    std::int32_t replicas;
+    std::int32_t min_isr;
+    const std::vector<std::string>& topics;  // empty unless results name them
   };
 
   explicit OutageLog(bool keeps_samples) : keeps_samples_(keeps_samples) {}
@@ -84,7 +81,6 @@ class OutageLog {
   Time served_since_ = kraft::kNever;  // offline partitions have been served without interruption
   std::int64_t unserved_ = 0;
   std::map<Time, std::int64_t> ended_waits_;  // at this instant: partitions by the start of their wait
-  Duration longest_known_{};
   std::map<OutageKey, PartitionOutage> outages_;
   std::map<std::tuple<LossCause, std::int32_t, std::int32_t>, PartitionLoss> losses_;
   AvailabilityResult result_{.availability = {.controller_offline = 0}};

@@ -352,6 +352,12 @@ constexpr std::array kMetrics{
            "", EndToEndLatency::value}
         .open_if(EndToEndLatency::so_far).never_if(EndToEndLatency::failed)
         .of_each(ClientRole::kConsumers, EndToEndLatency::client),
+    Metric{"late_writes_ppm", "late writes per million", kLatency, kClients, kNoEvent,
+           Unit::kPartsPerMillion, "client",
+           "records of an entry that were not acknowledged within its objective, per million; records that failed, or "
+           "that a full buffer blocked, are late",
+           "", [](const Measures& m, std::size_t i) { return late_per_million(m.data, i); }}
+        .open_if(so_far::pending_writes).of_each(ClientRole::kProducers, own_row),
     Metric{"failed_writes_ppm", "failed writes per million", kDiagnostic, kClients, kNoEvent,
            Unit::kPartsPerMillion, "client",
            "records that the producers of an entry failed, per million that they wrote",
@@ -453,13 +459,12 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) { return Value(m.metadata_lost); }},
     Metric{"log_recovery", "longest log recovery", kRecovery, kReplicas, Kind::kLogLoading,
            Unit::kNanoseconds, "run",
-           "longest time that a broker loaded or recovered its logs; requires the recovery model", "",
+           "longest time that a broker loaded or recovered its logs", "",
            [](const Measures& m, std::size_t) { return nanoseconds(m.recovery.log_recovery); }}
         .open_if(so_far::log_recovery),
     Metric{"catch_up", "longest replica catch-up", kRecovery, kReplicas, Kind::kCatchUp,
            Unit::kNanoseconds, "run",
-           "longest time that a broker copied the records it lacked, once its logs were loaded; requires the recovery "
-           "model",
+           "longest time that a broker copied the records it lacked, once its logs were loaded",
            "", [](const Measures& m, std::size_t) { return nanoseconds(m.recovery.catch_up); }}
         .open_if(so_far::catch_up),
     Metric{"supervisor_restarts", "restarts by the supervisor", kRecovery, kRestarts, Kind::kSupervisorRestart,

@@ -72,7 +72,7 @@ Causes CauseTracker::behind_session(NodeId broker, Time from, Time to) const {
 
 Causes CauseTracker::behind_replication(NodeId leader, NodeId follower, Time from, Time to) const {
   Causes causes = log_.behind(from, to, [&](const Track& track) {
-    if (track.is_message()) return track.joins(leader, follower) && track.channel >= cluster::channel::kCatchUp;
+    if (track.is_message()) return track.joins(leader, follower) && cluster::channel::is_data(track.channel);
     return track.is_replica() && (track.node == follower || track.node == leader);
   });
   if (!causes.empty()) return causes;

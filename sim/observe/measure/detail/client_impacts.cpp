@@ -17,7 +17,7 @@ void measure_client_impacts(const std::vector<DataStandstill>& standstills, cons
     impact.open = impact.open || !standstill.over;
     for (const PartitionWait& wait : standstill.waits) {
       if (wait.length() < kNoticed) continue;
-      if (stalled.emplace(standstill.client, wait.partition).second) ++impact.partitions;
+      if (stalled.emplace(standstill.client, wait.partition).second) impact.partitions += wait.partitions;
       data.stalls.push_back({.client = standstill.client,
                              .partition = wait.partition,
                              .leader = causes.leader_at(wait.partition, wait.from),

@@ -10,7 +10,6 @@
 #include "sim/observe/measure/bottleneck_text.hpp"
 #include "sim/observe/measure/causes/payloads.hpp"
 #include "sim/observe/measure/detail/gaps/severe_delay.hpp"
-#include "sim/observe/measure/supervisor_event.hpp"
 #include "sim/observe/measure/waves.hpp"
 
 namespace kraftsim::measure {
@@ -152,26 +151,11 @@ bool steps_clock(const FaultSeen& fault) {
   return clock != nullptr && (clock->forward != Duration::zero() || clock->back != Duration::zero());
 }
 
-std::vector<NodeId> restarted_brokers(const Episodes& episodes, bool unclean_only) {
-  std::vector<NodeId> brokers;
-  for (const Episode& down : episodes.of(Kind::kProcessDown)) {
-    if (unclean_only && down.as<ExitType>() == ExitType::kClean) continue;
-    if (down.to && cluster::is_broker(down.node)) brokers.push_back(down.node);
-  }
-  return brokers;
-}
-
 std::string small_buffer_text(const RunInputs& seen, const cluster::BufferLimitsRate& limit) {
   return "the throughput limit of the buffer of the producers of entry " +
          seen.clients.at(static_cast<std::size_t>(limit.client)).name + ". " + limit.key +
          " cannot hold the records that they write while they wait for an acknowledgement, so real producers would be "
          "throttled or fail.";
-}
-
-/// The advice to enable the recovery model with these keys.
-std::string recovery_advice(const RunInputs& seen, std::string_view object, std::string_view keys) {
-  const std::string engine = seen.replicates_with_kafka ? "use another engine than kafka-full, and " : "";
-  return " To simulate " + std::string(object) + ", " + engine + "set " + std::string(keys) + ".";
 }
 
 GapId gap_id(cluster::ReleaseGap gap) {
@@ -220,21 +204,11 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
                      .text = "a monotonic clock. On this engine a clock step also moves broker sessions and "
                              "heartbeats, so fencing that follows the step may not happen in a real cluster."});
   }
-  if (seen.start_delay == Duration{} && std::ranges::any_of(supervisor_events(episodes), is_restart)) {
-    found.push_back({.mechanism = GapId::kProcessStart,
-                     .text = "the time that a JVM needs to start (recovery.process_start). Real restarts take longer, "
-                             "which can fail a probe or keep a crash loop below the start limit."});
-  }
   if (slow_commits || seen.has_slow_quorum_network) {
     found.push_back({.mechanism = GapId::kSlowCommits,
                      .text = "a slow link or disk as an outage of the controller. The controller counts as available "
                              "while its commits wait. To measure the wait, add an administration workload and see "
                              "unavailable_changes."});
-  }
-  if (seen.reassigns && !seen.models_recovery) {
-    found.push_back({.mechanism = GapId::kReassignmentCopy,
-                     .text = "the time that a reassignment needs to copy its replicas, and so its throttle." +
-                             recovery_advice(seen, "it", "cluster.topics[].size")});
   }
   if (seen.has_zookeeper_disk_size) {
     found.push_back({.mechanism = GapId::kZookeeperDiskSize,
@@ -268,22 +242,10 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
        "the flush to a stalled disk at the shutdown of ", "A real broker does not exit until its logs are flushed.");
   note(GapId::kWritebackBacklog, brokers_with_lost_backlog(seen, episodes),
        "the backlog of the disk at the power loss of ", "A real broker also loses the records in that backlog.");
-  std::vector<NodeId> limited = seen.with_slow_disks;
-  if (seen.models_recovery) {
-    note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end, period), "segment rolls on ",
-         "With a stalled disk they can block appends before the page cache is full.");
-    note(GapId::kDataDisk, limited, "the latency of appends to the slow disk of ",
-         "Only a fault of the broker's own disk fills the page cache.");
-  } else {
-    for (const FaultSeen& fault : seen.faults) {
-      if (!fault.sets(Mechanism::kSlowDisk) || !limits_disk(fault, end)) continue;
-      std::ranges::copy_if(fault.nodes, std::back_inserter(limited), cluster::is_broker);
-    }
-    note(
-        GapId::kDataDisk, limited, "appends to the slow disk of ",
-        "They block once the page cache is full, while the broker remains leader." +
-            recovery_advice(seen, "that", "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache"));
-  }
+  note(GapId::kFileSystemStall, brokers_with_absorbed_stalls(episodes, end, period), "segment rolls on ",
+       "With a stalled disk they can block appends before the page cache is full.");
+  note(GapId::kDataDisk, seen.with_slow_disks, "the latency of appends to the slow disk of ",
+       "Only a fault of the broker's own disk fills the page cache.");
   const Episode* unsimulated_overload = nullptr;
   for (const Episode& overload : episodes.all({Kind::kReplicationOverloaded})) {
     if (is_simulated(seen, overload.as<cluster::ReplicationOverloaded>())) continue;
@@ -306,14 +268,7 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
   for (const Episode& change : last_copies_destroyed(seen, episodes)) erased.push_back(change.node);
   note(GapId::kUntrackedRecords, erased, "the records on the erased or failed disk of ",
        "Lost records are counted only in partitions that producers use, and only once these have a new leader.");
-  if (!seen.models_recovery) {
-    note(GapId::kLogRecovery, restarted_brokers(episodes, true), "log recovery after the unclean shutdown of ",
-         "It can keep a real broker offline for minutes." +
-             recovery_advice(seen, "it", R"(cluster.topics[].size or add "recovery": {})"));
-    note(GapId::kReplicaCatchUp, restarted_brokers(episodes, false), "replica catch-up after the restart of ",
-         "Real replicas stay out of the ISR until they have fetched the records they missed." +
-             recovery_advice(seen, "that", R"(workload[].clients.rate or add "recovery": {})"));
-  } else if (unsimulated_overload != nullptr) {
+  if (unsimulated_overload != nullptr) {
     const auto& overload = unsimulated_overload->as<cluster::ReplicationOverloaded>();
     note(GapId::kThroughput, {unsimulated_overload->node}, "the throughput limit of ",
          "Replication needs " + cluster::about_bytes(overload.needed) + "/s, but is limited by " +

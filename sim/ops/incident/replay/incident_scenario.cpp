@@ -66,6 +66,8 @@ class ScenarioWriter {
         {"kafka", release_},
         {"duration", span_value(((end + choices_.tail - origin) / kSecond + 1) * kSecond)},
         {"cluster", cluster_section(origin + choices_.lead)},
+        // A log shows a start only once the JVM runs, and does not show the size of the topics.
+        {"recovery", {{"process_start", "0s"}, {"partition_size", "0B"}, {"produce_rate", "1kB/s"}}},
         {"workload", Document::array({{{"clients", std::move(clients)}}})},
         {"faults", Document::array()}};
     for (const InferredFault& fault : faults) document["faults"].push_back(fault_item(fault, origin));

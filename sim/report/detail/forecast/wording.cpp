@@ -128,7 +128,8 @@ Report report_of(const forecast::Plan& plan, const forecast::Outcomes& outcomes,
 
 std::string title_of(std::size_t quantity, const forecast::Settings& settings) {
   std::string title(kQuantities[quantity].title);
-  if (quantity == forecast::kLateWrites) title += " " + time_text(settings.objective);
+  if (quantity == forecast::kLateWrites)
+    title += " " + (settings.objective ? time_text(*settings.objective) : "their objective");
   if (quantity == forecast::kLongOutages) title += " " + time_text(settings.long_outage);
   return title;
 }

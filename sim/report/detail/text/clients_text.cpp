@@ -36,6 +36,11 @@ std::string client_latencies_text(const measure::Measures& measures) {
     const auto index = static_cast<std::size_t>(client);
     const measure::ClientImpact& impact = data.impacts[index];
     const bool reads = data.clients[index].reads;
+    if (!reads && impact.late > 0) {
+      figures +=
+          fmt::format("; {} ppm missed the objective of {}", cluster::grouped(*measure::late_per_million(data, index)),
+                      measure::about(data.clients[index].objective));
+    }
     if (impact.undelivered > 0) {
       figures += fmt::format("; {} of {} records {}", cluster::grouped(impact.undelivered),
                              cluster::grouped(impact.records), reads ? "failed or were lost" : "failed");

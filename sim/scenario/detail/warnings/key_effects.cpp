@@ -106,23 +106,15 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
     return is_overridden ? fmt::format("the scenario lists {} among its topics", cluster::kOffsetsTopic) : "";
   }
   const keys::Component component = broker.find(key)->component;
-  if (spec.kafka_replication && is_any_key(key, {keys::kNumReplicaFetchers.name, keys::kLogSegmentBytes.name})) {
-    return {};
+  if (spec.kafka_replication && component == keys::Component::kRecovery &&
+      !is_any_key(key, {keys::kNumReplicaFetchers.name, keys::kLogSegmentBytes.name})) {
+    return "the topics of engine \"kafka-full\" have no initial data";
   }
-  if (component == keys::Component::kRecovery) {
-    return spec.recovery ? "" : "recovery is simulated only with a topic size, a produce rate or \"recovery\"";
-  }
-  // Even without clients, followers fetch over impaired links, and their leaders wait for them.
   const bool has_partitions =
       !spec.topics.empty() || !spec.workload.create_topics.empty() || spec.workload.has<cluster::OperatorAction>();
-  if ((spec.recovery || has_partitions) &&
-      is_any_key(key, {keys::kReplicaLagTimeMax.name, keys::kReplicaFetchWaitMax.name, keys::kReplicaFetchBackoff.name,
-                       keys::kReplicaSocketTimeout.name, keys::kRequestTimeout.name})) {
-    return {};
-  }
   if (spec.coordination != Coordination::kKraft && key == keys::kRequestTimeout.name) return {};
-  if (spec.workload.data_clients.empty() && !spec.kafka_replication && component == keys::Component::kReplication) {
-    return "replication is simulated only when the workload has producers or consumers";
+  if (!has_partitions && (component == keys::Component::kReplication || component == keys::Component::kRecovery)) {
+    return "the cluster has no topics";
   }
   const bool of_controllers =
       is_any_key(key, {keys::kQuorumElectionTimeout.name, keys::kQuorumElectionBackoffMax.name,

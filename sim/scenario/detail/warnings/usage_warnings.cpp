@@ -51,20 +51,6 @@ void warn_of_alert(const ObjectView& expected, const Scenario& scenario, Problem
   }
 }
 
-void warn_of_broker_disks(const ObjectView& fault, Problems& problems) {
-  if (!fault.object("slow_disk").has("bandwidth")) return;
-  for (const ObjectView::Item& node : fault.object("slow_disk").items("node")) {
-    using Named = cluster::Target::Kind;
-    const cluster::Target target = *cluster::parse_target(node.value->text);
-    if (target.kind != Named::kBroker && target.kind != Named::kAllBrokers && !selects_one_broker(target)) continue;
-    problems.add(node.value->place, node.pointer,
-                 "the effect on producers and consumers is not modelled without a byte rate: set "
-                 "workload[].clients.rate or recovery.produce_rate. A real broker blocks appends once its page cache "
-                 "(recovery.page_cache) is full");
-    return;
-  }
-}
-
 void warn_of_zookeeper_administration(const ObjectView& load, bool also_kraft, Problems& problems) {
   if (load.count("throttle_bytes") > 0) {
     load.wrong(problems, "throttle_bytes", "reassignments are not modelled in ZooKeeper mode, which sends no request");
@@ -118,9 +104,6 @@ void warn_of_usage(const ObjectView& root, const Scenario& scenario, Problems& p
   for (const ObjectView& load : root.objects("workload")) {
     if (!load.has("administration") || !runs_in(cluster::Coordination::kZookeeper)) continue;
     warn_of_zookeeper_administration(load.object("administration"), runs_in(cluster::Coordination::kKraft), problems);
-  }
-  if (std::ranges::none_of(scenario.clusters, [](const auto& spec) { return spec.recovery != nullptr; })) {
-    for (const ObjectView& fault : root.objects("faults")) warn_of_broker_disks(fault, problems);
   }
 }
 

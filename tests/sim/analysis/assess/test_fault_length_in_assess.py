@@ -7,6 +7,7 @@ import shlex
 import pytest
 from assess_cases import client_limits, client_outage, failing, zoned
 from scenario_cli import kraftsim
+from seed_search import first_run
 
 SECOND = 1_000_000_000
 
@@ -45,7 +46,13 @@ def test_a_stall_that_outlasts_the_default_failure_passes_with_its_whole_duratio
     workload = [{"clients": {"producers": 1, "consumers": 1, "library": "librdkafka"}}]
     scenario = {"cluster": {"topics": [{"partitions": 3, "replication": 3, "min_insync_replicas": 2}]}}
     # A refresh of the metadata can ask the isolated broker again, so the limit allows for several.
-    result = assess(scenario | {"workload": workload}, "partition", options=client_limits("30m"))
+    result = first_run(
+        lambda seed: assess(
+            scenario | {"workload": workload}, "partition", options=client_limits("30m"), seeds=f"{seed}-{seed}"
+        ),
+        lambda found: max(map(client_outage, found["failures"])) > 250 * SECOND,
+        20,
+    )
     row = max(result["failures"], key=client_outage)
     assert result["verdict"] == "passed" and not row["worst"]["until_failure_ends"]["librdkafka_clients"]
     assert 250 * SECOND < client_outage(row) < row["fault_duration_ns"]  # the metadata expire

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from scenario_cli import THREE_ZONES, entries, kraftsim, on_scenario, run, small_cluster, warnings
+from scenario_cli import NO_DATA, THREE_ZONES, entries, kraftsim, on_scenario, run, small_cluster, warnings
 
 SECOND = 1_000_000_000
 
@@ -60,7 +60,7 @@ def test_a_dead_broker_leaves_the_isr_after_its_session_timeout(mode, key):
 
 @pytest.mark.long
 def test_a_stall_at_a_preferred_leader_election_is_traced_to_the_restart():
-    scenario = THREE_ZONES | {"duration": "330s"}
+    scenario = THREE_ZONES | NO_DATA | {"duration": "330s"}
     options = ("--set", "/faults/0/crash/restart_after=30s", "--set", "/cluster/topics/0/count=1000")
     result = run(scenario, *options)
     stall = entries(result, "producers_stalled")[-1]

@@ -48,9 +48,9 @@ def test_acks_causes_a_loss_that_the_newest_release_has_too():
 
 
 def test_a_fault_whose_effect_is_not_modelled_is_not_without_effect():
-    scenario = ISOLATED_LEADER | {"duration": "30s"}
+    scenario = ISOLATED_LEADER | {"duration": "30s", "recovery": {"file_system": "xfs"}}
     scenario["faults"] = [
-        {"at": "1s", "slow_disk": {"node": "brokers", "bandwidth": "1MB/s", "for": "20s"}},
+        {"at": "1s", "stall_disk": {"node": "brokers", "for": "20s"}},
         {"at": "2s", "crash": {"node": "partition_leader:t-0"}},
     ]
     found = explain(scenario, "--event", "producers_stalled", "--forks", "0")

@@ -5,17 +5,22 @@ from explanations import TOPICS, candidate, explain, set_options
 from scenario_cli import run
 
 CRASH = {"at": "10s", "crash": {"node": "broker:1"}}
-SLOW_DISK = {"slow_disk": {"node": "broker:3", "bandwidth": "1MB/s", "for": "3s"}}
+SLOW_DISK = {"stall_disk": {"node": "broker:3", "for": "5100ms"}}  # the page cache absorbs it
 
 
 def session_timeout(faults, *options, **keys):
-    scenario = {"duration": "30s", "cluster": {"topics": TOPICS}, "faults": faults} | keys
+    scenario = {
+        "duration": "30s",
+        "cluster": {"topics": TOPICS},
+        "faults": faults,
+        "recovery": {"file_system": "xfs"},
+    } | keys
     assert run(scenario)["not_modelled"]
     found = explain(scenario, "--reruns", "4", "--forks", "0", *(options or ("--event", "partitions_offline")))
     return candidate(found, "^broker.session.timeout.ms")
 
 
-@pytest.mark.parametrize(("at", "is_fix"), [("2s", True), ("8s", False), ("12s", False), ("25s", True)])
+@pytest.mark.parametrize(("at", "is_fix"), [("2s", True), ("8s", False), ("12s", False), ("22s", True)])
 def test_a_delay_withholds_a_fix_only_if_it_overlaps_the_outage(at, is_fix):
     session = session_timeout([{"at": at} | SLOW_DISK, CRASH])
     assert (session["finding"], session["fix"], session["model_gaps"]) == ("contributes", is_fix, not is_fix)

@@ -199,9 +199,13 @@ def test_the_expectation_is_found_among_those_that_a_run_does_not_check():
 
 
 def test_a_value_that_leaves_the_run_inconclusive_is_named_but_is_no_fix():
-    slowdown = {"at": "0s", "slow_disk": {"node": "broker:3", "bandwidth": "1MB/s", "for": "1100ms"}}
-    pause = PAUSE["faults"][0] | {"at": "2s"}
-    scenario = PAUSE | {"faults": [slowdown, pause]} | below("unavailable_partitions_longest", "6s")
+    slowdown = {"at": "0s", "stall_disk": {"node": "broker:3", "for": "5100ms"}}  # the page cache absorbs it
+    pause = PAUSE["faults"][0] | {"at": "6s"}
+    scenario = (
+        PAUSE
+        | {"faults": [slowdown, pause], "recovery": {"file_system": "xfs"}}
+        | below("unavailable_partitions_longest", "6s")
+    )
     session = candidate(explain_with(4, scenario), "^broker.session.timeout.ms")
     assert (session["search"]["outcome"], session["fix"]) == ("inconclusive", False)
     assert verdict(scenario, session["settings"]) == "inconclusive"

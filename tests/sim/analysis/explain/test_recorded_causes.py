@@ -189,7 +189,8 @@ def test_explain_tests_the_grace_period_of_a_rolling_restart(command):
 
 
 def test_the_impact_table_says_that_stalled_clients_had_available_partitions(command):
-    (run,) = command("run", [CUT], "--format", "json")["runs"]
+    no_backoff = "/cluster/brokers/config/replica.fetch.backoff.ms=10"  # so that the new leaders acknowledge at once
+    (run,) = command("run", [CUT], "--set", no_backoff, "--format", "json")["runs"]
     rows = {row["area"]: row for row in run["impact"]}
     assert (rows["partitions"]["status"], rows["producers"]["status"]) == ("ok", "affected")
     assert "clients were affected" in rows["partitions"]["text"]

@@ -171,6 +171,13 @@ def test_a_blocked_port_is_opened_or_its_broker_is_stopped(mode):
     assert printed_remedy("end-fault", repairs)["outcome"] == "healthy"
 
 
+@pytest.mark.parametrize("mode", MODES)
+def test_a_trial_does_not_wait_for_a_follower_that_cannot_copy(mode):
+    cut = {"at": "2s", "partition": {"links": [["broker:1", "broker:2"]]}}
+    scenario = cluster(mode, [cut, fault(5, "crash", "broker:1", restart_after="20s")])
+    assert not json.loads(on_scenario("explain", scenario, *QUICK, "--format", "json"))["repairs"]["limitation"]
+
+
 def test_a_leader_that_only_clients_cannot_reach_is_stopped():
     repairs = verified_repairs(cluster(faults=[fault(2, "block_port", "broker:3", **{"from": "clients"})]))
     assert printed_remedy("stop-node", repairs)["records_lost"] == 0

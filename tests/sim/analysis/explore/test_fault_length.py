@@ -80,7 +80,9 @@ def test_without_a_limit_such_an_outage_is_reported_as_such():
     assert report["verdict"] == "passed" and worst_of(report, "unavailable_partitions_longest")["until_failure_ends"]
     assert not worst_of(report, "unavailable_controller_longest")["lower_bound"]
     text = command("explore", "given.json", *ONE_INSTANT, "--faults", "crash").stdout
-    assert "Worst unavailable_partitions_longest: until the failure ends (at least 13.5" in text
+    assert (
+        "Worst unavailable_partitions_longest: until the failure ends (at least 16." in text
+    )  # with the start of the process
 
 
 @pytest.mark.parametrize("length", ["100ms", "20s"])
@@ -145,14 +147,12 @@ def test_a_count_that_grows_with_the_fault_exceeds_its_limit():
 
 def test_a_link_without_a_connection_is_cut():
     given = scenario(below("unavailable_acks_all_longest", "12s"), partitions=1)
-    assert failure_of(explore(given, None))["faults"] == ["at 1s: cut broker:1 -> broker:2 for 13.5s"]
+    assert failure_of(explore(given, "cut"))["faults"] == ["at 1s: cut broker:1 -> broker:2 for 13.5s"]
 
 
-def test_an_isr_shrink_that_is_not_simulated_is_named():
+def test_an_isr_shrink_ends_the_outage_of_a_cut_without_clients():
     given = scenario(below("unavailable_acks_all_longest", "60s"), partitions=1)
-    report = explore(given, "cut")
-    assert report["verdict"] == "inconclusive" and '"recovery": {}' in report["inconclusive_runs"][0]["text"]
-    assert explore(given | {"recovery": {}}, "cut")["verdict"] == "passed"
+    assert explore(given, "cut")["verdict"] == "passed"
 
 
 @pytest.mark.parametrize("faults", ["crash", "pause"])
@@ -175,12 +175,12 @@ def test_clients_do_not_fail_with_their_rack():
 
 
 def test_a_fault_type_that_reaches_no_broker_cannot_pass_a_limit_on_clients():
-    faults = "stall_disk"
+    faults = "fail_disk"
     report = explore(scenario(below("unavailable_writing_longest", "5s"), workload=PRODUCERS), faults + ",crash")
     assert sum("reached no node" in reason["text"] for reason in report["reasons"]) == 1
     report = explore(scenario(below("unavailable_writing_longest", "5s"), workload=PRODUCERS), faults)
     assert report["verdict"] == "inconclusive" and reasons(report) == {"fault_not_placed"}
-    assert explore(scenario(below("unavailable_controller_longest", "5s")), "stall_disk")["verdict"] == "passed"
+    assert explore(scenario(below("unavailable_controller_longest", "5s")), "fail_disk")["verdict"] == "passed"
 
 
 def test_a_slow_disk_is_placed_on_brokers():
@@ -191,7 +191,7 @@ def test_a_slow_disk_is_placed_on_brokers():
 @pytest.mark.parametrize(
     "metric, faults, code",
     [
-        ("unavailable_writing_longest", "stall_disk", 4),
+        ("unavailable_writing_longest", "fail_disk", 4),
         ("unavailable_writing_longest", "pause", 0),
         ("unavailable_controller_longest", "slow_disk", 0),
     ],
@@ -204,7 +204,8 @@ def test_a_swarm_needs_its_fault_types_to_reach_the_limited_nodes_too(metric, fa
 
 
 def test_a_placement_that_is_repeated_with_longer_faults_counts_once():
-    report = explore(scenario(below("unavailable_partitions_longest", "100s"), replication=1), "crash")
+    given = scenario(below("unavailable_acks_all_longest", "100s"), recovery={"file_system": "xfs"})
+    report = explore(given, "stall_disk")
     runs = report["placements"] + 1
     assert report["not_modelled"] and all(gap["runs"] <= runs for gap in report["not_modelled"])
 

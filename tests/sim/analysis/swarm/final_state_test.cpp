@@ -15,8 +15,10 @@ namespace {
 
 using kraft::NodeId;
 using Nodes = std::set<NodeId>;
-/// The leader, the replication factor and the ISR of each partition.
-using Partitions = std::map<std::pair<std::string, std::int32_t>, std::tuple<NodeId, std::int64_t, Nodes>>;
+/// The leader, the replication factor and the ISR of a partition.
+using Leadership = std::tuple<NodeId, std::int64_t, Nodes>;
+/// The number of partitions with each.
+using Partitions = std::map<Leadership, std::int64_t>;
 
 struct State {
   Nodes voters;
@@ -35,21 +37,32 @@ State state_of(const measure::Measures& measures) {
   for (const auto& [name, level] : tables.features) state.features[name] = level;
   for (std::size_t i = 0; i < tables.partitions.size(); ++i) {
     const auto [topic, index, set] = tables.partitions.at(i);
-    state.partitions[{topic, index}] = {set.leader.value_or(NodeId(-1)), std::ssize(set.replicas),
-                                        Nodes(set.isr.begin(), set.isr.end())};
+    ++state.partitions[{set.leader.value_or(NodeId(-1)), std::ssize(set.replicas), {set.isr.begin(), set.isr.end()}}];
   }
   return state;
 }
 
-void apply_change(const cluster::LeadershipsChanged& changed, Partitions& partitions) {
-  if (changed.is_complete) partitions.clear();
-  changed.visit([&](const cluster::PartitionStatus& status) {
-    const std::pair key(status.topic, status.index);
-    partitions[key] = {status.leader.value_or(cluster::LeadershipsChanged::kNoLeader),
-                       static_cast<std::int32_t>(status.replicas.size()), Nodes(status.isr.begin(), status.isr.end())};
-    if (status.replicas.empty()) partitions.erase(key);
-  });
-}
+/// Follows the classes of partitions from the start of a run.
+struct Classes {
+  std::map<cluster::ClassId, Leadership> leaderships;
+  Partitions partitions;
+
+  void observe(const scenario::Run& run) {
+    for (const cluster::Observation& each : run.observations()) {
+      const auto* const changed = get_if<cluster::ClassesChanged>(&each.fact);
+      for (const cluster::ClassMove& move : changed == nullptr ? std::vector<cluster::ClassMove>{} : changed->moves) {
+        if (move.from != cluster::kNoClass) {
+          const auto& from = leaderships.at(move.from);
+          partitions[from] -= move.partitions;
+          if (partitions[from] == 0) partitions.erase(from);
+        }
+        if (move.to == cluster::kNoClass) continue;
+        leaderships[move.to] = {move.leader, move.replicas, {move.isr.begin(), move.isr.end()}};
+        partitions[leaderships[move.to]] += move.partitions;
+      }
+    }
+  }
+};
 
 void apply_events(const measure::Measures& measures, State& state) {
   for (const measure::Entry& event : measures.events) {
@@ -66,15 +79,16 @@ TEST_CASE("the initial state and the events give the final state") {
     options.coordination = seed % 3 == 0 ? Coordination::kZookeeper : Coordination::kKraft;
     const Scenario scenario = read_text(text_of(swarm_scenario(seed, options)), "generated");
     Run run(scenario, scenario.coordination.front(), seed, {});
+    Classes classes;
     while (!run.is_over() && (!run.began() || run.plane().world().now() < *run.began() - Duration(1))) {
       run.step_until(run.began() ? *run.began() - Duration(1) : kraft::kNever);
+      classes.observe(run);
     }
     const State initial = state_of(run.result().measures);
     State state = initial;
     while (run.step_until(kraft::kNever)) {
+      classes.observe(run);
       for (const cluster::Observation& each : run.observations()) {
-        if (const auto* changed = get_if<cluster::LeadershipsChanged>(&each.fact))
-          apply_change(*changed, state.partitions);
         if (const auto* fence = get_if<cluster::BrokerFenceChanged>(&each.fact)) {
           state.unfenced.erase(each.node);
           if (!fence->fenced) state.unfenced.insert(each.node);
@@ -96,7 +110,7 @@ TEST_CASE("the initial state and the events give the final state") {
     CHECK(state.voters == last.voters);
     CHECK(state.unfenced == last.unfenced);
     CHECK(state.features == last.features);
-    CHECK(state.partitions == last.partitions);
+    CHECK(classes.partitions == last.partitions);
     if (initial.voters != last.voters) ++reached["voters"];
     if (initial.unfenced != last.unfenced) ++reached["registrations"];
     if (initial.features != last.features) ++reached["features"];

@@ -26,7 +26,8 @@ class Trio {
  public:
   explicit Trio(const cluster::ConfigValues& config = {}) {
     for (const NodeId node : nodes_) {
-      brokers_.emplace(node, ReplicaManager(node, replica_config(config), 1));
+      brokers_.emplace(node, ReplicaManager(node, replica_config(config)));
+      brokers_.at(node).use_partitions(1);
       brokers_.at(node).start(now_);
       known_[node] = 0;
     }
@@ -35,13 +36,13 @@ class Trio {
 
   [[nodiscard]] const PartitionState& metadata() const { return history_.back(); }
   [[nodiscard]] const PartitionLog& log(NodeId node) const { return brokers_.at(node).log(kOnly); }
-  [[nodiscard]] const std::vector<NodeId>& nodes() const { return nodes_; }
+  [[nodiscard]] const Brokers& nodes() const { return nodes_; }
   [[nodiscard]] std::int64_t acknowledged() const { return acknowledged_; }
   [[nodiscard]] std::int64_t lost() const { return lost_; }
   [[nodiscard]] Error last_error() const { return last_error_; }
 
   /// The controller decides.
-  void change(std::vector<NodeId> isr, NodeId leader) {
+  void change(Brokers isr, NodeId leader) {
     PartitionState next = history_.empty() ? PartitionState{.replicas = nodes_, .active = nodes_} : metadata();
     if (leader != next.now.leader) next.now.epoch += 1;
     next.now.leader = leader;
@@ -53,7 +54,7 @@ class Trio {
   void learn(NodeId node) {
     if (known_.at(node) == history_.size()) return;
     act(node, [&](ReplicaManager& broker, ReplicaManager::Effects& fx) {
-      broker.learn(now_, kOnly, history_[known_.at(node)++], fx);
+      broker.learn(now_, {{kOnly, history_[known_.at(node)++]}}, fx);
     });
   }
   void produce(NodeId node, std::int64_t records, Acks acks = Acks::kAll) {
@@ -133,7 +134,7 @@ class Trio {
     for (const auto& [acks, records] : lost) lost_ += records;
   }
 
-  std::vector<NodeId> nodes_{NodeId(101), NodeId(102), NodeId(103)};
+  Brokers nodes_{NodeId(101), NodeId(102), NodeId(103)};
   Time now_ = Time(1h);
   std::map<NodeId, ReplicaManager> brokers_;
   std::vector<PartitionState> history_;
@@ -188,13 +189,15 @@ TEST_CASE("what only the leader had is lost with it, and its log is cut to the n
 TEST_CASE("what was on the disk before one power failure is there after the next") {
   const NodeId node(101);
   const Time begin(1h);
-  ReplicaManager broker(node, replica_config({}), 1);
+  ReplicaManager broker(node, replica_config({}));
+  broker.use_partitions(1);
   PageCache cache(1, kraft::Rng(1));
-  const auto runs_and_writes = [&](Time at, std::int64_t version, std::int64_t records) {
+  const auto runs_and_writes = [&](Time at, std::int32_t version, std::int64_t records) {
     ReplicaManager::Effects fx;
     cache.write_back(at, broker);
     broker.start(at);
-    broker.learn(at, kOnly, {.replicas = {node}, .isr = {node}, .now = {node, LeaderEpoch(0)}, .version = version}, fx);
+    const PartitionState state{.replicas = {node}, .isr = {node}, .now = {node, LeaderEpoch(0)}, .version = version};
+    broker.learn(at, {{kOnly, state}}, fx);
     broker.receive(at, {.node = kClient}, {.id = 1, .body = ProduceRequest{Acks::kLeader, {{kOnly, records}}}}, fx);
   };
   const auto loses_records = [&](Time at) {
@@ -224,9 +227,9 @@ TEST_CASE("property: whoever is elected from the ISR has all that was acknowledg
         case 2: trio.pass(rng.between(1ms, 700ms)); break;
         case 3: {
           if (!rng.chance(1, 8)) break;
-          const std::vector<NodeId>& isr = trio.metadata().isr;
-          std::vector<NodeId> left = isr;
-          if (left.size() > 1) std::erase(left, trio.metadata().now.leader);
+          const Brokers& isr = trio.metadata().isr;
+          Brokers left = isr;
+          if (left.size() > 1) left.erase(std::remove(left.begin(), left.end(), trio.metadata().now.leader), left.end());
           const NodeId leader = left[rng.below(left.size())];
           trio.change(std::move(left), leader);
           break;

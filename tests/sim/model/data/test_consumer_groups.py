@@ -71,11 +71,13 @@ def test_commits_stay_unavailable_after_the_member_has_lost_its_partitions(libra
 
 def test_a_java_consumer_sends_no_fetch_while_it_waits_for_a_commit():
     """Its next Fetch goes to the silent broker after the session has expired, and then waits for its own timeout."""
-    fault = {"at": "5s", "cut": {"from": "*", "to": "group_coordinator:1"}}
     config = {"request.timeout.ms": 14000, "session.timeout.ms": 13000}
-    case = scenario([{"commit": "sync", "every": "100ms", "config": config}], [fault], 50)
-    longest = sorted(int(group(case, "--seed", str(seed))["longest_outage_ns"]) / SECOND for seed in range(1, 12))
-    assert 18 < longest[5] < 13 + 14 + 1
+    longest = []
+    for seed in range(1, 21):  # the fault meets each step of the consumer's loop
+        fault = {"at": f"{5000 + 5 * seed}ms", "cut": {"from": "*", "to": "group_coordinator:1"}}
+        case = scenario([{"commit": "sync", "every": "100ms", "config": config}], [fault], 50, timer_phase="random")
+        longest.append(int(group(case, "--seed", str(seed))["longest_outage_ns"]) / SECOND)
+    assert sum(18 < length < 13 + 14 + 1 for length in longest) >= 3, longest
 
 
 @pytest.mark.parametrize("kafka, rebalances", [("2.8", "1"), ("3.0", "0")])

@@ -10,7 +10,7 @@ TEST_CASE("an election splits a write whose start is deleted and whose end is re
   cluster::DataClients consumers;
   consumers.reads = true;
   consumers.partitions = 1;
-  WriteTracker tracker({consumers}, 1);
+  WriteTracker tracker({consumers}, {.places = {Place{}}, .clients = {{.used = {partition}, .weights = {1}}}});
   PartitionLog former;
   former.append(LeaderEpoch(1), 4);
   Write write{.records = 4};

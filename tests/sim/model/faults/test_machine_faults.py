@@ -5,7 +5,7 @@ import statistics
 
 import pytest
 from degraded_cases import MODES, fault
-from scenario_cli import run, samples
+from scenario_cli import NO_DATA, run, samples
 
 SECOND = 1e9
 REPLICATED = {"topics": [{"partitions": 3, "replication": 3}]}
@@ -77,6 +77,7 @@ def test_a_power_loss_takes_nothing_that_was_written_back_or_synced(mode, earlie
 )
 def test_no_restart_starts_a_machine_without_power(mode, earlier):
     scenario = {"coordination": mode, "cluster": REPLICATED, "workload": WRITES, "faults": [earlier, power_loss(12)]}
+    scenario |= NO_DATA
     assert starts(run(scenario)) == []
     scenario["faults"][1] = power_loss(12, restart_after="30s")
     assert starts(run(scenario)) == [pytest.approx(44, abs=2)]

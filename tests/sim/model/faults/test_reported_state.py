@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from cli_process import kraftsim
+from scenario_cli import NO_DATA
 
 Json = dict[str, Any]
 
@@ -15,7 +16,7 @@ def write(folder: Path, faults: list[Json], **members: Any) -> Path:
     path = folder / "scenario.json"
     cluster = {"controllers": {"count": 1}, "brokers": {"count": 1}}
     scenario = {"version": 1, "description": "d", "duration": "30s", "cluster": cluster, "faults": faults}
-    path.write_text(json.dumps(scenario | members))
+    path.write_text(json.dumps(scenario | NO_DATA | members))
     return path
 
 

@@ -9,6 +9,7 @@ from typing import Any
 
 import kraftsim
 import pytest
+from scenario_cli import NO_DATA
 
 NEWEST = "4.4.0"
 RELEASES = [
@@ -42,8 +43,8 @@ Install = Callable[[str], None]
 
 
 def simulate(release: str, *, seed: int = 1, trace: bool = False, **parts: object) -> kraftsim.Run:
-    scenario = {"version": 1, "description": "test", "engine": "kafka", "kafka": release, "warm_up": "500ms"} | parts
-    return kraftsim.run(scenario, seed=seed, trace=trace, engine_log="info")
+    scenario = {"version": 1, "description": "test", "engine": "kafka", "kafka": release, "warm_up": "500ms"}
+    return kraftsim.run(scenario | NO_DATA | parts, seed=seed, trace=trace, engine_log="info")
 
 
 def logged(run: kraftsim.Run, text: str) -> list[kraftsim.engine.LogLine]:

@@ -268,35 +268,6 @@ def test_both_engines_name_a_late_heartbeat_that_unfences(request: Any, engine: 
 
 
 @pytest.mark.engine
-def test_a_high_watermark_that_arrives_in_a_new_leader_epoch_is_a_known_bug(kafka_engine: Any) -> None:
-    kafka_engine("4.4.0")
-
-    def reassign_after(seconds: int) -> Run:
-        scenario = {
-            "version": 1,
-            "description": "The leader epoch changes while the last high watermark is on its way to a follower.",
-            "kafka": "4.4.0",
-            "duration": "12s",
-            "cluster": {
-                "controllers": {"count": 1},
-                "brokers": {"count": 4, "racks": ["a", "b", "c", "clients"]},
-                "topics": [{"partitions": 1, "replication": 3, "assignment": "1:2:3"}],
-            },
-            "network": {"links": [{"from": "broker:1", "to": "broker:2", "latency": "2s"}]},
-            "workload": [
-                {"clients": {"producers": 1, "acks": "1", "rack": "clients"}},
-                {"reassign": {"at": f"{seconds}s", "replication": 2}},
-            ],
-            "faults": [{"at": "3s", "crash": {"node": "rack:clients", "machine": True}}],  # ends the writes
-            "liveness": {"core": "all"},
-        }
-        return simulate(scenario, engine="kafka-full")
-
-    result = first_run(lambda step: reassign_after(9 - step), lambda each: not each.passed, 5)
-    assert result.detail.endswith("(known Kafka bug follower_misses_high_watermark)")
-
-
-@pytest.mark.engine
 def test_the_stale_voter_set_occurs_for_every_seed(kafka_engine: Any) -> None:
     kafka_engine("4.4.0")
     options = ("--grid", "/engine=kafka,kafka-raft", "--seeds", "1-2", "--jobs", "1", "--format", "json")

@@ -16,6 +16,7 @@ from pathlib import Path
 import kraftsim
 import pytest
 from cli_process import ROOT
+from scenario_cli import INSTANT_START, NO_DATA
 from seed_search import first_run, first_seed
 
 MIN_ISR = {"min.insync.replicas": 2}
@@ -43,7 +44,7 @@ def cluster(assignment, faults=(), controllers=None, brokers=None, actions=(), d
         },
         "workload": [{"clients": {"producers": 2, "consumers": 1, "every": "200ms"}}, *actions],
         "faults": list(faults),
-    }
+    } | INSTANT_START
 
 
 def fault(second, kind, broker, **keys):
@@ -51,6 +52,7 @@ def fault(second, kind, broker, **keys):
 
 
 def result_of(scenario, engine, seed=1):
+    scenario = scenario | NO_DATA if engine == "native" else scenario
     run = kraftsim.run(scenario, seed, engine=engine)
     assert run.passed, run.detail
     return run.to_dict()["runs"][0]
@@ -113,22 +115,6 @@ def test_a_broker_recovers_from_a_disk_stall_that_outlasts_its_metadata_fetch(ka
     first_run(run, lambda result: any(hit.name == "fetch_timeout_busy_loop" for hit in result.known_bugs), 10)
 
 
-def test_keys_that_only_kafkas_code_reads_have_no_warning():
-    config = {"num.replica.fetchers": 2, "log.segment.bytes": 1 << 20}
-    for engine, warnings in (("native", 2), ("kafka-full", 0)):
-        assert len(kraftsim.load(cluster("1:2", brokers=config) | {"engine": engine}).warnings) == warnings
-
-
-@pytest.mark.engine
-def test_a_report_does_not_suggest_a_model_that_the_engine_refuses(kafka_engine):
-    kafka_engine("4.4.0")
-    scenario = cluster("1:2", [fault(1, "crash", 2, restart_after="1s")], duration="4s")
-    for engine, is_named in (("native", False), ("kafka-full", True)):
-        report = " ".join(str(kraftsim.run(scenario, engine=engine)).split())
-        assert "To simulate" in report
-        assert ("use another engine than kafka-full" in report) == is_named
-
-
 @pytest.mark.parametrize("seed", [1, 2])
 def test_a_restarted_follower_fetches_before_it_can_register(engine, seed):
     downtime = random.Random(seed).randint(1000, 3000)
@@ -180,7 +166,7 @@ def test_a_new_replica_backs_off_if_its_leader_does_not_know_it_yet(engine):
         ({"/kafka": "4.0.0"}, "4.1.0 or later"),
         ({"/workload/0/clients/commit": "auto"}, "coordinators"),
         ({"/workload/0/clients/rate": "1MB/s"}, "a stated rate"),
-        ({"/recovery": {}}, "the recovery model"),
+        ({"/recovery": {"partition_size": "1MB"}}, "topics with initial data"),
         ({"/cluster/topics/0/size": "1GB"}, "initial data"),
         ({"/cluster/topics/0/count": 2000}, "4000 replicas"),
         ({"/cluster/brokers/log_dirs": 2}, "several log directories"),
@@ -199,6 +185,11 @@ def test_an_unsupported_scenario_is_refused_with_the_reason(changes, reason):
     supported = kraftsim.load(cluster("1:2") | {"engine": "kafka-full"})
     with pytest.raises(kraftsim.ScenarioError, match=reason):
         supported.with_(changes)
+
+
+def test_empty_topics_can_be_stated():
+    supported = kraftsim.load(cluster("1:2") | {"engine": "kafka-full"})
+    assert supported.with_({"/recovery": {"partition_size": "0B"}, "/cluster/topics/0/size": "0B"}) != supported
 
 
 @pytest.mark.engine

@@ -8,6 +8,7 @@ import re
 import pytest
 from cli_process import ROOT, kraftsim
 from kraftsim import run as simulate
+from scenario_cli import INSTANT_START
 from seed_search import first_run
 
 SMALL = {
@@ -18,7 +19,7 @@ SMALL = {
     "kafka": "4.1.1",
     "network": {"latency": {"p50": "5ms", "p99": "10ms"}},
     "cluster": {"controllers": {"count": 3}, "brokers": {"count": 1}, "metadata_version": "4.1"},
-}
+} | INSTANT_START
 
 
 def run(scenario, *options):

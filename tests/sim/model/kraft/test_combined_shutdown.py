@@ -2,7 +2,7 @@
 
 import re
 
-from scenario_cli import on_scenario, run
+from scenario_cli import NO_DATA, on_scenario, run
 from seed_search import first_seed
 
 
@@ -16,7 +16,7 @@ def test_a_signal_at_the_instant_of_a_start_does_not_stop_only_the_controller():
             {"at": "2s", "stop": {"node": "controller:1"}},
         ],
         "liveness": {"core": "all"},
-    }
+    } | NO_DATA
 
     def signals_between_the_starts(seed):
         trace = on_scenario("run", scenario, "--seed", str(seed), "--shuffle-ties", "--trace", "-")

@@ -4,6 +4,7 @@ The tests read the trace, so they do not depend on the wording of reports.
 """
 
 import pytest
+from scenario_cli import NO_DATA
 from seed_search import first_run
 from traces import fault, trace
 
@@ -19,7 +20,7 @@ def run(tmp_path):
             "brokers": {"count": 3, "config": brokers or {}},
             "topics": [{"count": 1, "partitions": 3, "replication": 3}],
         }
-        return trace(tmp_path, seconds, faults, seed, codes, cluster=nodes | (cluster or {}), **rest)
+        return trace(tmp_path, seconds, faults, seed, codes, cluster=nodes | (cluster or {}), **(NO_DATA | rest))
 
     return simulate
 

@@ -190,7 +190,7 @@ def test_what_would_not_be_simulated_is_refused(scenario_command, scenario, erro
 
 def test_a_rolling_restart_finalizes_the_new_version(simulate):
     roll = {"rolling_restart": {"node": "*", "kafka": "4.1", "metadata_version": "4.1"}}
-    outcome = simulate(kafka="3.9", duration="20s", faults=[roll], expect=NO_FAILED_CHANGE)
+    outcome = simulate(kafka="3.9", duration="60s", faults=[roll], expect=NO_FAILED_CHANGE)
     assert outcome.status == 0 and outcome.entries("admin_change")[0].startswith("metadata.version is set to 4.1")
 
 

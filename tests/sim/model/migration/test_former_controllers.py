@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
-from scenario_cli import ROOT, on_scenario, run, table
+from scenario_cli import NO_DATA, ROOT, on_scenario, run, table
 from seed_search import first_run
 
 RETRYING = Path(__file__).with_name("former_controller_reaches_restarted_broker.json")
@@ -14,7 +14,7 @@ OVERWRITTEN = ROOT / "scenarios/migration_znode_overwritten.json"
 
 
 def load(path):
-    scenario = json.loads(path.read_text())
+    scenario = NO_DATA | json.loads(path.read_text())
     return scenario, scenario.pop("replay")["seed"]
 
 
@@ -38,7 +38,7 @@ def first_that_does_not_pass(path):
 
 
 def test_a_registered_broker_rejects_a_request_for_its_earlier_registration():
-    scenario = json.loads(RETRYING.read_text())
+    scenario = NO_DATA | json.loads(RETRYING.read_text())
     scenario["faults"][-1]["bad_link"] = {"from": "controller:3", "to": "broker:1", "latency": "1s"}
 
     def trace(seed):

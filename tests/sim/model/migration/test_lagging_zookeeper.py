@@ -91,7 +91,7 @@ def test_a_rollback_during_a_stall_loses_metadata_only_if_clients_changed_some(c
 
 
 def test_an_isr_expansion_that_a_rollback_lost_needs_a_restart_of_the_leader():
-    power_loss = {"at": "30s", "crash": {"node": "zookeeper:1", "restart_after": "27s", "machine": True}}
+    power_loss = {"at": "32s", "crash": {"node": "zookeeper:1", "restart_after": "27s", "machine": True}}
 
     def final_state(seed, *faults):
         scenario = with_rollback(duration="100s", faults=[power_loss, *faults])

@@ -100,6 +100,21 @@ TEST_CASE("a later message reveals a loss after one round trip") {
   CHECK(lab.run(1s) == Log{"23ms 1<-0 a", "23.000001ms 1<-0 b"});
 }
 
+TEST_CASE("a message that only observes does not reveal a loss") {
+  struct Observer : Text {
+    Observer() : Text("b", 100) { only_observes_ = true; }
+  };
+  Lab lab(2);
+  lab.connect({{0, 1}});
+  lab.world.cut(n(0), n(1));
+  lab.world.request(n(0), n(1), text("a"));
+  lab.run(20ms);
+  lab.world.heal(n(0), n(1));
+  lab.world.request(n(0), n(1), kraft::share<Observer>());
+  CHECK(arrivals(lab.run(200ms)) == 0);
+  CHECK(arrivals(lab.run(1s)) == 2);
+}
+
 TEST_CASE("a cut of the acknowledgements stalls the data") {
   for (const auto& [interval, sent, measured] : {std::tuple(250ms, 80, 2), std::tuple(6000ms, 5, 1)}) {
     Lab lab(2, loopback());

@@ -1,6 +1,7 @@
 """The `run` fixture simulates a ZooKeeper-mode cluster and returns its trace."""
 
 import pytest
+from scenario_cli import NO_DATA
 from traces import trace
 
 
@@ -14,6 +15,8 @@ def run(tmp_path):
         }
         if manager:
             cluster["supervision"] = {"manager": manager}
-        return trace(tmp_path, seconds, faults, seed, codes, cluster=cluster, **({"coordination": "zookeeper"} | rest))
+        return trace(
+            tmp_path, seconds, faults, seed, codes, cluster=cluster, **({"coordination": "zookeeper"} | NO_DATA | rest)
+        )
 
     return simulate

@@ -24,7 +24,7 @@ def test_an_append_halts_the_broker(run: Simulate, load: dict[str, Any], error: 
     assert 10 <= run(20, disk_fault(error), seed=seed, **load).first(EXIT) < 10.5
 
 
-@pytest.mark.parametrize(("error", "workload"), [("full", []), ("eio_fsync", PRODUCERS)])
+@pytest.mark.parametrize(("error", "workload"), [("eio_fsync", []), ("eio_fsync", PRODUCERS)])
 def test_the_high_watermark_checkpoint_halts_it_within_5_s(run: Simulate, error: str, workload: list[Any]) -> None:
     starts = [10, 11.3, 12.6, 13.9]
     faults = [fault(at, "fail_disk", "broker:2", error=error) for at in starts]

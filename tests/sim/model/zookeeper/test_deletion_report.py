@@ -4,7 +4,7 @@ import random
 from typing import Any
 
 import pytest
-from scenario_cli import entries, on_scenario, run
+from scenario_cli import NO_DATA, entries, on_scenario, run
 from traces import fault
 
 Json = dict[str, Any]
@@ -17,7 +17,7 @@ def churn(*faults: Json, replication: int = 3) -> Json:
         "cluster": {"brokers": {"count": 3}},
         "workload": [{"create_topics": {"every": "1s", "partitions": 3, "replication": replication, "keep": 4}}],
         "faults": faults,
-    }
+    } | NO_DATA
 
 
 def other_than_controller(seed: int) -> str:

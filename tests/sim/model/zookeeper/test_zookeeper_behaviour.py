@@ -96,12 +96,18 @@ def test_a_controlled_shutdown_is_never_an_unclean_election(run):
 def test_a_restarted_broker_serves_nothing_before_it_has_registered(run):
     # The new controller sends everything to the registration of the previous process.
     faults = fault(1, "crash", "broker:1", restart_after="1s"), fault(3, "stop", "active_controller")
-    seen = run(35, *faults, manager="systemd")
+    seen = run(35, *faults, manager="systemd", recovery={"process_start": "2s"})
     assert seen.first(r"message 101->10[23] .*(Reply|Response)") > seen.first("n101 note unfenced")
 
 
 def test_a_failed_startup_closes_its_session(run):
-    seen = run(60, fault(1, "crash", "broker:1", restart_after="1s"), manager="systemd", timer_phase="fixed")
+    seen = run(
+        60,
+        fault(1, "crash", "broker:1", restart_after="1s"),
+        manager="systemd",
+        timer_phase="fixed",
+        recovery={"process_start": "2s"},
+    )
     assert len(seen.times("error=NODEEXISTS")) > 5
     assert seen.total(r"sessions expired\D*(\d+)") == 1
 

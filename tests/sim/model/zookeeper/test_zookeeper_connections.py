@@ -1,7 +1,7 @@
 """Connections, sessions and start-up in ZooKeeper mode, where a network or a process fails."""
 
 import pytest
-from scenario_cli import entries, run, small_cluster
+from scenario_cli import NO_DATA, entries, run, small_cluster
 
 SECOND = 1e9
 SESSION_S = 18
@@ -9,7 +9,7 @@ TICK_S = 3
 
 
 def zookeeper(scenario, *options):
-    return run({"coordination": "zookeeper"} | scenario, *options)
+    return run({"coordination": "zookeeper"} | NO_DATA | scenario, *options)
 
 
 @pytest.mark.parametrize("servers", [1, 3, 5, 7])
@@ -30,10 +30,10 @@ def test_a_broker_that_returns_at_a_new_address_rejoins_the_isr(off):
     assert sum(entry["count"] for entry in entries(result, "isr_expanded")) == 24
 
 
-def restarted_after_3_s(supervision):
+def restarted_after_3_s(supervision, process_start="0s"):
     scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:2", "restart_after": "3s"}}])
     scenario["cluster"]["supervision"] = {"manager": supervision}
-    return zookeeper(scenario | {"duration": "90s"})
+    return zookeeper(scenario | {"duration": "90s", "recovery": NO_DATA["recovery"] | {"process_start": process_start}})
 
 
 def test_a_broker_exits_if_its_previous_session_still_owns_its_registration():
@@ -46,7 +46,7 @@ def test_a_broker_exits_if_its_previous_session_still_owns_its_registration():
 
 @pytest.mark.parametrize("manager", ["kubernetes", "systemd", "docker"])
 def test_a_supervisor_restarts_that_broker_until_the_session_has_expired(manager):
-    result = restarted_after_3_s(manager)
+    result = restarted_after_3_s(manager, process_start="2s")
     [expired], [back] = entries(result, "sessions_expired"), entries(result, "brokers_unfenced")
     assert expired["at_ns"] < back["at_ns"] < 60 * SECOND
 

@@ -175,26 +175,26 @@ TEST_CASE("ZooKeeper: a controller that is cut off is not the ensemble's fault")
 // ---- partitions without a leader that serves ----
 
 /// Brokers 101 to 103 lead `each` partitions, and measuring begins at second 2.
-struct LedPartitions {
+struct LedPartitions : Leaders {
   AvailabilityTracker tracker{spec(cluster::Coordination::kKraft)};
 
   explicit LedPartitions(int each = 10) {
     for (int i = 0; i < 3; ++i) commit(led_by(101 + i, i * each, each), Time(1s));
     tracker.begin(Time(2s));
   }
-  void commit(const cluster::LeadershipsChanged& changed, Time at) { tracker.committed(NodeId(1), changed, at); }
+  void commit(const cluster::ClassesChanged& changed, Time at) { tracker.classes_changed(changed, at); }
   void serves(NodeId broker, bool is_up, Time at) {
-    tracker.broker_changed(broker, {.can_lead = is_up, .is_ready = is_up}, at);
+    tracker.broker_changed(broker, {.can_lead = is_up, .can_follow = is_up}, at);
   }
 };
 
 TEST_CASE("partitions of a dead broker are not served from its death on, not from when the controller notices") {
   LedPartitions run;
   run.serves(NodeId(101), false, Time(5s));
-  run.commit(led_by(102, 0, 5), Time(14s));  // it is fenced: the others take over, in one commit
-  run.commit(led_by(103, 5, 4), Time(14s));
-  run.commit(led_by(-1, 9, 1), Time(14s));  // no follower was in sync
-  run.commit(led_by(102, 9, 1), Time(20s));
+  run.commit(run.led_by(102, 0, 5), Time(14s));  // it is fenced: the others take over, in one commit
+  run.commit(run.led_by(103, 5, 4), Time(14s));
+  run.commit(run.led_by(-1, 9, 1), Time(14s));  // no follower was in sync
+  run.commit(run.led_by(102, 9, 1), Time(20s));
   const AvailabilityResult result = run.tracker.finish(Time(60s));
   REQUIRE(result.unserved.size() == 1);
   const UnservedStretch& stretch = result.unserved[0];
@@ -214,10 +214,10 @@ TEST_CASE("a partition that gets no leader has waited since its broker died, how
   run.serves(NodeId(101), false, Time(5s));
   for (int written = 1; written <= 8; ++written) {  // by ZooKeeper's controller, one znode after the other
     const Time at = Time(20s + written * 100ms);
-    run.commit(led_by(written <= 2 ? -1 : 102, written, 1), at);
+    run.commit(run.led_by(written <= 2 ? -1 : 102, written, 1), at);
   }
   run.serves(NodeId(101), true, Time(50s));
-  run.commit(led_by(101, 1, 2), Time(50s));
+  run.commit(run.led_by(101, 1, 2), Time(50s));
   const AvailabilityResult result = run.tracker.finish(Time(60s));
   REQUIRE(result.unserved.size() == 1);
   CHECK(result.unserved[0].longest == 45s);
@@ -250,15 +250,13 @@ TEST_CASE("each offline partition keeps the start of its own wait") {
   LedPartitions run(1);
   const auto go_offline = [&](int broker, Time at) {
     run.serves(NodeId(broker), false, at);
-    run.commit(led_by(-1, broker - 101, 1), at + 9s);
+    run.commit(run.led_by(-1, broker - 101, 1), at + 9s);
   };
   go_offline(101, Time(10s));
   go_offline(102, Time(25s));
   const auto longest_after_deleting = [&](int broker) {
     LedPartitions copy = run;
-    cluster::LeadershipsChanged deletion = led_by(-1, 0, 0);
-    deletion.add({.topic = "topic", .index = broker - 101});
-    copy.commit(deletion, Time(40s));
+    copy.commit(copy.deletion(static_cast<std::size_t>(broker - 101)), Time(40s));
     return copy.tracker.finish(Time(60s)).unserved.at(0).longest;
   };
   CHECK(longest_after_deleting(101) == 35s);
@@ -267,8 +265,8 @@ TEST_CASE("each offline partition keeps the start of its own wait") {
 
 TEST_CASE("a controlled shutdown hands its partitions over: none is ever without a leader") {
   LedPartitions run;
-  run.commit(led_by(-1, 0, 10), Time(5s));
-  run.commit(led_by(102, 0, 10), Time(5s));
+  run.commit(run.led_by(-1, 0, 10), Time(5s));
+  run.commit(run.led_by(102, 0, 10), Time(5s));
   run.serves(NodeId(101), false, Time(6s));
   const AvailabilityResult result = run.tracker.finish(Time(60s));
   CHECK(result.unserved.empty());

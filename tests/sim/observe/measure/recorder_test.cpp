@@ -495,9 +495,10 @@ TEST_CASE("what happens before measuring begins does not count, even when that i
   const cluster::BatchCommitted batch{
       .queued = Time(5s), .lingered = Time(5025ms), .leader_durable = Time(5026ms), .committed = Time(5030ms)};
   const cluster::OperationDone done{.operation = 1, .submitted = Time(4s), .ok = true, .error = {}};
-  story.at(5s).tell(1, batch).tell(101, done).tell(1, measure::led_by(-1, 0, 2));
+  measure::Leaders leaders;
+  story.at(5s).tell(1, batch).tell(101, done).tell(1, leaders.led_by(-1, 0, 2));
   story.at(8s).nobody_active();
-  story.at(12s).tell(1, batch).tell(101, done).tell(1, measure::led_by(101, 0, 2));
+  story.at(12s).tell(1, batch).tell(101, done).tell(1, leaders.led_by(101, 0, 2));
   story.at(13s).active(1);
 
   const Measures measures = story.recorder.finish(Time(20s)).measures;
@@ -532,7 +533,7 @@ TEST_CASE("propagation is timed from the commit, for commits after measuring beg
 
 TEST_CASE("a day of two million partitions without a leader does not overflow") {
   Story story(kKraft);
-  story.start().tell(1, measure::led_by(-1, 0, 2'000'000));
+  story.start().tell(1, measure::Leaders().led_by(-1, 0, 2'000'000));
   CHECK(story.recorder.finish(Time(86'400s)).measures.unavailable.partitions == Duration::max());
 }
 

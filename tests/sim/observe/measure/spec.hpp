@@ -1,9 +1,12 @@
 // A small cluster for recorders that are told by hand what it does.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <span>
+#include <vector>
 
-#include "sim/model/spec/partition_status.hpp"
+#include "sim/model/host/observation.hpp"
 #include "sim/model/spec/spec.hpp"
 
 namespace kraftsim::measure {
@@ -20,15 +23,30 @@ inline cluster::ClusterSpec spec(cluster::Coordination coordination, std::int32_
   return spec;
 }
 
-/// These partitions of one topic get this leader, or -1 for none, as their only in-sync replica.
-inline cluster::LeadershipsChanged led_by(std::int32_t leader, std::int32_t first, std::int32_t count) {
-  cluster::LeadershipsChanged changed;
-  cluster::PartitionStatus status{.topic = "topic",
-                                  .replicas = {kraft::NodeId(101), kraft::NodeId(102), kraft::NodeId(103)},
-                                  .max_lag = std::chrono::seconds(30)};
-  if (leader >= 0) status.isr.push_back(status.leader.emplace(leader));
-  for (status.index = first; status.index < first + count; ++status.index) changed.add(status);
-  return changed;
-}
+/// Numbered partitions with three replicas, in classes that split as their leaders change.
+class Leaders {
+ public:
+  /// These partitions get this leader, or -1 for none, as their only in-sync replica.
+  cluster::ClassesChanged led_by(std::int32_t leader, std::int32_t first, std::int32_t count) {
+    class_of_.resize(std::max(class_of_.size(), static_cast<std::size_t>(first + count)), cluster::kNoClass);
+    cluster::ClassesChanged changed{.controller = kraft::NodeId(1)};
+    for (cluster::ClassId& id : std::span(class_of_).subspan(static_cast<std::size_t>(first), static_cast<std::size_t>(count))) {
+      if (changed.moves.empty() || changed.moves.back().from != id) {
+        changed.moves.push_back({.from = id, .to = classes_++, .leader = kraft::NodeId(leader), .replicas = 3});
+        if (leader >= 0) changed.moves.back().isr.emplace_back(leader);
+      }
+      ++changed.moves.back().partitions;
+      id = changed.moves.back().to;
+    }
+    return changed;
+  }
+  [[nodiscard]] cluster::ClassesChanged deletion(std::size_t partition) const {
+    return {.moves = {{.from = class_of_.at(partition), .partitions = 1}}};
+  }
+
+ private:
+  std::vector<cluster::ClassId> class_of_;
+  cluster::ClassId classes_ = 0;
+};
 
 }  // namespace kraftsim::measure

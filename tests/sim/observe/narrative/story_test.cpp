@@ -14,7 +14,7 @@ using namespace kraft::literals;
 using namespace kraftsim;
 using namespace kraftsim::measure;
 
-struct Telling {
+struct Telling : Leaders {
   Recorder recorder;
   Time now{};
 
@@ -71,7 +71,7 @@ TEST_CASE("a broker dies and comes back: who was without what, for how long, and
   run.recorder.process(NodeId(101), ProcessState::kDown, run.now);
   run.at(24s).tell(101, cluster::BrokerFenceChanged{true});
   run.tell(101, cluster::PartitionsLed{0}).tell(102, cluster::PartitionsLed{15}).tell(103, cluster::PartitionsLed{15});
-  run.tell(1, led_by(102, 0, 5)).tell(1, led_by(103, 5, 5));
+  run.tell(1, run.led_by(102, 0, 5)).tell(1, run.led_by(103, 5, 5));
   run.at(40s).recorder.fault_ended(crash, run.now);
   run.recorder.process(NodeId(101), ProcessState::kUp, run.now);
   run.at(41s).tell(101, cluster::BrokerFenceChanged{false});
@@ -116,7 +116,7 @@ TEST_CASE("of brokers that are thrown out those that run are told apart, with wh
 TEST_CASE("a broker that was told to stop is not thrown out, and the length of its stop is known") {
   Telling run(cluster::Coordination::kKraft);
   run.at(15s).strike(cluster::StopFault{}, {NodeId(102)});
-  run.at(16s).tell(102, cluster::PartitionsLed{0}).tell(103, cluster::PartitionsLed{20}).tell(1, led_by(103, 10, 10));
+  run.at(16s).tell(102, cluster::PartitionsLed{0}).tell(103, cluster::PartitionsLed{20}).tell(1, run.led_by(103, 10, 10));
   run.at(17s).tell(102, cluster::BrokerFenceChanged{true});
   run.at(17400ms).recorder.process(NodeId(102), ProcessState::kDown, run.now);
   const Measures measures = run.finish(Time(70s));

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "sim/model/data/canary.hpp"
 #include "sim/model/kafka_engine/session.hpp"
 #include "sim/model/kraft/detail/replication/client_codec.hpp"
 #include "sim/model/spec/keys/keys.hpp"
@@ -122,11 +123,6 @@ kraft::Time KafkaReplicas::wake_at() const {
   return process_->inbox.empty() ? process_->wake_at : kraft::Time{};
 }
 
-bool KafkaReplicas::holds_fetch_of(kraft::NodeId follower) const {
-  const auto is_its = [&](const auto& request) { return request.second.from.node == follower; };
-  return process_ && std::ranges::any_of(process_->requests, is_its);
-}
-
 void KafkaReplicas::publish(kraft::Time now, Effects& fx) {
   external::FieldWriter event = begin_event(ReplicationEvent::kPublish);
   call(now, event, fx);
@@ -144,7 +140,8 @@ void KafkaReplicas::receive(kraft::Time now, const data::Caller& from, const dat
   }
   const std::int64_t token = ++process_->last_token;
   process_->requests.emplace(token, Request{.from = from, .message = message});
-  const std::string rack = kafka == nullptr ? client_racks_.at(static_cast<std::size_t>(message.client)) : "";
+  const bool has_rack = kafka == nullptr && message.client != data::kCanaryClient;
+  const std::string rack = has_rack ? client_racks_.at(static_cast<std::size_t>(message.client)) : "";
   external::FieldWriter event = request_event(token, message.body, rack);
   call(now, event, fx);
   const auto* const produce = get_if<data::ProduceRequest>(&message.body);
@@ -213,9 +210,7 @@ void KafkaReplicas::apply(kraft::Time now, const external::Effect& effect, Effec
     case EffectKind::kPeerRequest: {
       const kraft::NodeId leader(in.i32());
       data::KafkaMessage request{.bytes = in.string()};
-      process_->leaders.erase(leader);
       if (request.bytes.empty()) return fx.hang_ups.push_back(leader);
-      process_->leaders.insert(leader);
       fx.requests.emplace_back(leader, data::Message{.body = std::move(request)});
       return;
     }
@@ -258,7 +253,9 @@ void KafkaReplicas::read_replica(kraft::Time now, external::FieldReader& in, Eff
   const Offset committed = replica.log.high_watermark();
   kafka_replicas::mirror(update, replica.log);
   replica.fetched_at = now;
-  replica.state = {.now = {.leader = update.position.leader, .epoch = update.position.epoch}};
+  const data::Leadership leadership{.leader = update.position.leader, .epoch = update.position.epoch};
+  if (leadership != replica.state.now) changed_.push_back(index);
+  replica.state = {.now = leadership};
   for (std::int32_t left = in.i32(); left > 0; --left) replica.state.replicas.emplace_back(in.i32());
   note_leadership(index, fx);
   if (replica.log.high_watermark() > committed) advanced_.push_back(index);
@@ -272,6 +269,7 @@ void KafkaReplicas::note_leadership(data::PartitionIndex partition, Effects& fx)
     std::erase(fx.begun, partition);
   } else if (process_->is_open && std::exchange(led, now.epoch) != now.epoch) {
     fx.begun.push_back(partition);
+    changed_.push_back(partition);
   }
 }
 
@@ -292,7 +290,7 @@ void KafkaReplicas::read_response(external::FieldReader& in, Effects& fx) {
 }
 
 void KafkaReplicas::read_fetch_problem(external::FieldReader& in, Effects& fx) const {
-  const data::PartitionIndex partition(in.i32());
+  const std::int32_t partition = in.i32();
   const kraft::NodeId peer(in.i32());
   const auto error = static_cast<kraft::Error>(in.i16());
   fx.reasons.push_back(error == kraft::Error::kNone ? data::lag_reason(process_->config, partition, peer)

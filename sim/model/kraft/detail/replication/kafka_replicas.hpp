@@ -7,7 +7,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,7 +23,7 @@ class KafkaReplicas final : public data::ReplicationEngine {
  public:
   using Names = std::vector<std::pair<std::string, kraft::PartitionId>>;
 
-  /// `in_use` has the partitions that clients use, by index.
+  /// `in_use` has the partitions of the initial topics, by index.
   KafkaReplicas(std::shared_ptr<external::Session> session, kraft::NodeId self, Names in_use,
                 const cluster::Workload& workload);
 
@@ -46,7 +45,7 @@ class KafkaReplicas final : public data::ReplicationEngine {
   /// The AlterPartition requests and closed connections since the last call.
   [[nodiscard]] kraft::node::Effects take_for_controller();
   [[nodiscard]] std::vector<ReplicaUpdate> take_updates() { return std::exchange(updates_, {}); }
-  [[nodiscard]] bool is_open() const { return process_ && process_->is_open; }
+  [[nodiscard]] bool is_open() const override { return process_ && process_->is_open; }
 
   void publish(kraft::Time now, Effects& fx) override;
   void receive(kraft::Time now, const data::Caller& from, const data::Message& message, Effects& fx) override;
@@ -54,15 +53,12 @@ class KafkaReplicas final : public data::ReplicationEngine {
   void tick(kraft::Time now, Effects& fx) override;
   void end(kraft::Time now, const cluster::CrashFault& how, kraft::Time written_back) override;
   [[nodiscard]] bool runs() const override { return process_ != nullptr; }
-  [[nodiscard]] bool fetches_from(kraft::NodeId leader) const override {
-    return process_ && process_->leaders.contains(leader);
-  }
-  [[nodiscard]] bool holds_fetch_of(kraft::NodeId follower) const override;
   [[nodiscard]] kraft::Time wake_at() const override;
   [[nodiscard]] const Replica& replica(data::PartitionIndex partition) const override {
     return replicas_.at(static_cast<std::size_t>(partition.value()));
   }
   [[nodiscard]] std::vector<data::PartitionIndex> take_advanced() override { return std::exchange(advanced_, {}); }
+  [[nodiscard]] std::vector<data::PartitionIndex> take_changed() override { return std::exchange(changed_, {}); }
 
  private:
   struct Opened {};
@@ -81,7 +77,6 @@ class KafkaReplicas final : public data::ReplicationEngine {
     data::ReplicaConfig config;
     std::vector<kraft::LeaderEpoch> led;  // by partition: the last epoch in which it has served as the leader
     std::deque<Input> inbox{};
-    std::set<kraft::NodeId> leaders{};           // see fetches_from
     std::map<std::int64_t, Request> requests{};  // by token
     std::int64_t last_token = 0;
     kraft::Time wake_at = kraft::kNever;
@@ -114,6 +109,7 @@ class KafkaReplicas final : public data::ReplicationEngine {
   PowerLoss power_loss_;           // that the next process finds
   std::unique_ptr<Process> process_;
   std::vector<data::PartitionIndex> advanced_;
+  std::vector<data::PartitionIndex> changed_;
   std::vector<ReplicaUpdate> updates_;
   bool was_stepped_ = false;
 };

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.hpp"
 #include "sim/model/spec/spec.hpp"
 
 namespace kraftsim::measure {
@@ -18,133 +19,98 @@ bool has_broker(const BrokerList& brokers, NodeId broker) {
 
 // ---- the definition ----
 
-bool PartitionCohorts::replicates(NodeId follower, const PartitionLeadership& leadership) const {
+bool PartitionCohorts::can_fetch(NodeId follower, NodeId leader) const {
   const BrokerHealth& broker = health(follower);
-  return broker.is_ready && broker.can_append && !broker.cut_off.contains(leadership.leader) &&
-         !has_broker(leadership.failed, follower) && !blocked_links_.contains({follower, leadership.leader});
+  return broker.can_follow && !broker.cut_off.contains(leader) && !blocked_links_.contains({follower, leader});
 }
 
 std::optional<PartitionCondition> PartitionCohorts::condition_of(const Cohort& cohort) const {
-  const PartitionLeadership& leadership = leadership_of(cohort);
-  const NodeId leader = leadership.leader;
-  if (leader == cluster::LeadershipsChanged::kNoLeader) return PartitionCondition::kNoLeader;
-  if (!health(leader).can_lead || has_broker(leadership.failed, leader) ||
-      blocked_links_.contains({cluster::kClientNode, leader})) {
+  const NodeId leader = cohort.visible.leader;
+  if (leader == cluster::kNoLeader) return PartitionCondition::kNoLeader;
+  if (!health(leader).can_lead || blocked_links_.contains({cluster::kClientNode, leader}) ||
+      (cohort.wait && !cohort.wait->has_leader)) {
     return PartitionCondition::kLeaderUnavailable;
   }
-  if (std::ssize(leadership.isr) < leadership.settings.min_isr) return PartitionCondition::kUnderMinIsr;
-  for (const NodeId member : leadership.isr) {
-    if (!replicates(member, leadership)) return PartitionCondition::kFollowerUnavailable;
-  }
-  for (const auto& [follower, until] : cohort.awaited) {
-    const auto stopped = stopped_following_.find(follower);
-    const bool has_returned = stopped != stopped_following_.end() && stopped->second >= until - leadership.max_lag &&
-                              health(follower).is_ready;
-    if (has_returned) return PartitionCondition::kFollowerUnavailable;
-  }
+  if (std::ssize(cohort.visible.isr) < cohort.visible.min_isr) return PartitionCondition::kUnderMinIsr;
+  if (cohort.wait) return PartitionCondition::kFollowerUnavailable;
   return std::nullopt;
 }
 
-const PartitionCohorts::Stall* PartitionCohorts::oldest_stall(const PartitionLeadership& leadership) const {
-  const Stall* oldest = nullptr;
-  for (const NodeId member : leadership.isr) {
-    const auto found = stalls_.find({member, leadership.leader});
-    if (found != stalls_.end() && (oldest == nullptr || found->second.since < oldest->since)) oldest = &found->second;
-  }
-  return oldest;
-}
-
-/// An outage that stalls cause is the wait of one record. When the oldest stall ends, the high watermark advances, and
-/// the next outage is already under way.
-void PartitionCohorts::update_outage(Cohort& cohort) {
-  const PartitionLeadership& leadership = leadership_of(cohort);
-  const OutageLog::Affected affected{cohort.partitions, leadership.settings};
-  OutageProgress& outage = cohort.outage;
-  const std::optional<PartitionCondition> condition = condition_of(cohort);
-  const Stall* const stall = condition || stalls_.empty() ? nullptr : oldest_stall(leadership);
-  const Time previous = std::exchange(cohort.stalled_since, stall != nullptr ? stall->since : kraft::kNever);
-  if (stall == nullptr) return log_.enter(outage, condition, affected, now_);
-
-  std::optional<Time> from;
-  if (outage.condition && stall->since > previous) {
-    from = std::max(stall->since, outage.from);
-    log_.enter(outage, std::nullopt, affected, now_);
-  } else if (!outage.condition && stall->reported == now_) {
-    from = stall->since;
-  }
-  log_.enter(outage, PartitionCondition::kFollowerUnavailable, affected, now_);
-  if (from) outage.from = outage.condition_from = *from;
-}
-
-void PartitionCohorts::evaluate(Cohort& cohort) {
-  const PartitionLeadership& leadership = leadership_of(cohort);
-  const auto is_replicating = [&](NodeId member) { return replicates(member, leadership); };
-  std::erase_if(cohort.awaited, [&](const auto& follower) { return follower.second <= now_; });
-  update_outage(cohort);
-  const std::optional<PartitionCondition> condition = cohort.outage.condition;
+/// A wait is reported only when it has become noticeable, but the outage counts from its beginning.
+void PartitionCohorts::update_outage(Cohort& cohort, std::optional<PartitionCondition> condition) {
   std::optional<NodeId>& former = cohort.stale_leader;
   if (former && !health(*former).has_metadata) former.reset();
   const bool is_unaware = former && (is_stale(*former) || health(*former).cut_off.contains(controller_));
-  log_.set_still_served(cohort.outage, is_unaware && health(*former).can_lead, cohort.partitions);
+  for (auto& [partitions, outage] : cohort.parts) {
+    const bool was_available = !outage.condition;
+    log_.enter(outage, condition, cohort.affected(partitions), now_);
+    log_.set_still_served(outage, is_unaware && health(*former).can_lead, partitions);
+    if (!condition && !was_available) cohort.available_since = now_;
+    if (!cohort.wait) continue;
+    outage.from = std::min(outage.from, std::max(cohort.wait->since, cohort.available_since));
+    if (was_available) outage.condition_from = outage.from;
+  }
+  if (!condition && cohort.parts.size() > 1) cohort.parts = {{.partitions = cohort.partitions}};
+}
 
-  const bool needs_shrink = condition == PartitionCondition::kFollowerUnavailable && !rules_.shrinks_every_isr &&
-                            std::ranges::count_if(leadership.isr, is_replicating) >= leadership.settings.min_isr;
-  Time& known_until = cohort.outage.known_until;
-  if (known_until >= now_)
-    known_until = needs_shrink ? std::min(known_until, now_ + leadership.max_lag) : kraft::kNever;
+void PartitionCohorts::Cohort::restore(NodeId replica) {
+  if (!has_broker(complete, replica)) complete.push_back(replica);
+  std::erase_if(damaged, [&](const auto& damage) { return damage.first == replica; });
+}
+
+void PartitionCohorts::evaluate(Cohort& cohort) {
+  const NodeId leader = cohort.visible.leader;
+  const BrokerList& isr = cohort.visible.isr;
+  const std::optional<PartitionCondition> condition = condition_of(cohort);
+  update_outage(cohort, condition);
   if (lacks_available_leader(condition)) return;
 
-  if (cohort.was_available && !has_broker(cohort.complete, leadership.leader)) {
-    const auto damage = std::ranges::find(cohort.damaged, leadership.leader, &std::pair<NodeId, LossCause>::first);
+  if (cohort.was_available && !has_broker(cohort.complete, leader)) {
+    const auto damage = std::ranges::find(cohort.damaged, leader, &std::pair<NodeId, LossCause>::first);
     lose_records(cohort, damage == cohort.damaged.end() ? LossCause::kUncleanElection : damage->second);
-    cohort.complete = {leadership.leader};
+    cohort.complete.clear();
+    cohort.restore(leader);
   }
   if (!condition) {
-    cohort.was_available = true;
-    cohort.complete = leadership.isr;
-    cohort.damaged.clear();
-    return;
+    if (!std::exchange(cohort.was_available, true)) cohort.complete = isr;
+    BrokerList& complete = cohort.complete;
+    const auto has_left = [&](NodeId replica) { return !has_broker(isr, replica); };
+    complete.erase(std::remove_if(complete.begin(), complete.end(), has_left), complete.end());
+    std::erase_if(cohort.damaged, [&](const auto& damage) { return has_left(damage.first); });
   }
   // Followers replicate the leader's log even while the partition rejects writes.
-  for (const NodeId member : leadership.isr) {
-    if (cohort.was_available && is_replicating(member) && !has_broker(cohort.complete, member))
-      cohort.complete.push_back(member);
+  for (const NodeId member : isr) {
+    if (cohort.was_available && can_fetch(member, leader)) cohort.restore(member);
   }
 }
 
-void PartitionCohorts::note_isr_change(Cohort& cohort, const PartitionLeadership& before,
-                                       const PartitionLeadership& after) {
-  if (after.leader == cluster::LeadershipsChanged::kNoLeader || after.leader != before.leader) {
+void PartitionCohorts::show(Cohort& cohort, const Leadership& after) {
+  const Leadership before = std::exchange(cohort.visible, after);
+  if (after.leader != cluster::kNoLeader) cohort.stale_leader.reset();
+  if (after.leader == cluster::kNoLeader && before.leader != after.leader) {
     const auto continues = [&](NodeId member) {
-      if (member == before.leader) return !has_broker(before.failed, member);
       // Only in ZooKeeper mode can the ISR keep a registered follower, which is told to stop fetching.
       const bool is_told = cluster::is_broker(controller_) && !is_stale(member) && has_broker(after.isr, member);
-      return replicates(member, before) && !is_told;
+      return member == before.leader || (can_fetch(member, before.leader) && !is_told);
     };
-    if (after.leader != cluster::LeadershipsChanged::kNoLeader) {
-      cohort.stale_leader.reset();
-    } else if (before.leader != after.leader && std::ranges::all_of(before.isr, continues)) {
-      cohort.stale_leader = before.leader;
-    }
-    cohort.awaited.clear();
-    return;
+    if (!cohort.wait && std::ranges::all_of(before.isr, continues)) cohort.stale_leader = before.leader;
   }
+  if (after.leader == cluster::kNoLeader || after.leader != before.leader) return;
   // A follower that joins the ISR has the leader's records, even if the leader fails before the change commits.
   for (const NodeId member : after.isr) {
-    if (has_broker(before.isr, member)) continue;
-    if (!has_broker(cohort.complete, member)) cohort.complete.push_back(member);
-    std::erase_if(cohort.awaited, [&](const auto& follower) { return follower.first == member; });
+    if (!has_broker(before.isr, member)) cohort.restore(member);
   }
-  for (const NodeId member : before.isr) {
-    if (!rules_.awaits_followers || has_broker(after.isr, member)) continue;
-    // A follower that still replicates is in a controlled shutdown.
-    const bool runs = health(member).is_ready;
-    if (runs && !replicates(member, before)) continue;
-    const Time until = (runs ? now_ : stopped_following_[member]) + after.max_lag;
-    if (until <= now_) continue;
-    cohort.awaited.emplace_back(member, until);
-    deadlines_.insert(until);
-  }
+}
+
+void PartitionCohorts::writes_wait(const cluster::WritesWait& wait) { change(wait.id).wait = wait; }
+
+/// Every member of the ISR has fetched the canary's record, and all before it.
+void PartitionCohorts::writes_resume(cluster::ClassId id) {
+  Cohort& cohort = change(id);
+  cohort.wait.reset();
+  if (lacks_available_leader(condition_of(cohort))) return;
+  evaluate(cohort);
+  for (const NodeId member : cohort.visible.isr) cohort.restore(member);
 }
 
 void PartitionCohorts::lose_storage(NodeId broker, LossCause cause, Time synced_until) {
@@ -153,7 +119,9 @@ void PartitionCohorts::lose_storage(NodeId broker, LossCause cause, Time synced_
     synced_until = std::max(synced_until, flush->second);
   }
   for (Cohort& cohort : cohorts_) {
-    const bool is_flushed = cohort.outage.condition && cohort.outage.from <= synced_until;
+    if (cohort.partitions == 0) continue;
+    const OutageProgress& outage = cohort.parts.front().outage;
+    const bool is_flushed = outage.condition && outage.from <= synced_until;
     const auto replica = std::ranges::find(cohort.complete, broker);
     if (replica == cohort.complete.end() || (cause == LossCause::kPowerLoss && is_flushed)) continue;
     cohort.complete.erase(replica);
@@ -163,8 +131,9 @@ void PartitionCohorts::lose_storage(NodeId broker, LossCause cause, Time synced_
 }
 
 void PartitionCohorts::lose_records(Cohort& cohort, LossCause cause) {
-  if (now_ < log_.began() || std::exchange(cohort.lost_records, true) || cohort.partitions == 0) return;
-  log_.add_loss(cause, {cohort.partitions, leadership_of(cohort).settings}, now_);
+  if (now_ < log_.began() || cohort.lost == cohort.partitions) return;
+  log_.add_loss(cause, cohort.affected(cohort.partitions - cohort.lost), now_);
+  cohort.lost = cohort.partitions;
 }
 
 // ---- brokers and links ----
@@ -175,11 +144,7 @@ const BrokerHealth& PartitionCohorts::health(NodeId broker) const {
 }
 
 void PartitionCohorts::set_health(NodeId broker, BrokerHealth health) {
-  if (!health.is_ready && this->health(broker).is_ready) stopped_following_[broker] = now_;
-  if (!health.has_metadata) {
-    stale_.erase(broker);
-    std::erase_if(stalls_, [&](const auto& stall) { return stall.first.leader == broker; });
-  }
+  if (!health.has_metadata) stale_.erase(broker);
   if (health == healthy_) {
     brokers_.erase(broker);
   } else {
@@ -204,130 +169,96 @@ void PartitionCohorts::block_link(NodeId client, NodeId server, Time until) {
   all_changed_ = all_changed_ || is_new;
 }
 
-void PartitionCohorts::set_stall(Fetcher fetcher, std::optional<Time> since) {
-  if (since) {
-    stalls_[fetcher] = {.since = *since, .reported = now_};
-  } else if (stalls_.erase(fetcher) == 0) {
-    return;
-  }
-  changed_leaders_.insert(fetcher.leader);
-}
-
-void PartitionCohorts::forget_unawaited_stalls() {
-  std::map<Fetcher, Stall> awaited;
-  for (const Cohort& cohort : cohorts_) {
-    if (cohort.partitions == 0 || !cohort.outage.condition) continue;
-    const PartitionLeadership& leadership = leadership_of(cohort);
-    for (const NodeId member : leadership.isr) awaited.insert(stalls_.extract({member, leadership.leader}));
-  }
-  stalls_ = std::move(awaited);
-}
-
 // ---- splitting and merging ----
 
-std::uint32_t PartitionCohorts::intern(const PartitionLeadership& leadership) {
-  std::uint64_t hash = 0;
-  const auto mix = [&hash](std::int64_t value) {
-    hash = (hash + static_cast<std::uint64_t>(value)) * 0x9e3779b97f4a7c15U;
-  };
-  mix(leadership.leader.value());
-  for (const NodeId member : leadership.isr) mix(member.value());
-  for (const char letter : leadership.settings.topic) mix(letter);
-  for (;; ++hash) {
-    const auto [entry, is_new] = states_by_hash_.try_emplace(hash, static_cast<std::uint32_t>(states_.size()));
-    if (is_new) states_.push_back({leadership});
-    if (states_[entry->second].leadership == leadership) return entry->second;
-  }
+PartitionCohorts::Cohort& PartitionCohorts::change(cluster::ClassId id) {
+  Cohort& cohort = cohorts_.at(static_cast<std::size_t>(id));
+  if (!std::exchange(cohort.has_changed, true)) changed_.push_back(id);
+  return cohort;
 }
 
-PartitionCohorts::Id PartitionCohorts::move(Id from, std::uint32_t state) {
-  if (from != kAbsent && cohorts_[from].state == state) return from;
-  const Id steady = states_[state].steady;
-  const bool joins_steady = from == kAbsent && steady != kAbsent && !all_changed_;
-  auto& last = states_[state].last_split;
-  if (!joins_steady && (last.first != from || last.second == kAbsent)) last = {from, split(from, state)};
-  const Id next = joins_steady ? steady : last.second;
-  ++cohorts_[next].partitions;
-  if (from == kAbsent) {
-    log_.add_partitions(1);
-  } else if (--cohorts_[from].partitions == 0) {
-    emptied_.push_back(from);
+PartitionCohorts::Parts PartitionCohorts::Cohort::take(std::int64_t count) {
+  ENSURE_LE(count, partitions);
+  partitions -= count;
+  Parts taken;
+  while (count > 0) {
+    Part& oldest = parts.front();
+    taken.push_back({std::min(count, oldest.partitions), oldest.outage});
+    count -= taken.back().partitions;
+    oldest.partitions -= taken.back().partitions;
+    if (oldest.partitions == 0) parts.erase(parts.begin());
   }
-  return next;
+  return taken;
 }
 
-[[gnu::noinline]] PartitionCohorts::Id PartitionCohorts::split(Id from, std::uint32_t state) {
-  Id& id = splits_[{from, state}];
-  if (id != kAbsent) return id;
-  if (unused_.empty()) {
-    id = static_cast<Id>(cohorts_.size());
-    cohorts_.emplace_back();
+void PartitionCohorts::move(const cluster::ClassMove& move, bool is_visible) {
+  const bool is_new = move.to == std::ssize(cohorts_);
+  const bool is_created = move.from == cluster::kNoClass;
+  if (is_new) {
+    Cohort& copy =
+        cohorts_.emplace_back(is_created ? Cohort{} : Cohort(cohorts_.at(static_cast<std::size_t>(move.from))));
+    copy.partitions = copy.lost = 0;
+    copy.parts.clear();
+    copy.has_changed = false;
+  }
+  Parts moved;
+  std::int64_t lost = 0;
+  if (is_created) {
+    moved.push_back({.partitions = move.partitions});
+    log_.add_partitions(move.partitions);
   } else {
-    id = unused_.back();
-    unused_.pop_back();
+    Cohort& from = change(move.from);
+    lost = from.lost * move.partitions / from.partitions;
+    from.lost -= lost;
+    moved = from.take(move.partitions);
+    if (move.to == cluster::kNoClass) {
+      for (auto& [partitions, outage] : moved) {
+        log_.enter(outage, std::nullopt, from.affected(partitions), now_);
+        log_.set_still_served(outage, false, partitions);
+      }
+      log_.add_partitions(-move.partitions);
+    }
+    if (from.partitions == 0 && move.to != move.from) {
+      from = {};
+      withholding_.erase(move.from);
+    }
   }
-  Cohort& cohort = cohorts_[id] = cohorts_[from];
-  if (from != kAbsent) note_isr_change(cohort, leadership_of(cohort), states_[state].leadership);
-  cohort.state = state;
-  cohort.successor = id;
-  cohort.partitions = 0;
-  return id;
+  if (move.to == cluster::kNoClass) return;
+
+  Cohort& to = change(move.to);
+  to.parts.insert(to.parts.end(), moved.begin(), moved.end());
+  to.partitions += move.partitions;
+  to.lost += lost;
+  const bool joins = !is_new && move.to != move.from;
+  if (!joins) to.topics.clear();
+  add_topics(to.topics, move.topics, cluster::kMostNamedTopics + 1);
+  if (joins) return;
+  const Leadership leadership{move.leader, move.isr, move.replicas, move.min_isr};
+  if (is_created || (is_visible && to.withheld.empty())) return show(to, leadership);
+  to.withheld.push_back(leadership);
+  withholding_.insert(move.to);
 }
 
-[[gnu::noinline]] void PartitionCohorts::remove(Id from) {
-  if (from == kAbsent) return;
-  Cohort& cohort = cohorts_[from];
-  OutageProgress outage = cohort.outage;
-  log_.enter(outage, std::nullopt, {1, leadership_of(cohort).settings}, now_);
-  log_.set_still_served(outage, false, 1);
-  log_.add_partitions(-1);
-  if (--cohort.partitions == 0) emptied_.push_back(from);
-}
-
-/// Only a cohort of this instant can be merged into another, because only its partitions look up their successor.
-void PartitionCohorts::merge_if_steady(Id id) {
-  Cohort& cohort = cohorts_[id];
-  if (cohort.outage.condition || cohort.lost_records || !cohort.awaited.empty()) return;
-  Id& steady = states_[cohort.state].steady;
-  if (steady == kAbsent) {
-    steady = id;
-    return;
+void PartitionCohorts::publish() {
+  for (const cluster::ClassId id : std::exchange(withholding_, {})) {
+    Cohort& cohort = change(id);
+    for (const Leadership& leadership : std::exchange(cohort.withheld, {})) show(cohort, leadership);
   }
-  cohorts_[steady].partitions += std::exchange(cohort.partitions, 0);
-  cohort.successor = steady;
-  unused_.push_back(id);
 }
 
-void PartitionCohorts::release(Id id) {
-  Cohort& cohort = cohorts_[id];
-  if (cohort.partitions > 0 || cohort.successor != id || states_[cohort.state].steady == id) return;
-  cohort.successor = kAbsent;
-  unused_.push_back(id);
-}
+// ---- time ----
 
 void PartitionCohorts::settle() {
-  const bool all_changed = std::exchange(all_changed_, false);
-  const bool any_changed = all_changed || !changed_leaders_.empty();
-  for (Id id = 1; any_changed && id < cohorts_.size(); ++id) {
-    Cohort& cohort = cohorts_[id];
-    if (!all_changed && !changed_leaders_.contains(leadership_of(cohort).leader)) continue;
+  const auto evaluate_changed = [&](Cohort& cohort) {
+    cohort.has_changed = false;
     if (cohort.partitions > 0) evaluate(cohort);
-    Id& steady = states_[cohort.state].steady;
-    if (steady != id || (cohort.partitions > 0 && !cohort.outage.condition && !cohort.lost_records)) continue;
-    steady = kAbsent;
-    release(id);
+  };
+  if (std::exchange(all_changed_, false)) {
+    std::ranges::for_each(cohorts_, evaluate_changed);
+  } else {
+    for (const cluster::ClassId id : changed_) evaluate_changed(cohorts_[static_cast<std::size_t>(id)]);
   }
-  for (const auto& [origin, id] : splits_) {
-    states_[origin.second].last_split = {0, 0};
-    if (cohorts_[id].partitions == 0) continue;
-    if (!all_changed) evaluate(cohorts_[id]);
-    merge_if_steady(id);
-  }
-  if (!stalls_.empty() && (any_changed || !splits_.empty())) forget_unawaited_stalls();
-  changed_leaders_.clear();
-  splits_.clear();
-  for (const Id id : emptied_) release(id);
-  emptied_.clear();
+  changed_.clear();
 }
 
 void PartitionCohorts::advance(Time at) {
@@ -348,8 +279,7 @@ AvailabilityResult PartitionCohorts::finish(Time end) && {
   settle();
   log_.end_run(now_);
   for (Cohort& cohort : cohorts_) {
-    if (cohort.partitions == 0) continue;
-    log_.enter(cohort.outage, std::nullopt, {cohort.partitions, leadership_of(cohort).settings}, now_);
+    for (auto& [partitions, outage] : cohort.parts) log_.enter(outage, std::nullopt, cohort.affected(partitions), now_);
   }
   return std::move(log_).finish(now_);
 }

@@ -7,7 +7,8 @@
 namespace kraftsim::measure {
 namespace {
 
-constexpr kraft::Duration kSevereDelay = std::chrono::seconds(1);
+/// A KRaft commit that takes this long is late.
+constexpr kraft::Duration kSevereDelay = std::chrono::milliseconds(500);
 constexpr std::uint32_t kP99 = 990'000;
 /// At this rate, one segment in 100 is lost three times in a row, and TCP's backoff then delays it by 1.4 s.
 constexpr std::uint32_t kSevereLossMillionths = 215'000;
@@ -25,7 +26,7 @@ bool delays_appends(const world::DiskProfile& disk) {
 }
 
 bool delays_severely(const world::LinkProfile& link) {
-  return link.latency.quantile(kP99) > kSevereDelay || link.loss_millionths >= kSevereLossMillionths ||
+  return 2 * link.latency.quantile(kP99) > kSevereDelay || link.loss_millionths >= kSevereLossMillionths ||
          limits_severely(link.bandwidth_bytes_per_s);
 }
 

@@ -1,5 +1,5 @@
 // The sentences come from the cluster specification, so they are the same before, during and after a run.
-#include "sim/report/assumptions.hpp"
+#include "sim/scenario/assumptions.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,10 +10,10 @@
 #include "sim/model/spec/recovery_spec.hpp"
 #include "sim/model/spec/write_size.hpp"
 
-namespace kraftsim::report {
+namespace kraftsim::scenario {
 namespace {
 
-bool slows_a_cpu(const scenario::Scenario& scenario) {
+bool slows_a_cpu(const Scenario& scenario) {
   const auto is_slow_cpu = [](const cluster::Fault& fault) {
     return traits(fault.action).mechanism == cluster::Mechanism::kSlowCpu;
   };
@@ -22,25 +22,38 @@ bool slows_a_cpu(const scenario::Scenario& scenario) {
                              [](const cluster::MachineSpec& machine) { return machine.percent > 100; });
 }
 
+/// One line in place of describe_assumptions; empty if the scenario states a size or a rate.
+std::string summary_of_defaults(const cluster::ClusterSpec& spec) {
+  const cluster::RecoverySpec& recovery = *spec.recovery;
+  std::string start = cluster::about(recovery.process_start) + " to start a process (recovery).";
+  if (spec.kafka_replication) return "empty topics, and " + start;
+  if (recovery.partitions == 0) return start;
+  if (recovery.produce_rate_stated || std::ranges::any_of(recovery.partition_sizes, &cluster::PartitionSize::stated)) {
+    return {};
+  }
+  return fmt::format("partitions of {}, logs that grow by {}/s, and {}",
+                     cluster::about_bytes(cluster::kDefaultPartitionSize), cluster::about_bytes(recovery.produce_rate),
+                     start);
+}
+
 }  // namespace
 
-std::vector<std::string> assumptions(const scenario::Scenario& scenario) {
+AssumedValues assumptions_of(const Scenario& scenario) {
+  if (scenario.saved_assumptions) return *scenario.saved_assumptions;
   if (scenario.clusters.empty()) return {};
   const cluster::ClusterSpec& spec = scenario.clusters.front();
   std::vector<std::string> sentences = cluster::describe_assumptions(spec);
+  std::string text = summary_of_defaults(spec);
+  if (text.empty()) text = fmt::format("{}", fmt::join(sentences, " "));
   if (!spec.workload.data_clients.empty() && slows_a_cpu(scenario)) {
     sentences.push_back(fmt::format(
         "At full speed, a broker needs {} of CPU time for each request and for each {} of records, on {} threads. It "
         "has no load besides the scenario's clients.",
         cluster::about(cluster::kRequestCpu), cluster::about_bytes(cluster::kBytesPerRequestCpu),
         cluster::kRequestThreads));
+    text += " " + sentences.back();
   }
-  return sentences;
+  return {std::move(sentences), "Assumed: " + text};
 }
 
-std::string assumptions_text(const scenario::Scenario& scenario) {
-  const std::vector<std::string> sentences = assumptions(scenario);
-  return sentences.empty() ? "" : fmt::format("Assumed: {}", fmt::join(sentences, " "));
-}
-
-}  // namespace kraftsim::report
+}  // namespace kraftsim::scenario

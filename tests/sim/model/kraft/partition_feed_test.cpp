@@ -1,11 +1,11 @@
 // What brokers' replicas hear of the metadata log.
-#include "sim/model/kraft/partitions_in_use.hpp"
+#include "sim/model/kraft/partition_feed.hpp"
 
 #include <doctest/doctest.h>
 
 #include "core/metadata/apply.hpp"
-#include "sim/model/spec/keys/keys.hpp"
 #include "sim/model/kraft/clients.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -13,21 +13,26 @@ namespace metadata = kraft::metadata;
 namespace records = kraft::records;
 using kraft::NodeId;
 
-TEST_CASE("a setting that changes is heard of by whom it is for") {
+TEST_CASE("min.insync.replicas moves the topics that it is for to other classes") {
   cluster::ClusterSpec spec;
   spec.brokers = {{.id = NodeId(101)}};
   spec.topics = {{.count = 2}};
-  spec.workload.data_clients = {{.count = 1, .partitions = 2}};
-  const data::DataPlane data(spec);
-  PartitionsInUse in_use(spec, data);
+  world::World world(world::WorldOptions{});
+  world.add_node(NodeId(101), {});
+  data::DataPlane data(spec);
+  PartitionFeed feed(spec);
   auto image = kraft::share<metadata::Image>();
 
   const auto least_after = [&](records::MetadataRecords news) {
     const auto batch = records::make_batch(image->end_offset, kraft::Epoch(1), {}, std::move(news));
     image = metadata::apply(image, *batch);
-    std::vector<std::int32_t> heard;
-    for (const auto& [index, state] : in_use.look({.committed = {batch}}, *image)) heard.push_back(state.min_insync);
-    return heard;
+    feed.advance(world, data, NodeId(1), image);
+    std::vector<std::int32_t> of_topics;
+    for (std::int32_t topic = 0; topic < 2; ++topic) {
+      const data::ClassId id = data.classes().class_of({.topic = topic});
+      if (id != data::kNoClass) of_topics.push_back(data.classes().key(id).min_insync);
+    }
+    return of_topics;
   };
   const auto set = [](metadata::ResourceType type, std::string of, std::optional<std::string> value) {
     return records::MetadataRecords{records::ConfigRecord{.resource_type = static_cast<std::int8_t>(type),
@@ -44,14 +49,15 @@ TEST_CASE("a setting that changes is heard of by whom it is for") {
                                                 .topic_id = id,
                                                 .replicas = {NodeId(101)},
                                                 .isr = {NodeId(101)},
-                                                .leader = NodeId(101)}}) == Least{0});
+                                                .leader = NodeId(101)}}) ==
+          Least(static_cast<std::size_t>(topic + 1), 0));
   }
   using enum metadata::ResourceType;
-  CHECK(least_after(set(kTopic, first, "3")) == Least{3});
+  CHECK(least_after(set(kTopic, first, "3")) == Least{3, 0});
   CHECK(least_after(set(kBroker, "", "2")) == Least{3, 2});
-  CHECK(least_after(set(kTopic, first, std::nullopt)) == Least{2});
-  CHECK(least_after(set(kTopic, "another", "3")).empty());
-  CHECK(least_after(set(kBroker, "101", "3")).empty());
+  CHECK(least_after(set(kTopic, first, std::nullopt)) == Least{2, 2});
+  CHECK(least_after(set(kTopic, "another", "3")) == Least{2, 2});
+  CHECK(least_after(set(kBroker, "101", "3")) == Least{2, 2});
 }
 
 }  // namespace kraftsim::kraft_host

@@ -59,7 +59,8 @@ def test_an_outage_lasts_until_the_next_retransmission(clients):
 def test_the_outages_on_a_slow_link_do_not_add_up():
     case = scenario([], [{"at": "3s", "bad_link": LINK | {"latency": {"uniform": ["900ms", "1s"]}, "for": "20s"}}], 30)
     [found] = longest(case, DERIVED)
-    assert found == pytest.approx([1.95] * len(found), abs=0.1)
+    # A record waits for the fetch in flight, and then for the round trip that replicates it.
+    assert all(1.8 < length < 4 for length in found)
 
 
 @pytest.mark.parametrize("replication", [1, 3])
@@ -77,10 +78,11 @@ def test_a_configured_link_counts_as_a_fault_does():
         assert run(case)["verdict"] == verdict
 
 
-def test_a_follower_that_rejoins_the_isr_is_not_awaited_on_its_old_connection():
+def test_a_follower_that_is_about_to_rejoin_the_isr_is_awaited_on_its_old_connection():
+    """On the engine kafka-full, a producer waits for 11.4 s after the partition has healed."""
     isolation = {"at": "3s", "partition": {"isolate": "broker:1", "for": "15s"}}
-    outages = run(scenario([], [isolation], 60))["availability"]["outages"]
-    assert outages and all(outage["to_ns"] < 15 * SECOND for outage in outages)
+    last = run(scenario([], [isolation], 60))["availability"]["outages"][-1]
+    assert last["from_ns"] > 18 * SECOND and last["longest_ns"] == pytest.approx(11.4 * SECOND, abs=SECOND)
 
 
 @pytest.mark.parametrize("fault", [{"cut": LINK}, {"slow_disk": {"node": "broker:1", "write": "1s", "for": "1s"}}])
@@ -89,7 +91,7 @@ def test_a_broker_can_crash_at_the_instant_at_which_it_is_impaired(fault):
     assert run(scenario([], faults, 5))["verdict"] == "passed"
 
 
-def test_probing_ends_with_the_impairment():
+def test_classes_sleep_again_after_an_impairment():
     def events(faults, seconds):
         return run(scenario([], faults, seconds))["events"]
 
@@ -105,14 +107,92 @@ def test_clients_use_every_class_of_partitions(stated, verdict):
     assert run(case)["verdict"] == verdict
 
 
-def test_an_offsets_topic_between_two_classes_displaces_no_partition():
-    case = scenario([{"commit": "auto"}], [{"at": "1s", "stop": {"node": "brokers", "restart_after": "5s"}}], 30)
+def topics_in_use(clients):
+    case = scenario([clients], [], 5)
     case["cluster"]["topics"] = [
+        {"names": ["__consumer_offsets"], "partitions": 50, "replication": 3},
         {"names": ["first"], "partitions": 30, "replication": 3},
-        {"names": ["__consumer_offsets"], "partitions": 5, "replication": 3},
         {"names": ["last"], "partitions": 6, "replication": 1},
     ]
-    assert run(case)["availability"]["producer_partitions"] == 24 + 5 + 3
+    return case
+
+
+@pytest.mark.parametrize("clients, partitions", [({}, 36), ({"topics": ["last"]}, 6), ({"partitions": 4}, 4)])
+def test_clients_use_their_topics_and_no_internal_one(clients, partitions):
+    assert run(topics_in_use(clients))["availability"]["producer_partitions"] == partitions
+
+
+def test_an_unknown_topic_of_clients_is_an_error():
+    with pytest.raises(AssertionError, match="expected an initial topic .* got 'lost'"):
+        run(topics_in_use({"topics": ["lost"]}))
+
+
+def test_one_of_many_brokers_cannot_fail_unnoticed():
+    for broker in range(1, 25, 4):
+        case = scenario([{"consumers": 0}], [{"at": "2s", "crash": {"node": f"broker:{broker}"}}], 20)
+        case["cluster"] = {"brokers": {"count": 24}, "topics": [{"count": 25, "partitions": 12, "replication": 3}]}
+        assert run(case)["metrics"][OBSERVED] > 7 * SECOND, broker
+
+
+@pytest.mark.parametrize("brokers, partitions", [(6, 300), (24, 96), (24, 960)])
+def test_a_failed_follower_delays_as_many_writes_in_the_sample_as_in_all_partitions(brokers, partitions):
+    def late(clients):
+        case = scenario([{"consumers": 0} | clients], [{"at": "2s", "crash": {"node": "broker:2"}}], 15)
+        case["cluster"] = {"brokers": {"count": brokers}, "topics": [{"partitions": partitions, "replication": 3}]}
+        [[[value]]] = samples(case, 1, "late_writes_ppm")
+        return value
+
+    assert late({}) == pytest.approx(late({"partitions": partitions}), rel=0.05)
+
+
+def test_a_slow_disk_that_makes_kraft_unavailable_does_not_pass_in_zookeeper_mode():
+    fault = {"at": "2s", "slow_disk": {"node": "coordinators", "fsync": "600ms", "for": "10s"}}
+    case = scenario([], [fault], 20, expect=[{"metric": "unavailable_controller_longest", "max": {"below": "500ms"}}])
+    assert [run(case | {"coordination": mode})["verdict"] for mode in MODES] == ["failed", "inconclusive"]
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_canaries_do_not_delay_the_records_of_clients(mode):
+    """A record needs one round trip to a follower, although the canaries fetch over the same link all the time."""
+    case = scenario([{"consumers": 0}], [], 20, coordination=mode, network={"links": [LINK | {"latency": "80ms"}]})
+    case["expect"] = [{"metric": "produce_latency", "p90": {"above": "160ms", "below": "180ms"}}]
+    assert run(case)["verdict"] == "passed"
+
+
+def test_late_writes_are_exact_although_a_buffer_was_full():
+    """Every partition stops for 8 of 40 s, and the records of the last second of that are on time."""
+    clients = {"consumers": 0, "rate": "20MB/s"}
+    case = scenario([clients], [{"at": "5s", "pause": {"node": "brokers", "for": "8s"}}], 40)
+    case["expect"] = [{"metric": "late_writes_ppm", "most": 250_000}]
+    result = run(case)
+    [[[late]]] = samples(case, 1, "late_writes_ppm")
+    assert result["verdict"] == "passed" and "produce_latency" in result["lower_bounds"]
+    assert late == pytest.approx(200_000, rel=0.15)
+
+
+def test_each_entry_has_its_own_objective():
+    entries = [{"name": "strict", "objective": "500ms"}, {"name": "lenient", "objective": "5s"}]
+    case = scenario(entries, [{"at": "5s", "pause": {"node": "brokers", "for": "2s"}}], 20)
+    for name, verdict in (("strict", "failed"), ("lenient", "passed")):
+        assert run(case | {"expect": [{"metric": "late_writes_ppm", "clients": name, "most": 0}]})["verdict"] == verdict
+
+
+def test_a_rate_and_its_records_are_the_same_traffic():
+    fault = [{"at": "5s", "pause": {"node": "brokers", "for": "8s"}}]
+    by_rate = {"consumers": 0, "rate": "24MB/s", "record_size": "1MB", "every": "1m"}
+    by_records = {"consumers": 0, "record_size": "1MB", "every": "250ms"}
+    assert run(scenario([by_rate], fault, 20))["digest"] == run(scenario([by_records], fault, 20))["digest"]
+
+
+def test_a_follower_that_fetched_before_it_registered_holds_back_the_high_watermark():
+    """As on the engine kafka-full, its broker epoch of -1 counts for the new registration."""
+    faults = [
+        {"at": "20s", "crash": {"node": "broker:2", "restart_after": "2s", "machine": True}},
+        {"at": "28s", "partition": {"links": [["broker:2", "broker:1"]], "for": "50s"}},
+    ]
+    recovery = {"partition_size": "0B", "produce_rate": "1kB/s", "process_start": "0s"}
+    [found] = longest(scenario([], faults, 90, recovery=recovery, timer_phase="random"), DERIVED)
+    assert max(found) == pytest.approx(30, abs=1.5)
 
 
 def test_assess_reports_gray_failures_without_counting_them():

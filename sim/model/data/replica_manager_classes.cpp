@@ -1,0 +1,90 @@
+// The part of ReplicaManager that keeps the replicas of classes of partitions.
+#include <algorithm>
+
+#include "core/base/check.hpp"
+#include "sim/model/data/replica_manager.hpp"
+
+namespace kraftsim::data {
+
+const ReplicaManager::Partition& ReplicaManager::class_at(PartitionIndex index) const {
+  static const Partition absent;
+  const auto found = classes_.find(index);
+  return found == classes_.end() ? absent : found->second;
+}
+
+bool ReplicaManager::is_of_classes(const Message& message) const {
+  const auto names_a_class = [&](const auto* fetch) {
+    return fetch != nullptr && !fetch->partitions.empty() && is_class(fetch->partitions.front().partition);
+  };
+  return names_a_class(get_if<FetchRequest>(&message.body)) || names_a_class(get_if<FetchResponse>(&message.body));
+}
+
+void ReplicaManager::add_class(PartitionIndex index, bool is_awake, const Brokers& behind) {
+  ENSURE(!hosts(index));
+  classes_.emplace_hint(classes_.end(), index, Partition{.index = index, .is_awake = is_awake, .behind = behind});
+}
+
+void ReplicaManager::copy_class(Time now, PartitionIndex from, PartitionIndex to) {
+  if (!hosts(from)) return;
+  Partition& copy = classes_.emplace_hint(classes_.end(), to, at(from))->second;
+  copy.index = to;
+  if (const auto delay = delayed_.find(from); delay != delayed_.end()) delayed_[to] = delay->second;
+  start_following(now, copy);
+}
+
+void ReplicaManager::remove_class(PartitionIndex index) {
+  const auto removed = classes_.extract(index);
+  if (removed.empty()) return;
+  stop_following(removed.mapped());
+  delayed_.erase(index);
+}
+
+/// The members of the ISR have fetched all along.
+void ReplicaManager::wake(Time now, PartitionIndex index) {
+  if (!hosts(index) || at(index).is_awake) return;
+  Partition& partition = at(index);
+  partition.is_awake = true;
+  for (auto& [node, follower] : partition.followers) {
+    if (!contains(partition.state.isr, node)) continue;
+    follower.end = follower.seen_end = partition.log.end();
+    follower.caught_up = follower.fetched = now;
+  }
+  if (!follows(partition)) return;
+  followed_.at(partition.state.now.leader).awake.insert(index);
+  refetch(now, partition);
+}
+
+void ReplicaManager::sleep(PartitionIndex index) {
+  if (!hosts(index)) return;
+  Partition& partition = at(index);
+  partition.is_awake = false;
+  if (!follows(partition)) return;
+  Followed& followed = followed_.at(partition.state.now.leader);
+  followed.awake.erase(index);
+  followed.is_connected = followed.is_connected || !contains(partition.behind, self_);
+}
+
+bool ReplicaManager::are_alike(PartitionIndex one, PartitionIndex other) const {
+  const Partition& a = at(one);
+  const Partition& b = at(other);
+  return a.state == b.state && a.is_offline == b.is_offline && a.behind == b.behind;
+}
+
+bool ReplicaManager::is_outdated(NodeId leader, std::int64_t request) const {
+  const auto fetcher = fetchers_.find({.leader = leader, .of_classes = true});
+  return fetcher != fetchers_.end() && fetcher->second.id == request && fetcher->second.is_outdated;
+}
+
+void ReplicaManager::release(Time now, NodeId follower) {
+  for (DelayedFetch& fetch : fetches_) {
+    if (fetch.from.node == follower && is_of_classes(fetch.request)) fetch.deadline = std::min(fetch.deadline, now);
+  }
+}
+
+bool ReplicaManager::has_whole_log(PartitionIndex index, NodeId follower) const {
+  const Partition& partition = at(index);
+  const auto found = partition.followers.find(follower);
+  return found != partition.followers.end() && found->second.end == partition.log.end();
+}
+
+}  // namespace kraftsim::data
