@@ -362,7 +362,15 @@ bool World::handle(WriteCompleted& completed) {
 
 void World::slow_cpu(NodeId node, std::int32_t percent) {
   ENSURE_GE(percent, 1);
-  for (const NodeId each : sharing(node)) at(each).cpu_percent = percent;
+  for (const NodeId each : sharing(node)) {
+    Process& process = at(each);
+    const std::int32_t former = std::exchange(process.cpu_percent, percent);
+    const Time from = std::max(now_, process.start_paused_until);
+    if (!process.start_wanted || process.starts_at <= from || former == percent) continue;
+    // The rest of a start runs at the new speed.
+    process.starts_at = from + (process.starts_at - from) / former * percent;
+    push(process.starts_at, StartDue{each});
+  }
 }
 
 void World::slow_disk(NodeId node, const DiskProfile& extra) {

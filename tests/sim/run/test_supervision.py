@@ -87,6 +87,8 @@ def test_a_start_takes_the_time_of_the_jvm(mode):
         ({"stop": {"node": "broker:1"}}, None),
         ({"start": {"node": "broker:1"}}, 7),
         ({"pause": {"node": "broker:1", "for": "2s"}}, 9),
+        ({"slow_cpu": {"node": "broker:1", "percent": 200, "for": "2s"}}, 8),
+        ({"at": "2s", "slow_cpu": {"node": "broker:1", "percent": 500, "for": "6s"}}, 11),
     ],
 )
 def test_a_fault_during_the_start_strikes_both_nodes_of_a_combined_process(fault, runs_at):
