@@ -3,8 +3,11 @@ package org.kraftsim.engine.controller;
 
 import com.yammer.metrics.core.Meter;
 import com.yammer.metrics.core.MetricsRegistry;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.controller.metrics.ControllerMetadataMetrics;
 import org.apache.kafka.controller.metrics.ControllerMetadataMetricsPublisher;
 import org.apache.kafka.image.MetadataDelta;
@@ -30,6 +33,8 @@ final class MetricChecks implements MetadataPublisher {
   private final Effects effects;
   private final ControllerMetadataMetrics metrics = new ControllerMetadataMetrics(Optional.empty());
   private final ControllerMetadataMetricsPublisher publisher;
+  /** KAFKA-19383 leaves deleted topics in the image, which ImagesAgree reports. The gauges rightly omit them. */
+  private final Set<Uuid> deletedTopics = new HashSet<>();
   private MetadataImage image = MetadataImage.EMPTY;
   private boolean hasTransientBroker; // the current delta registers and unregisters it
   private boolean hasSkippedDelta;
@@ -72,6 +77,12 @@ final class MetricChecks implements MetadataPublisher {
     } else if (manifest instanceof LogDeltaManifest && delta.topicsDelta() != null) {
       checkElections(delta.topicsDelta(), UNCLEAN.count() - counted);
     }
+    if (hasSkippedDelta || !(manifest instanceof LogDeltaManifest)) {
+      deletedTopics.clear(); // the gauges were counted from the image
+    } else if (delta.topicsDelta() != null) {
+      deletedTopics.addAll(delta.topicsDelta().deletedTopicIds());
+    }
+    deletedTopics.retainAll(next.topics().topicsById().keySet());
     image = next;
     if (delta.topicsDelta() != null || delta.clusterDelta() != null) checkGauges();
   }
@@ -85,13 +96,14 @@ final class MetricChecks implements MetadataPublisher {
     long offline = 0;
     long imbalanced = 0;
     for (TopicImage topic : image.topics().topicsById().values()) {
+      if (deletedTopics.contains(topic.id())) continue;
       for (PartitionRegistration partition : topic.partitions().values()) {
         partitions++;
         if (partition.leader < 0) offline++;
         if (partition.leader != partition.replicas[0]) imbalanced++;
       }
     }
-    expect("GlobalTopicCount", image.topics().topicsById().size(), metrics.globalTopicCount());
+    expect("GlobalTopicCount", image.topics().topicsById().size() - deletedTopics.size(), metrics.globalTopicCount());
     expect("GlobalPartitionCount", partitions, metrics.globalPartitionCount());
     expect("OfflinePartitionsCount", offline, metrics.offlinePartitionCount());
     expect("PreferredReplicaImbalanceCount", imbalanced, metrics.preferredReplicaImbalanceCount());
