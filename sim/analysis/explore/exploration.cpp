@@ -12,9 +12,9 @@
 #include "core/base/digest.hpp"
 #include "sim/analysis/explore/detail/search.hpp"
 #include "sim/analysis/swarm/mode_document.hpp"
-#include "sim/model/spec/recovery_spec.hpp"
 #include "sim/observe/measure/catalogue/queries.hpp"
 #include "sim/run/sweep_expect.hpp"
+#include "sim/scenario/assumptions.hpp"
 #include "sim/support/workers.hpp"
 
 namespace kraftsim::explore {
@@ -125,7 +125,7 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
         "single run, so an outage that ends does not fail a placement.");
   }
   if (auto note = scenario::unchecked_limits_note(first.scenario())) notes.push_back(std::move(*note));
-  for (std::string& assumed : cluster::describe_assumptions(first.spec())) notes.push_back(std::move(assumed));
+  notes.push_back(scenario::assumptions_of(first.scenario()).text);
   return notes;
 }
 

@@ -11,9 +11,9 @@
 #include "sim/analysis/swarm/mode_document.hpp"
 #include "sim/analysis/swarm/reach.hpp"
 #include "sim/model/spec/fault_words.hpp"
-#include "sim/model/spec/recovery_spec.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/sweep_expect.hpp"
+#include "sim/scenario/assumptions.hpp"
 #include "sim/scenario/edit.hpp"
 #include "sim/support/document.hpp"
 
@@ -162,9 +162,7 @@ std::vector<std::string> FaultSearch::notes() const {
         "an outage does not fail a seed.");
   }
   if (auto note = unchecked_limits_note(scenario_)) notes.push_back(std::move(*note));
-  for (std::string& assumed : cluster::describe_assumptions(scenario_.clusters.front())) {
-    notes.push_back(std::move(assumed));
-  }
+  notes.push_back(assumptions_of(scenario_).text);
   return notes;
 }
 

@@ -93,7 +93,7 @@ def test_the_result_says_what_was_not_checked(tmp_path):
     code, result = swarm(write(tmp_path), "--seeds", "1-2", "--faults", "crash")
     assert code == 0
     assert any(note.startswith("Only invariants are checked") for note in result["notes"])
-    assert any("Process start 3 s" in note for note in result["notes"])
+    assert any("3 s to start a process" in note for note in result["notes"])
 
 
 def test_a_swarm_in_which_no_run_passes_is_inconclusive(tmp_path):
