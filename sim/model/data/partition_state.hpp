@@ -1,4 +1,5 @@
 // What the metadata say of partitions, in the same terms for every metadata mode.
+// The hosts translate their own metadata into these, so the data plane knows neither KRaft nor ZooKeeper.
 #pragma once
 
 #include <algorithm>

@@ -440,7 +440,8 @@ std::int64_t Producers::draw_unreplicated(PartitionIndex index, NodeId leader, T
   if (these_.acks != Acks::kLeader || partition.records == 0) return 0;
   const bool was_writing = partition.acknowledged_at + these_.every + kStallThreshold >= fetched;
   if (partition.acknowledged_by != leader || !was_writing) return 0;
-  const Duration per_record = std::max(Duration(1), these_.every * these_.count / partition.records);  // of one producer
+  // That of one producer.
+  const Duration per_record = std::max(Duration(1), these_.every * these_.count / partition.records);
   const std::int64_t records =
       std::min<std::int64_t>(batch_records_ / these_.count, config_.batch.linger / per_record + 1);
   const BatchStream batches{.producers = these_.count, .interval = per_record * records, .records = records};

@@ -35,7 +35,8 @@ cluster::Reason lag_reason(const ReplicaConfig& config, std::optional<std::int32
           .partition = partition};
 }
 
-cluster::Reason backoff_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition, NodeId leader, Error error) {
+cluster::Reason backoff_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition, NodeId leader,
+                               Error error) {
   using Kind = cluster::Reason::Kind;
   return {.kind = error == Error::kNetworkException ? Kind::kUnreachable : Kind::kRejection,
           .request = "Fetch",
@@ -425,7 +426,8 @@ Error ReplicaManager::mistake_in(const FetchFrom& fetch, NodeId follower) const 
 }
 
 /// Partition.updateFollowerFetchState and maybeExpandIsr: what a follower asks for, it does not have yet.
-[[gnu::flatten]] void ReplicaManager::note_fetch(Time now, const FetchRequest& request, const FetchFrom& fetch, Effects& fx) {
+[[gnu::flatten]] void ReplicaManager::note_fetch(Time now, const FetchRequest& request, const FetchFrom& fetch,
+                                                 Effects& fx) {
   const NodeId from = request.follower;
   if (!hosts(fetch.partition)) return;
   Partition& partition = at(fetch.partition);
@@ -594,7 +596,8 @@ void ReplicaManager::fetch(Time now, Lane lane, Effects& fx) {
   const NodeId leader = lane.leader;
   Fetcher& fetcher = fetchers_.at(lane);
   if (fetcher.id != 0 || now < fetcher.due) return;
-  FetchRequest request{.follower = self_, .partitions = {}, .max_wait = fetch_wait(), .lacks_broker_epoch = lacks_broker_epoch_};
+  FetchRequest request{
+      .follower = self_, .partitions = {}, .max_wait = fetch_wait(), .lacks_broker_epoch = lacks_broker_epoch_};
   request.partitions.reserve(fetcher.asked.capacity());
   Followed& followed = followed_[leader];
   for (const PartitionIndex index : followed.awake) {

@@ -34,10 +34,11 @@ using kraft::Duration;
 using kraft::Time;
 
 /// Why a leader removes this follower from the ISR.
-[[nodiscard]] cluster::Reason lag_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition, NodeId follower);
+[[nodiscard]] cluster::Reason lag_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition,
+                                         NodeId follower);
 /// Why a follower stops fetching the partition for a while.
-[[nodiscard]] cluster::Reason backoff_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition, NodeId leader,
-                                             Error error);
+[[nodiscard]] cluster::Reason backoff_reason(const ReplicaConfig& config, std::optional<std::int32_t> partition,
+                                             NodeId leader, Error error);
 
 class ReplicaManager {
  public:
@@ -167,7 +168,8 @@ class ReplicaManager {
     bool is_awake = true;
     Time fetched_at{};
     Brokers behind{};  // see set_behind
-    boost::container::flat_map<NodeId, Offset> copied_until{};  // by followers, in a catch-up that the recovery model accounted for
+    /// By followers, in a catch-up that the recovery model accounted for.
+    boost::container::flat_map<NodeId, Offset> copied_until{};
     // ---- of the process ----
     PartitionState state{};
     Offset epoch_start{0};
@@ -297,6 +299,7 @@ class ReplicaManager {
   ReplicaConfig config_;
   std::vector<Partition> partitions_;  // that clients use, by index
   std::map<PartitionIndex, Partition> classes_;
+  Partition not_hosted_{};  // stands for every class without a replica here
   std::vector<std::int64_t> fetch_limits_;
   ReplicaSelector selector_;
   std::vector<PartitionIndex> advanced_;

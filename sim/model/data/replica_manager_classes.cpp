@@ -7,9 +7,8 @@
 namespace kraftsim::data {
 
 const ReplicaManager::Partition& ReplicaManager::class_at(PartitionIndex index) const {
-  static const Partition absent;
   const auto found = classes_.find(index);
-  return found == classes_.end() ? absent : found->second;
+  return found == classes_.end() ? not_hosted_ : found->second;
 }
 
 bool ReplicaManager::is_of_classes(const Message& message) const {

@@ -1,4 +1,5 @@
 // What a leader learns from the response to its AlterPartition request (Partition.handleAlterPartitionUpdate).
+// It applies the new ISR at once, before the metadata log delivers the same change.
 #pragma once
 
 #include "core/node/message.hpp"

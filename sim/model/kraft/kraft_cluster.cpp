@@ -358,7 +358,8 @@ void KraftCluster::lose_replicas(Host& host) {
   if (host.failed_log_dirs.empty() || !data_->has_begun()) return;
   std::vector<data::PartitionIndex> lost;
   const auto look_at = [&](data::PartitionIndex index) {
-    const kraft::DirectoryId directory = host.broker()->directory_of(feed_.id_of(data_->place_of(index)), *host.image());
+    const kraft::DirectoryId directory =
+        host.broker()->directory_of(feed_.id_of(data_->place_of(index)), *host.image());
     if (std::ranges::any_of(host.failed_log_dirs, [&](std::int32_t n) { return host.log_dir(n) == directory; })) {
       lost.push_back(index);
     }

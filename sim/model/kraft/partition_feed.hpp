@@ -1,4 +1,5 @@
 // PartitionFeed: passes the partitions of KRaft's metadata to the data plane, and finds what is news to each broker.
+// It only translates, and never decides a leader or an ISR.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,5 @@
 // The initial topics that producers and consumers use.
+// They follow from the specification alone, so the reader and the data plane agree on them.
 #pragma once
 
 #include <cstdint>

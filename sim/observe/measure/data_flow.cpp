@@ -27,7 +27,8 @@ std::vector<DataStandstill> DataFlow::standstills(Time began, Time end) const {
   std::vector<DataStandstill> standstills;
   for (auto [index, client] : clients_) {
     for (const auto& [partition, stall] : client.open) {
-      client.outages.back().push_back({.from = stall.since, .to = end, .partitions = stall.weight, .over = false, .partition = partition});
+      client.outages.back().push_back(
+          {.from = stall.since, .to = end, .partitions = stall.weight, .over = false, .partition = partition});
     }
     for (std::vector<PartitionWait>& waits : client.outages) {
       DataStandstill outage{.client = index, .from = end};

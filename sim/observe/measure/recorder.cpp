@@ -228,9 +228,10 @@ void Recorder::look_at_broker(NodeId broker, Time at) {
   if (!cluster::is_broker(broker)) return;
   const bool is_serving = serves(broker);
   causes_.serves(broker, is_serving, at);
-  BrokerHealth health{.can_lead = is_serving,
-                      .can_follow = presence_.runs(broker) && !not_ready_.contains(broker) && !has_blocked_appends(broker),
-                      .has_metadata = !not_ready_.contains(broker)};
+  BrokerHealth health{
+      .can_lead = is_serving,
+      .can_follow = presence_.runs(broker) && !not_ready_.contains(broker) && !has_blocked_appends(broker),
+      .has_metadata = !not_ready_.contains(broker)};
   for (const auto* nodes : {&brokers_, &inputs_.controllers}) {
     if (!presence_.has_broken_links()) break;
     for (const NodeId other : *nodes) {

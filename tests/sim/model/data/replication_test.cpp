@@ -229,7 +229,8 @@ TEST_CASE("property: whoever is elected from the ISR has all that was acknowledg
           if (!rng.chance(1, 8)) break;
           const Brokers& isr = trio.metadata().isr;
           Brokers left = isr;
-          if (left.size() > 1) left.erase(std::remove(left.begin(), left.end(), trio.metadata().now.leader), left.end());
+          if (left.size() > 1)
+            left.erase(std::remove(left.begin(), left.end(), trio.metadata().now.leader), left.end());
           const NodeId leader = left[rng.below(left.size())];
           trio.change(std::move(left), leader);
           break;

@@ -231,7 +231,8 @@ TEST_CASE("a leader's request puts a caught-up follower back, and nobody else's 
   const std::int32_t epoch = played.state(1, key.partition).leader_epoch;
   const auto ask = [&](NodeId from, std::int32_t leader_epoch) {
     Controller::Output out;
-    const AlterPartition request{.changes = {{.key = key, .replica = gone, .leader_epoch = leader_epoch, .joins = true}}};
+    const AlterPartition request{
+        .changes = {{.key = key, .replica = gone, .leader_epoch = leader_epoch, .joins = true}}};
     played.controller.alter_partition(played.now, from, request, out);
     played.settle(out);
   };

@@ -30,7 +30,8 @@ class Leaders {
   cluster::ClassesChanged led_by(std::int32_t leader, std::int32_t first, std::int32_t count) {
     class_of_.resize(std::max(class_of_.size(), static_cast<std::size_t>(first + count)), cluster::kNoClass);
     cluster::ClassesChanged changed{.controller = kraft::NodeId(1)};
-    for (cluster::ClassId& id : std::span(class_of_).subspan(static_cast<std::size_t>(first), static_cast<std::size_t>(count))) {
+    for (cluster::ClassId& id :
+         std::span(class_of_).subspan(static_cast<std::size_t>(first), static_cast<std::size_t>(count))) {
       if (changed.moves.empty() || changed.moves.back().from != id) {
         changed.moves.push_back({.from = id, .to = classes_++, .leader = kraft::NodeId(leader), .replicas = 3});
         if (leader >= 0) changed.moves.back().isr.emplace_back(leader);

@@ -116,7 +116,10 @@ TEST_CASE("of brokers that are thrown out those that run are told apart, with wh
 TEST_CASE("a broker that was told to stop is not thrown out, and the length of its stop is known") {
   Telling run(cluster::Coordination::kKraft);
   run.at(15s).strike(cluster::StopFault{}, {NodeId(102)});
-  run.at(16s).tell(102, cluster::PartitionsLed{0}).tell(103, cluster::PartitionsLed{20}).tell(1, run.led_by(103, 10, 10));
+  run.at(16s)
+      .tell(102, cluster::PartitionsLed{0})
+      .tell(103, cluster::PartitionsLed{20})
+      .tell(1, run.led_by(103, 10, 10));
   run.at(17s).tell(102, cluster::BrokerFenceChanged{true});
   run.at(17400ms).recorder.process(NodeId(102), ProcessState::kDown, run.now);
   const Measures measures = run.finish(Time(70s));
