@@ -156,6 +156,7 @@ try {
   await until(page, "fault", () => node(page, "broker 1").press("Enter"));
   expect(await stateOf(page, "broker 1") === "down", "the keyboard selects a fault and injects it");
   await until(page, "fault", () => page.keyboard.press("Enter"));
+  await goTo(page, Math.ceil(await page.locator("#now").getAttribute("data-seconds")) + 4);  // a start takes 3 s
   expect(await stateOf(page, "broker 1") !== "down", "the node keeps the focus, and starts again");
 
   // ---- KRaft beside ZooKeeper: one click strikes both ----
