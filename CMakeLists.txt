@@ -1,6 +1,6 @@
 # kraftsim: a deterministic simulator of Kafka's control plane. `make help` lists what people run; CMakePresets.json
 # holds the builds. cmake/modules.json declares the dependencies between modules.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # Assertions and results never depend on NDEBUG, so no build type defines it.
 if(CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)  # a project that includes kraftsim keeps its own settings
@@ -44,7 +44,7 @@ if(NOT PROJECT_IS_TOP_LEVEL AND NOT KRAFTSIM_INSTALL)
   set_property(DIRECTORY PROPERTY EXCLUDE_FROM_ALL ON)
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
@@ -70,13 +70,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   if(NOT KRAFTSIM_TRAINING)
     add_compile_options(-fno-devirtualize)  # its analysis is slow on large classes, and there are few virtual calls
   endif()
-endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  # False alarms: on `"text" + std::string` (GCC bug 105651); on the same and on fmt, when a program is linked.
-  # -Wstringop-overread takes the heap branch of Boost's small_vector for a read from its inline buffer.
-  add_compile_options(-Wno-restrict -Wno-stringop-overread)
-  add_link_options(-Wno-stringop-overflow)
-elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # False alarms: on any function that takes a temporary and returns a reference, and on Boost's small_vector.
   add_compile_options(-Wno-dangling-reference -Wno-maybe-uninitialized)
 endif()
@@ -109,7 +102,7 @@ include(cmake/Version.cmake)
 # ---- Libraries, and their modules grouped as they are compiled together ---------------------------------------------
 add_library(kraftsim_headers INTERFACE)
 set_target_properties(kraftsim_headers PROPERTIES EXPORT_NAME headers)
-target_compile_features(kraftsim_headers INTERFACE cxx_std_20)
+target_compile_features(kraftsim_headers INTERFACE cxx_std_23)
 # A fused multiply-add rounds differently; without contraction, -O0 and -O2 and both compilers agree.
 target_compile_options(kraftsim_headers INTERFACE $<$<COMPILE_LANGUAGE:CXX>:-ffp-contract=off>)
 target_link_libraries(kraftsim_headers INTERFACE Boost::headers fmt::fmt nlohmann_json::nlohmann_json)

@@ -5,9 +5,9 @@ channels: [conda-forge, nodefaults]
 dependencies:
   - bash
   - ccache
-  - cmake>=3.25
-  - cxx-compiler
+  - cmake>=4.4
   - fmt>=9
+  - gxx>=16
   - libarchive
   - libboost-devel
   - mbedtls
@@ -15,28 +15,12 @@ dependencies:
   - ninja
   - nlohmann_json>=3.11
   - pip
-  # The newest Python usually lacks a package of the tests, and cannot be replaced when they are added later.
-  - python>=3.11,<3.15
+  - python>=3.15
   - xxhash
   - yaml-cpp>=0.7
   - zlib
   # Tests
-  - distributed
   - doctest
-  - hypothesis
-  - ipykernel
-  - jsonschema
-  - markdown-it-py
-  - matplotlib-base
-  - nbclient
-  - nodejs
-  - numpy
-  - pandas
+  - nodejs>=26
   - patch
-  - pybind11
-  - pytest
-  - pytest-xdist
-  - pyyaml
   - rapidcheck
-  - scipy
-  - xarray

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Times `kraftsim assess` with two jobs on a large and a small cluster, and compares the results with their targets.
 
 The large cluster has 3 controllers, 12 brokers and 20,000 partitions in three zones, and runs without suggestions. The

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Measures `kraftsim explore` on three voters: placements per CPU second, and peak memory for more and more of them."""
 
 from __future__ import annotations

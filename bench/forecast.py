@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Measures the commands that skip work: CPU time and memory, and with --baseline the ratio to another build."""
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Measures the CPU time and peak memory of `kraftsim incident`, and compares them with their limits.
 
 `reading` has 1 GB of logs that repeat a real rolling restart, so they have far more events than most clusters'.

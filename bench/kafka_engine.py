@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Measures the speed and the memory of one worker on the Kafka engine, with and without Kafka's controller.
 
 A step is one request to the JVM and its response. CPU time and peak memory are the sums for this process and its JVM,

@@ -27,7 +27,11 @@ if(have_compiler)
 else()
   unset(CMAKE_CXX_COMPILER CACHE)  # search again next time
 endif()
-kraftsim_require(have_compiler "a C++20 compiler" g++ gcc-c++)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "kraftsim needs GCC 16 or newer, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
+                      "Name another compiler in CXX, or run tools/setup, which installs one from conda-forge.")
+endif()
+kraftsim_require(have_compiler "a C++23 compiler" g++ gcc-c++)
 
 if(NOT KRAFTSIM_LIBRARIES)
   kraftsim_find(Boost 1.74 CONFIG)
@@ -66,11 +70,11 @@ endif()
 
 if(KRAFTSIM_PYTHON)
   set(PYBIND11_FINDPYTHON ON)
-  kraftsim_find(Python 3.11 COMPONENTS Interpreter Development.Module)
-  kraftsim_require(Python_FOUND "Python 3.11 or newer with its headers" python3-dev python3-devel)
+  kraftsim_find(Python 3.15 COMPONENTS Interpreter Development.Module)
+  kraftsim_require(Python_FOUND "Python 3.15 or newer with its headers" python3-dev python3-devel)
   if(Python_FOUND)
-    kraftsim_find(pybind11 2.10 CONFIG)
-    kraftsim_require(pybind11_FOUND "pybind11 2.10 or newer" pybind11-dev pybind11-devel)
+    kraftsim_find(pybind11 3.1 CONFIG HINTS ${Python_SITELIB}/pybind11)
+    kraftsim_require(pybind11_FOUND "pybind11 3.1 or newer" pybind11-dev pybind11-devel)
   endif()
 else()
   find_package(Python 3 COMPONENTS Interpreter QUIET)  # generates the protocol's messages

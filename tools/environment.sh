@@ -11,9 +11,7 @@ if [[ -x $conda_prefix/bin/python3 ]]; then
   export CMAKE_PREFIX_PATH=$conda_prefix
   if [[ -x $conda_prefix/bin/g++ ]]; then export CXX=${CXX:-g++}; else export CXX=${CXX:-clang++}; fi
   KRAFTSIM_INTERPRETER=$conda_prefix/bin/python3
-elif command -v dpkg-query >/dev/null; then
-  KRAFTSIM_INTERPRETER=/usr/bin/python3 # the only one that sees the packages of apt
 else
-  KRAFTSIM_INTERPRETER=$(command -v python3 || echo python3)
+  KRAFTSIM_INTERPRETER=$(python3 -c 'import sys; print(sys._base_executable)' 2>/dev/null || echo python3) # not a shim
 fi
 export KRAFTSIM_INTERPRETER

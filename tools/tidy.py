@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The project's own linter: the layering, the determinism bans and the form of files.
 
     tools/tidy.py [--root DIR] [--list-rules]

@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v7.0.1
       - uses: docker://rhysd/actionlint:1.7.12
 
-  # The first two commands of the README, with apt on Ubuntu and conda-forge elsewhere.
+  # The first two commands of the README, with conda-forge.
   platforms:
     name: ${{ matrix.name }}
     runs-on: ${{ matrix.os }}
@@ -29,15 +29,14 @@ jobs:
       matrix:
         include:
           - {name: Ubuntu, os: ubuntu-24.04}
-          - {name: Fedora, os: ubuntu-24.04, container: "fedora:latest", conda: true}
-          - {name: macOS, os: macos-15, conda: true}
+          - {name: Fedora, os: ubuntu-24.04, container: "fedora:latest"}
+          - {name: macOS, os: macos-15}
     steps:
       - if: matrix.container
         run: dnf install -y bzip2 diffutils git make tar
       - uses: actions/checkout@v7.0.1
       - run: git config --global --add safe.directory "$PWD"
-      - if: matrix.conda
-        uses: mamba-org/setup-micromamba@v3
+      - uses: mamba-org/setup-micromamba@v3
       - run: make demo
       - run: env -u CI make test  # tests that need Linux or Debian's packages may be skipped
 
@@ -51,7 +50,8 @@ jobs:
       - uses: actions/checkout@v7.0.1
         with:
           fetch-depth: 0  # tools/lint compares its exemptions with a past release
-      - uses: mamba-org/setup-micromamba@v3  # for tools/validation/conda_build
+      - uses: mamba-org/setup-micromamba@v3  # Debian's toolchain is too old
+      - run: micromamba create -y -p /opt/java -c conda-forge 'openjdk>=25' maven && echo /opt/java/bin >>"$GITHUB_PATH"
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/cache/restore@v5
         with:

@@ -2,7 +2,7 @@
 # to a GitHub release, and publishes the manual on GitHub Pages. Started by hand, it only keeps them as artifacts.
 #
 # In the repository's settings, "Pages" needs "GitHub Actions" as its source, and the environment github-pages must
-# allow the tags v*. This workflow has not run. `make release-check` runs its scripts for x86-64 and Python 3.11.
+# allow the tags v*. This workflow has not run. `make release-check` runs its scripts for x86-64.
 name: release
 on:
   workflow_dispatch:
@@ -21,7 +21,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm]
-        python: ["3.11", "3.12", "3.13", "3.14"]
+        python: ["3.15"]
     steps:
       - uses: actions/checkout@v7.0.1
       - run: tools/wheel /usr/local/bin/python3

@@ -63,7 +63,7 @@ def toolchain_of(program: Program) -> str:
     output = measure([program.path, "version", "--format", "json"]).stdout
     try:
         return f"{json.loads(output)['compiler']} {platform.machine()}"
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         raise BenchError(f"expected a JSON version with a compiler from {program.path}, got {output[:80]!r}") from None
 
 

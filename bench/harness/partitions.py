@@ -31,7 +31,7 @@ def run_one(program: Program, brokers: int, mode: str, row: str) -> Record:
     try:
         [result] = json.loads(usage.stdout)["runs"]
         outcome = f"{result['verdict']}: {result['summary']}"
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         raise BenchError(f"expected the JSON result of a run from {program.path}, got {usage.stdout[:80]!r}") from None
     gib = usage.peak_bytes / GIB
     is_met = usage.cpu_seconds <= TARGET_CPU_SECONDS and gib <= TARGET_GIB

@@ -54,7 +54,7 @@ class Workload:
             [result] = (document.get("configurations") or document["sides"]) if self.scenario else [document]
             violations = int(result["failed" if "failed" in result else "violated"])
             runs, events, digest = int(result["runs"]), int(result["events"]), str(result["digest"])
-        except (ValueError, LookupError, TypeError):
+        except ValueError, LookupError, TypeError:
             raise BenchError(
                 f"expected the JSON result of a {verb} from {program.path}, got {usage.stdout[:80]!r}"
             ) from None

@@ -89,7 +89,7 @@ public final class Build {
 
   private void compile(Path outDir) throws IOException, BuildException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    if (compiler == null) throw new BuildException("this Java runtime has no compiler; install JDK 17 or later");
+    if (compiler == null) throw new BuildException("this Java runtime has no compiler; install JDK 25 or later");
     for (String name : REQUIRED_CLASSES) {
       if (!hasClass(name)) throw new BuildException("expected the jars of Kafka 3.9 or later, but none has " + name);
     }
@@ -111,7 +111,7 @@ public final class Build {
     }
     Files.createDirectories(outDir);
     // The excluded warnings concern the contents of the jars. Inline string concatenation shortens the start.
-    List<String> options = List.of("--release", "17", "-proc:none", "-implicit:none", "-XDstringConcat=inline",
+    List<String> options = List.of("--release", "25", "-proc:none", "-implicit:none", "-XDstringConcat=inline",
         "-Xlint:all,-path,-classfile", "-sourcepath", "", "-cp",
         outDir + File.pathSeparator + String.join(File.pathSeparator, jars), "-d", outDir.toString());
     StringWriter diagnostics = new StringWriter();

@@ -1,6 +1,6 @@
 # A project that runs a kraftsim scenario in a doctest case. It uses an installed kraftsim, unless KRAFTSIM_REPOSITORY
 # names a git repository to build it from.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(failover_test LANGUAGES CXX)
 
 set(KRAFTSIM_REPOSITORY "" CACHE STRING "URL of kraftsim's git repository")

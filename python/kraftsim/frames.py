@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterable
-from typing import Any, Literal, TypeVar, get_args
+from typing import Any, Literal, get_args
 
 from . import _core
 from ._core import Column
 
 Durations = Literal["nanoseconds", "milliseconds", "seconds", "timedelta"]
-Label = TypeVar("Label")
 _SUFFIXES = {"nanoseconds": "_ns", "milliseconds": "_ms", "seconds": "_s", "timedelta": ""}
 
 
@@ -26,7 +25,7 @@ def _number(label: Any) -> float | None:
     return None
 
 
-def sorted_labels(labels: Iterable[Label]) -> list[Label]:
+def sorted_labels[Label](labels: Iterable[Label]) -> list[Label]:
     """The distinct values of a grid parameter: ascending if all are durations or numbers, otherwise as they come."""
     distinct = list(dict.fromkeys(labels))
     for size in (_duration_ns, _number):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterable
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from . import _core
 from .arguments import FilePath
@@ -17,12 +17,13 @@ from .status import warn
 from .swarms import Swarm
 from .sweeps import ManyRuns, Sweep
 
-Part = TypeVar("Part", Sweep, Comparison, Swarm, Exploration, Forecast)
 _CLASSES: dict[str, Any] = {kind.__name__.lower(): kind for kind in (Sweep, Comparison, Swarm, Exploration, Forecast)}
 
 
 @overload
-def merge(results: Iterable[Part], *, max_inconclusive: float | None = None) -> Part: ...
+def merge[Part: (Sweep, Comparison, Swarm, Exploration, Forecast)](
+    results: Iterable[Part], *, max_inconclusive: float | None = None
+) -> Part: ...
 @overload
 def merge(results: FilePath | Iterable[FilePath | Searched], *, max_inconclusive: float | None = None) -> Any: ...
 def merge(

@@ -12,7 +12,7 @@ import os
 import time
 from collections.abc import Callable, Mapping
 from contextlib import nullcontext
-from typing import TYPE_CHECKING, Any, Protocol, TypeGuard, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol, TypeGuard
 
 from . import _core, elsewhere, engine_choice
 from .arguments import FilePath, in_seconds
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 
 Progress = Callable[[int, int], object]
 Tell = Callable[[int], object]
-Found = TypeVar("Found", bound="Searched")
 
 
 class Unfinished(RuntimeError):  # noqa: N818
@@ -173,7 +172,9 @@ class WholeWork:
         return self, unit, None
 
 
-def drive(work: Work, course: Course, summarise: Callable[[Any, int], Found], checked: Property | None = None) -> Found:
+def drive[Found: Searched](
+    work: Work, course: Course, summarise: Callable[[Any, int], Found], checked: Property | None = None
+) -> Found:
     """Makes the missing runs. An exception that stops them has the partial result.
 
     `summarise` makes the result from the search and the nanoseconds that it took.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs a small cluster of Kafka 4.3 or later on loopback and saves its directories for newer_releases.tar.xz.
 
 Usage: capture_release.py RELEASE FOLDER. README.md describes the cluster.
@@ -83,7 +83,7 @@ def main(release: str, target: str) -> None:
     with tempfile.TemporaryDirectory(prefix="kafka-") as folder, Kafka(Path(folder), (), release) as kafka:
         try:
             capture(kafka, release, Path(target).resolve() / f"kafka-{release}")
-        except (AssertionError, RuntimeError):
+        except AssertionError, RuntimeError:
             kafka.show_logs()
             raise
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Real Kafka goes on where a simulated cluster ended: its tools read every file, and its nodes start on them.
 
 A scenario is run, and what its nodes' disks hold is written out as Kafka's log directories. Kafka 4.1.1's own

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Migrates a Kafka 3.9.1 cluster by the files and commands of `plan migration`, and applies the plan's remedies.
 
 One ZooKeeper server with a dataLogDir, one broker and one controller. The controller has its own JVM, because it can
@@ -221,7 +221,7 @@ def main() -> None:
             for case in CASES:
                 print(f"---- {case.__name__}", flush=True)
                 case(migration)
-        except (AssertionError, RuntimeError):
+        except AssertionError, RuntimeError:
             kafka.show_logs()
             raise
 

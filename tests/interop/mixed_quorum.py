@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Two of Kafka's controllers and one of core/node are a quorum: they elect, replicate, and survive a kill of any one.
 
 Node 3 is ours (tests/interop/controller). Each node in turn is killed and started again; the others must go on, and the one

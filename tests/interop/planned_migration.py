@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The files of `kraftsim plan migration` take a secured cluster of Kafka 3.9.1 to KRaft, and its way back returns.
 
 The cluster has one broker, with SCRAM over TLS between brokers and access rules, and a ZooKeeper server that only speaks TLS

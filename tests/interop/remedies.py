@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Breaks a Kafka 4.1.1 cluster, applies the remedy that `quorum describe` prints for its files, and sees it recover.
 
 These remedies edit files or listeners, which a simulation cannot express.
@@ -288,7 +288,7 @@ def main() -> None:
                     print(f"---- {name} quorum: {case.__name__}", flush=True)
                     case(cluster)
                 cluster.stop(*VOTERS)
-        except (AssertionError, RuntimeError):
+        except AssertionError, RuntimeError:
             kafka.show_logs()
             raise
 

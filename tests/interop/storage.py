@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """`kraftsim storage` beside Kafka 4.1.1's own StorageTool: the same settings and options make the same files.
 
 Each case is a node's settings and some commands, one after the other. Both tools must succeed or fail alike, print the

@@ -60,7 +60,7 @@ def compiled(tmp_path_factory, libraries):
 
 
 def run_compiler(libraries: Path, arguments: list[str]) -> None:
-    subprocess.run(["g++", "-std=c++20", "-w", *arguments, f"-I{ROOT}", f"-I{libraries / 'generated'}"], check=True)
+    subprocess.run(["g++", "-std=c++23", "-w", *arguments, f"-I{ROOT}", f"-I{libraries / 'generated'}"], check=True)
 
 
 @pytest.mark.parametrize("patch", [bug.values[1] for bug in BUGS], ids=lambda path: path.stem)

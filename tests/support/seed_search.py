@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeVar
-
-Result = TypeVar("Result")
 
 
-def first_run(run: Callable[[int], Result], reached: Callable[[Result], object], seeds: int) -> Result:
+def first_run[Result](run: Callable[[int], Result], reached: Callable[[Result], object], seeds: int) -> Result:
     """The first result of `run(seed)` that satisfies `reached`. Choose `seeds` so that about ten of them do."""
     for seed in range(1, seeds + 1):
         result = run(seed)

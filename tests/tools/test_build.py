@@ -71,7 +71,7 @@ def test_ci_reuses_cached_objects_and_still_fails_on_their_warnings(tmp_path):
     for name in ("CMakePresets.json", "tools/build", "tools/progress", "tools/environment.sh"):
         shutil.copy(ROOT / name, first / name)
     (first / "CMakeLists.txt").write_text(
-        f"cmake_minimum_required(VERSION 3.25)\nproject(one CXX)\n{launcher[0]}\n"
+        f"cmake_minimum_required(VERSION 4.4)\nproject(one CXX)\n{launcher[0]}\n"
         "add_compile_options(-Wall)\nadd_library(one one.cpp)\n"
     )
     (first / "one.cpp").write_text("void one() { int unused; }\n")

@@ -48,6 +48,7 @@ def test_a_missing_compiler_lists_what_the_setup_and_the_ci_templates_install(tm
     settings = ["-DKRAFTSIM_TESTS=OFF", "-DKRAFTSIM_MIMALLOC=ON", f"-DMBEDTLS_INCLUDE_DIR={tmp_path}-NOTFOUND"]
     hidden = [f"-DCMAKE_FIND_ROOT_PATH={tmp_path}", "-DCMAKE_FIND_ROOT_PATH_MODE_INCLUDE=ONLY"]
     packages = missing_packages(configure(ROOT, tmp_path, *settings, *hidden, CXX=str(tmp_path / "absent")))
+    packages.remove("g++")  # both install a newer compiler than that of apt
     assert packages == set(re.search(r"^libraries=\(([^)]+)\)", (ROOT / "tools/setup").read_text(), re.M)[1].split())
     for template in (".github/workflows/cluster.yml", ".gitlab-ci.yml"):
         assert packages <= set((ROOT / "python/examples/property_tests" / template).read_text().split())
@@ -57,7 +58,7 @@ def test_a_missing_compiler_lists_what_the_setup_and_the_ci_templates_install(tm
 def test_a_project_that_includes_kraftsim_builds_only_what_it_links(tmp_path):
     (tmp_path / "main.cpp").write_text('#include "core/raft/replica.hpp"\nint main() {}\n')
     (tmp_path / "CMakeLists.txt").write_text(
-        "cmake_minimum_required(VERSION 3.25)\nproject(mine CXX)\ninclude(FetchContent)\n"
+        "cmake_minimum_required(VERSION 4.4)\nproject(mine CXX)\ninclude(FetchContent)\n"
         f'FetchContent_Declare(kraftsim SOURCE_DIR "{ROOT}")\nFetchContent_MakeAvailable(kraftsim)\n'
         "add_executable(mine main.cpp)\ntarget_link_libraries(mine PRIVATE kraftsim::core kraftsim_core_raft)\n"
     )

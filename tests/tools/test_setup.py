@@ -19,7 +19,7 @@ class System:
         for name in ("environment.yml", "tools/setup", "tools/setup_conda", "tools/environment.sh"):
             shutil.copy(ROOT / name, self.root / name)
         self.bin.mkdir()
-        for tool in ("bash", "dirname", "env", "mkdir", "mktemp", "rm", "rmdir", "sort"):
+        for tool in ("bash", "dirname", "env", "grep", "head", "mkdir", "mktemp", "rm", "rmdir", "sort"):
             (self.bin / tool).symlink_to(shutil.which(tool))
         self.log.touch()
 
@@ -51,8 +51,8 @@ def test_without_apt_each_group_installs_only_what_is_missing(system, manager):
     system.fake(manager, FAKE_CONDA)
     assert [system.setup(group).returncode for group in ("build", "build", "test", "test")] == [0] * 4
     build, test = system.calls(manager)
-    assert {"create", "cxx-compiler", "--override-channels", "conda-forge"} <= set(build) and "pytest" not in build
-    assert {"install", "pytest", "pytest-xdist"} <= set(test) and "cxx-compiler" not in test
+    assert {"create", "gxx>=16", "--override-channels", "conda-forge"} <= set(build) and "doctest" not in build
+    assert {"install", "doctest"} <= set(test) and "gxx>=16" not in test
 
 
 def test_without_any_package_manager_one_command_is_printed(system):
@@ -78,6 +78,17 @@ def test_the_choice_between_apt_and_conda(system, user, recent, variables, expec
     assert [name for name in ("apt-get", "micromamba") if system.calls(name)] == [expected]
 
 
+@pytest.mark.parametrize("outdated", [None, "c++", "cmake", "python3", "node"])
+def test_an_outdated_toolchain_comes_from_conda(system, outdated):
+    system.with_apt(user=0)
+    system.fake("micromamba", FAKE_CONDA)
+    system.fake("dpkg", '[[ $2 == "" || $2 == 99* ]]')
+    for tool in ("c++", "cmake", "python3", "node"):
+        system.fake(tool, f"echo version {1 if tool == outdated else 99}.0")
+    assert system.setup("test").returncode == 0
+    assert bool(system.calls("micromamba")) == bool(outdated)
+
+
 def test_a_tilde_names_the_home_directory(system):
     system.fake("conda", FAKE_CONDA)
     assert system.setup("build", KRAFTSIM_CONDA="~/env").returncode == 0
@@ -92,9 +103,9 @@ def test_a_directory_with_other_files_does_not_become_an_environment(system):
 
 
 @pytest.mark.parametrize("target", ["demo", "try", "campaign", "trained", "figures", "docs"])
-def test_a_quick_target_installs_no_browser_java_or_llvm(system, target):
+def test_a_quick_target_installs_no_browser_or_llvm(system, target):
     [group] = re.findall(r"tools/setup ?(\S*)", subprocess.check_output(["make", "-n", target], cwd=ROOT, text=True))
     system.with_apt(user=0)
     assert system.setup(group).returncode == 0
     packages = set(system.calls("apt-get")[-1])
-    assert "g++" in packages and not packages & {"chromium", "maven", "llvm-19"}
+    assert "ccache" in packages and not packages & {"chromium", "llvm-19"}

@@ -46,8 +46,9 @@ def draw_link(axes: Axes, first: int, second: int, latency: str, fails: bool) ->
     else:
         ends = (first * PITCH + WIDTH / 2, 0), (second * PITCH + WIDTH / 2, 0)
         bend, label_height = 0.18, -0.42
-    style = {"color": FAILING, "linestyle": "--"} if fails else {"color": "black"}
-    axes.add_patch(FancyArrowPatch(*ends, arrowstyle="-", connectionstyle=f"arc3,rad={bend}", linewidth=1.5, **style))
+    link = FancyArrowPatch(*ends, arrowstyle="-", connectionstyle=f"arc3,rad={bend}", linewidth=1.5)
+    link.set(color=FAILING if fails else "black", linestyle="--" if fails else "-")
+    axes.add_patch(link)
     axes.text((ends[0][0] + ends[1][0]) / 2, label_height, latency, ha="center", va="center")
 
 

@@ -12,7 +12,7 @@ variables:
 # Compiles kraftsim only if its wheel is not cached. Both jobs need the same image.
 wheel:
   stage: build
-  image: python:3.12-bookworm
+  image: python:3.15-bookworm
   timeout: 2h
   script:
     - |
@@ -22,8 +22,8 @@ wheel:
       key=$(echo "$KRAFTSIM_SOURCE $system $abi" | sha256sum | cut -c 1-32)
       if ! ls "kraftsim-cache/$key"/*.whl 2>/dev/null; then
         apt-get update
-        echo "$KRAFTSIM_LIBRARIES" | xargs apt-get install -y g++
-        pip wheel --no-deps --wheel-dir "kraftsim-cache/$key" "kraftsim @ $KRAFTSIM_SOURCE"
+        echo "$KRAFTSIM_LIBRARIES" | xargs apt-get install -y clang-19  # the distribution's GCC is too old
+        CXX=clang++-19 pip wheel --no-deps --wheel-dir "kraftsim-cache/$key" "kraftsim @ $KRAFTSIM_SOURCE"
       fi
       cp -r "kraftsim-cache/$key" kraftsim-wheel
   cache:  # a job cannot compute its cache key, so the cache has a directory for each wheel
@@ -35,7 +35,7 @@ wheel:
 
 simulate:
   needs: [wheel]
-  image: python:3.12-bookworm
+  image: python:3.15-bookworm
   parallel: 4
   script:
     - apt-get update

@@ -259,9 +259,9 @@ class Reader {
     if (rate.each == Each::kCluster) return {Unit{Target{}}};
     if (rate.each == Each::kRacks) return racks_of(spec, uses_defaults_);
     if (rate.each != Each::kSite) return nodes_of(rate.each, is_of_nodes, spec);
-    const Unit site = traits(rate.action).scope == cluster::FaultScope::kLinks  // the links out of the site
-                          ? Unit{{.kind = Target::Kind::kAllClients}}
-                          : Unit{{.kind = Target::Kind::kAllBrokers}, {.kind = Target::Kind::kAllCoordinators}};
+    const Unit links_out{{.kind = Target::Kind::kAllClients}};
+    const Unit all_nodes{{.kind = Target::Kind::kAllBrokers}, {.kind = Target::Kind::kAllCoordinators}};
+    const Unit& site = traits(rate.action).scope == cluster::FaultScope::kLinks ? links_out : all_nodes;
     if (rate.racks == 0) return {site};
     const std::vector<Unit> racks = racks_of(spec, /*assumes_racks=*/false);
     std::vector<Unit> units = combinations(racks, rate.racks);

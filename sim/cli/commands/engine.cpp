@@ -168,7 +168,7 @@ Command engine_command() {
       .most = kManyFiles,
       .help =
           "The Kafka engine runs Apache Kafka's own Raft client and controller inside the simulation. It needs\n"
-          "JDK 17 or later, from JAVA_HOME or PATH. Only 'engine install' downloads anything.\n\n"
+          "JDK 25 or later, from JAVA_HOME or PATH. Only 'engine install' downloads anything.\n\n"
           "  install   fetch the jars of a release with Maven and build the host; the default is the newest\n"
           "  list      show the supported releases, and which of them are installed\n"
           "  remove    delete a release from the cache\n"

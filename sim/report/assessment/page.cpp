@@ -129,8 +129,9 @@ std::string mode_html(const AssessmentReport& report, const assess::ModeAssessme
                                  markup_text(scope_text(report.result, mode)));
   if (mode.rows.empty()) {
     const std::string command = runnable(report, mode.baseline_command);
-    return html + card("Without any failure",
-                       list_html(mode.reasons) + (command.empty() ? "" : details_html({{"reproduce", command, true}})));
+    std::string reasons = list_html(mode.reasons);
+    if (!command.empty()) reasons += details_html({{"reproduce", command, true}});
+    return html + card("Without any failure", reasons);
   }
   std::string causes;
   for (const Finding& finding : findings(mode)) {

@@ -138,7 +138,7 @@ def package(folder):
 
 def builds(runner, source, **variables):
     passed, log = runner.job("wheel", source, **variables)
-    assert passed and ("apt-get install -y g++" in log) == ("pip wheel" in log), log
+    assert passed and ("apt-get install -y clang-19" in log) == ("pip wheel" in log), log
     return "pip wheel" in log
 
 

@@ -32,7 +32,7 @@ class Client:
         threading.Thread(target=self._read, args=(on_line or self._record,), daemon=True).start()
 
     @classmethod
-    def on(cls, host: Node, servers: str, *admin_settings: str) -> "Client":
+    def on(cls, host: Node, servers: str, *admin_settings: str) -> Client:
         return cls(
             host.java(
                 "Client" if host.classes else HERE / "Client.java", f"bootstrap.servers={servers}", *admin_settings

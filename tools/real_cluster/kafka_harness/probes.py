@@ -30,7 +30,7 @@ def quorum_state(node: Node) -> Json:
     file = node.data / "__cluster_metadata-0/quorum-state"
     try:
         state, at = json.loads(file.read_text()), file.stat().st_mtime * 1000
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     return {"at": at, "epoch": state["leaderEpoch"], "leader": state["leaderId"], "voted": state["votedId"]}
 

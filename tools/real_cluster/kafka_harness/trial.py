@@ -190,7 +190,7 @@ class Trial:
             return all("epoch" in probes.server_state(node) for node in voters)
         try:
             return {node.id for node in voters} <= set(json.loads(self.client.ask("caught-up")))
-        except (RuntimeError, BrokenPipeError):  # no leader responds, or the trial has ended
+        except RuntimeError, BrokenPipeError:  # no leader responds, or the trial has ended
             return False
 
     def is_healthy(self) -> bool:
@@ -250,7 +250,7 @@ class Trial:
         try:
             wait_until(recovered, "the cluster to recover", every=1)
             stored = set(self.client.ask("stored", ",".join(written)).split())
-        except (TimeoutError, RuntimeError):
+        except TimeoutError, RuntimeError:
             return None
         return [
             each

@@ -1,9 +1,9 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Migrates a real Kafka cluster on this machine from ZooKeeper to KRaft, again and again, and says how long each part took.
 
-    /usr/bin/python3 tools/real_cluster/migration --partitions 1200 --trials 10 --out trials.json
-    /usr/bin/python3 tools/real_cluster/migration --partitions 1200 --roll-back-from brokers_kraft
-    /usr/bin/python3 tools/real_cluster/migration --partitions 40 --lose-answers
+    python3 tools/real_cluster/migration --partitions 1200 --trials 10 --out trials.json
+    python3 tools/real_cluster/migration --partitions 1200 --roll-back-from brokers_kraft
+    python3 tools/real_cluster/migration --partitions 40 --lose-answers
 
 The cluster is Kafka 3.9.1 with three brokers and three ZooKeeper servers; three controllers join it. Each trial begins with
 a new copy of it and goes through the procedure of Kafka's own documentation (3.9, "ZooKeeper to KRaft Migration") with

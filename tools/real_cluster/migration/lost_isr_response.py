@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Drops ZooKeeper's response to one ISR change of a real Kafka 3.9.1 cluster, and reports whether the ISR recovers.
 
 A follower restarts, and its leader asks the controller to add it to the ISR. ZooKeeper applies the write, but the

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs validation studies, saves their results in data/results, and generates the manual's tables from them.
 
 tools/python tools/validation/evidence run STUDY...   exits with 1 if a check fails that is not a known miss

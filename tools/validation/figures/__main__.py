@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Reproduces the figures and holds them to their bounds; exit code 1 if a bound is missed.
 
     python3 tools/validation/figures [figure ...] [--seeds N] [--jobs N] [--out DIR]

@@ -109,7 +109,7 @@ def program(tmp_path_factory) -> Path:
     includes = [f"-I{folder}" for folder in (tree, ROOT, BUILD / "generated")]
     archives = ["-Wl,--start-group", *BUILD.glob("libkraftsim_*.a"), "-Wl,--end-group"]
     link = ["-Wl,--allow-multiple-definition", *archives, *(f"-l{name}" for name in LIBRARIES)]
-    subprocess.run(["g++", "-std=c++20", "-w", *includes, source, *link, "-o", tree / "kraftsim"], check=True)
+    subprocess.run(["g++", "-std=c++23", "-w", *includes, source, *link, "-o", tree / "kraftsim"], check=True)
     return tree / "kraftsim"
 
 

@@ -21,7 +21,7 @@ jobs:
     steps:
       - uses: actions/setup-python@v7.0.0
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - name: Compute the cache key
         id: wheel
         run: |
@@ -39,8 +39,8 @@ jobs:
         if: steps.cache.outputs.cache-hit != 'true'
         run: |
           sudo apt-get update
-          echo "$KRAFTSIM_LIBRARIES" | xargs sudo apt-get install -y g++
-          pip wheel --no-deps --wheel-dir kraftsim-wheel "kraftsim @ $KRAFTSIM_SOURCE"
+          echo "$KRAFTSIM_LIBRARIES" | xargs sudo apt-get install -y clang-19  # the distribution's GCC is too old
+          CXX=clang++-19 pip wheel --no-deps --wheel-dir kraftsim-wheel "kraftsim @ $KRAFTSIM_SOURCE"
       - uses: actions/upload-artifact@v7.0.1
         with:
           name: kraftsim-wheel
@@ -59,7 +59,7 @@ jobs:
       - uses: actions/checkout@v7.0.1
       - uses: actions/setup-python@v7.0.0
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - uses: actions/download-artifact@v8.0.1
         with:
           name: kraftsim-wheel

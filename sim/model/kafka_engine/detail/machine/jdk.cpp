@@ -16,7 +16,7 @@ namespace kraftsim::external {
 namespace java_probe {
 namespace {
 
-constexpr int kOldestVersion = 17;
+constexpr int kOldestVersion = 25;
 
 [[noreturn]] void refuse(const std::string& finding, const std::string& output = {}) {
   throw EngineError(EngineError::Kind::kUnavailable,
