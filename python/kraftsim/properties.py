@@ -120,9 +120,7 @@ def _is_always_true(result: object) -> bool:
 def _returns_a_value(code: Any) -> bool:
     """False for a function like a test, whose result is always None and says nothing."""
     for previous, instruction in pairwise(dis.get_instructions(code)):
-        if instruction.opname == "RETURN_CONST" and instruction.argval is not None:
-            return True
-        is_none = previous.opname == "LOAD_CONST" and previous.argval is None and not instruction.is_jump_target
-        if instruction.opname == "RETURN_VALUE" and not is_none:
+        loads_none = previous.opname in ("LOAD_CONST", "LOAD_COMMON_CONSTANT") and previous.argval is None
+        if instruction.opname == "RETURN_VALUE" and (instruction.is_jump_target or not loads_none):
             return True
     return False
