@@ -174,7 +174,8 @@ class Session:
     def keep(self, item: pytest.Item, failure: kraftsim.CheckFailed) -> None:
         """Looks for a smaller scenario that fails in the same way, and writes down what there is to see. Of a folder that
         cannot be written the failure itself tells."""
-        test = shlex.join([sys.executable, "-m", "pytest", item.config.cwd_relative_nodeid(item.nodeid)])
+        file = os.path.relpath(item.path, item.config.invocation_params.dir)
+        test = shlex.join([sys.executable, "-m", "pytest", f"{file}::{item.nodeid.partition('::')[2]}"])
         if isinstance(failure, NotPassed):  # there is no run to save
             return
         if isinstance(failure, PropertyFailed) and failure.replayed_from:  # keep the files of the original failure
