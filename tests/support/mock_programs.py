@@ -84,7 +84,7 @@ def engine(release):
 
 def java(*arguments):
     if "-version" in arguments:
-        version = os.environ.get("MOCK_JAVA_VERSION", "21.0.4")
+        version = os.environ.get("MOCK_JAVA_VERSION", "25.0.3")
         print(f"Property settings:\n    java.home = {STATE}/jdk\n    java.version = {version}", file=sys.stderr)
     elif "-cp" in arguments:
         class_path = arguments[arguments.index("-cp") + 1].split(":")

@@ -77,7 +77,7 @@ def test_usage_errors_change_nothing(box, arguments, message):
         ("mvn", {}, "no 'mvn' in PATH"),
         ("engine", {"MOCK_FAULT": "fetch:checksum"}, "Checksum validation failed"),
         ("engine", {"JAVA_HOME": "absent"}, "JAVA_HOME is 'absent'"),
-        ("engine", {"MOCK_JAVA_VERSION": "11.0.2"}, "found Java 11.0.2"),
+        ("engine", {"MOCK_JAVA_VERSION": "21.0.4"}, "found Java 21.0.4"),
         ("engine", {"MOCK_JAVA_VERSION": "1.8.0_292"}, "found Java 1.8.0_292"),
         ("engine", {"MOCK_FAULT": "fetch:unresolved"}, "Could not resolve dependencies"),
         ("engine", {"MOCK_FAULT": "build:exit"}, "cannot build the host"),
