@@ -91,6 +91,9 @@ Causes CauseTracker::behind_partition_outage(const Wave& wave) const {
   }
   // A new ZooKeeper-mode controller takes partitions offline just before it moves them, possibly to a failed broker.
   if (causes.empty()) causes = log_.behind(longest.from, end_of_onset(longest.from, longest.to), is_outage);
+  // A running broker that is cut off from the controller never learns that it leads.
+  if (causes.empty())
+    causes = log_.at(longest.from, [](const Track& track) { return track.what == Blocked::kLinkCut; });
   merge(causes, log_.behind(longest.from, longest.to, is_without_controller));
   return causes;
 }
