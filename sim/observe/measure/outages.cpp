@@ -44,7 +44,7 @@ void add_acks_all_outages(Measures& measures) {
     add_outage(measures, {.what = Missed::What::kAcksAll,
                           .from = overlapping.from(),
                           .to = overlapping.is_over() ? std::optional(end) : std::nullopt,
-                          .partitions = std::min(overlapping.peak().partitions, measures.availability->peak()),
+                          .partitions = std::min(overlapping.peak().partitions, measures.availability->partitions),
                           .longest = overlapping.longest().length()});
   }
   std::ranges::stable_sort(measures.missed, {}, &Missed::from);
