@@ -96,7 +96,8 @@ std::vector<measure::PartitionWait> producer_waits(const scenario::Run& run, con
     if (measures.data.clients.at(static_cast<std::size_t>(stall.client)).reads) continue;
     for (const measure::PartitionWait& wait : stall.waits) {
       const auto earlier = std::ranges::find_if(waits, [&](const measure::PartitionWait& other) {
-        return other.partition == wait.partition && wait.from <= other.to;
+        // A canary has its own Fetch requests, so it can miss a recovery that is shorter than their back-off.
+        return other.partition == wait.partition && wait.from <= other.to + 1s;
       });
       if (earlier == waits.end()) {
         waits.push_back(wait);
@@ -145,6 +146,8 @@ Document with_faults(Coordination mode, int brokers, int replication, const char
   Document document = Document::parse(R"({"version": 1, "description": "d", "duration": "50s",
     "workload": [{"clients": {"producers": 1, "consumers": 1, "acks": "all"}}]})");
   document["coordination"] = line(mode);
+  // The faults are timed for processes that start at once, and have nothing to recover or to copy.
+  document["recovery"] = {{"process_start", "0s"}, {"partition_size", "0B"}, {"produce_rate", "1kB/s"}};
   document["cluster"]["brokers"]["count"] = brokers;
   document["cluster"]["topics"].push_back({{"partitions", kPartitions}, {"replication", replication}});
   document["faults"] = Document::parse(faults);
@@ -195,13 +198,15 @@ TEST_CASE("the observers agree when a broker's metadata differ from the controll
 TEST_CASE("a fetch that a power loss left unanswered does not stall a partition that moves to that broker later") {
   Document document = with_faults(Coordination::kKraft, 3, 3, R"([
     {"at": "5s", "crash": {"node": "broker:1", "machine": true, "restart_after": "3s"}}])");
+  // This is about replica fetchers. A consumer does wait for its own unanswered Fetch request.
+  document["workload"][0]["clients"].erase("consumers");
   document["workload"].push_back(Document::parse(R"({"preferred_election": {"at": "22s"}})"));
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     bool has_moved = false;
     for (const measure::Entry& entry : check_observers(document, Coordination::kKraft, seed).events) {
       if (entry.at < Time(22s)) continue;
       INFO(entry.text);
-      has_moved = has_moved || entry.text.find("back to broker 1") != std::string::npos;
+      has_moved = has_moved || entry.text.contains("back to broker 1");
       if (entry.client) CHECK(entry.duration.value_or(Duration{}) < 2 * kClientDelay);
     }
     CHECK(has_moved);

@@ -64,6 +64,36 @@ struct Classes {
   }
 };
 
+/// Classes hold only simulated brokers. In ZooKeeper mode they hold what the controller has announced, which can lag
+/// behind the znodes that the final state is read from.
+bool classes_are_complete(const measure::Measures& measures, const cluster::ClusterSpec& spec, Coordination mode) {
+  const measure::FinalState tables = measures.final_state.value_or(measure::FinalState{});
+  const auto is_simulated = [&](NodeId node) {
+    return std::ranges::count(spec.brokers, node, &cluster::NodeSpec::id) > 0;
+  };
+  for (std::size_t i = 0; i < tables.partitions.size(); ++i) {
+    const auto [topic, index, set] = tables.partitions.at(i);
+    if (!std::ranges::all_of(set.replicas, is_simulated)) return false;
+  }
+  const auto is_unannounced = [](const Pending& item) {
+    using Kind = Pending::Kind;
+    return item.kind == Kind::kNoController || item.kind == Kind::kFailover || item.kind == Kind::kOperation;
+  };
+  return mode == Coordination::kKraft || std::ranges::none_of(tables.degraded, is_unannounced);
+}
+
+std::string partitions_text(const Partitions& all) {
+  std::string lines;
+  for (const auto& [leadership, count] : all) {
+    const auto& [leader, replicas, isr] = leadership;
+    lines += std::to_string(count) + " with " + std::to_string(replicas) + " replicas, leader and ISR:";
+    lines += " " + std::to_string(leader.value());
+    for (const NodeId member : isr) lines += " " + std::to_string(member.value());
+    lines += "\n";
+  }
+  return lines;
+}
+
 void apply_events(const measure::Measures& measures, State& state) {
   for (const measure::Entry& event : measures.events) {
     if (event.kind == measure::Kind::kVoterSet) state.voters = Nodes(event.nodes.begin(), event.nodes.end());
@@ -110,11 +140,13 @@ TEST_CASE("the initial state and the events give the final state") {
     CHECK(state.voters == last.voters);
     CHECK(state.unfenced == last.unfenced);
     CHECK(state.features == last.features);
-    CHECK(classes.partitions == last.partitions);
+    if (classes_are_complete(measures, scenario.clusters.front(), scenario.coordination.front())) {
+      CHECK(partitions_text(classes.partitions) == partitions_text(last.partitions));
+      if (initial.partitions != last.partitions) ++reached["partitions"];
+    }
     if (initial.voters != last.voters) ++reached["voters"];
     if (initial.unfenced != last.unfenced) ++reached["registrations"];
     if (initial.features != last.features) ++reached["features"];
-    if (initial.partitions != last.partitions) ++reached["partitions"];
     if (!measures.ends_degraded()) continue;
     ++reached["degraded"];
     CHECK(std::ranges::count(impact_table(measures, scenario.clusters.front()), measure::ImpactStatus::kAffected,

@@ -80,7 +80,7 @@ TEST_CASE("in a ZooKeeper scenario, the topic load outlasts the faults and then 
 
 TEST_CASE("a ZooKeeper server that accepted a later epoch fails the expectation, but not the swarm") {
   Document document = Document::parse(R"({"version": 1, "description": "d", "coordination": "zookeeper",
-    "duration": "18979ms", "warm_up": "400ms",
+    "duration": "18979ms", "warm_up": "400ms", "recovery": {"process_start": "0s"},
     "cluster": {
       "zookeeper": {"count": 3,
                     "config": {"tickTime": 200, "syncLimit": 2, "zookeeper.fastleader.maxNotificationInterval": 400}},
