@@ -16,7 +16,7 @@ void replace_if_junit(const std::string& path) {
     const OutputFile file(path, "--junit");
     const std::string text = file.beginning(kInspectedBytes);
     const std::size_t first = text.find_first_not_of("\xEF\xBB\xBF \t\r\n");
-    if (first == std::string::npos || text[first] != '<' || text.find("<testsuite") == std::string::npos) return;
+    if (first == std::string::npos || text[first] != '<' || !text.contains("<testsuite")) return;
     const report::junit::TestCase error{.name = "completion",
                                         .outcome = report::junit::Outcome::kError,
                                         .message = "kraftsim did not produce a result; see its error output"};

@@ -41,7 +41,7 @@ std::string replace_controls(std::string_view text, char replacement, std::strin
   std::string result;
   result.reserve(text.size());
   while (!text.empty()) {
-    const bool is_kept = kept.find(text.front()) != std::string_view::npos;
+    const bool is_kept = kept.contains(text.front());
     const std::size_t length = is_kept ? 0 : control_characters::control_length(text);
     result += length == 0 ? text.front() : replacement;
     text.remove_prefix(length == 0 ? 1 : length);

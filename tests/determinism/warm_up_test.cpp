@@ -105,7 +105,7 @@ TEST_CASE("a warm-up that violates an invariant is not shared") {
   WarmUpCache cache;
   for (const Scenario& variant : variants_of(scenario_text("mistake_each_votes_alone"), {})) {
     const RunResult result = check_run(cache, variant, Coordination::kKraft, 1);
-    CHECK(result.detail.find("ElectionSafety") != std::string::npos);
+    CHECK(result.detail.contains("ElectionSafety"));
     CHECK(result.faults.empty());
   }
   CHECK(cache.size() == 0);

@@ -71,8 +71,8 @@ class ClearElrAfterDeletion {
   [[nodiscard]] bool explains(const Comparison& comparison, std::string_view failure) const {
     constexpr std::int32_t kFixedIn = 402;
     return is_in_log_ && comparison.step.kind == Step::Kind::kRestart && comparison.series < kFixedIn &&
-           failure.find("java.lang.NullPointerException") != std::string_view::npos &&
-           failure.find("TopicsDelta.maybeReplayClearElrRecord") != std::string_view::npos;
+           failure.contains("java.lang.NullPointerException") &&
+           failure.contains("TopicsDelta.maybeReplayClearElrRecord");
   }
 
  private:

@@ -10,8 +10,7 @@ namespace kraftsim::report {
 std::string label_list(const std::vector<std::string>& labels, std::size_t configurations) {
   if (configurations > 2 && labels.size() == configurations)
     return fmt::format("all {} configurations", configurations);
-  const bool has_commas =
-      std::ranges::any_of(labels, [](const std::string& label) { return label.find(',') != std::string::npos; });
+  const bool has_commas = std::ranges::any_of(labels, [](const std::string& label) { return label.contains(','); });
   std::string text;
   for (std::size_t i = 0; i < labels.size(); ++i) {
     if (i > 0) text += has_commas ? "; " : i + 1 == labels.size() ? " and " : ", ";

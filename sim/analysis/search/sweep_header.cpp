@@ -52,7 +52,7 @@ void restore_assumptions(const Document& json, std::size_t point, scenario::Scen
     const std::string& pointer = stated.first;
     return pointer.starts_with("/recovery") || pointer.ends_with("/clients/rate") || pointer.ends_with("/size");
   };
-  const bool has_key = json.at("text").get<std::string>().find(R"("recovery")") != std::string::npos;  // maybe empty
+  const bool has_key = json.at("text").get<std::string>().contains(R"("recovery")");  // maybe empty
   if (!has_key && std::ranges::none_of(scenario.stated, asks_for_model))
     scenario.saved_assumptions = scenario::AssumedValues{};
 }

@@ -94,7 +94,7 @@ Candidates values_of(const po::option_description& option) {
     for (const scenario::KnownKey& known : scenario::known_keys()) {
       found.words.push_back(fmt::format("{}=", known.key.name));
     }
-  } else if (value_name.find('|') != std::string::npos) {
+  } else if (value_name.contains('|')) {
     for (std::size_t begin = 0; begin < value_name.size(); begin += found.words.back().size() + 1) {
       found.words.push_back(value_name.substr(begin, value_name.find('|', begin) - begin));
     }

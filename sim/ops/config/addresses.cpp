@@ -23,7 +23,7 @@ bool is_unspecific_host(std::string_view host) {
 }
 
 bool is_ip_address(std::string_view host) {
-  return host.find(':') != std::string_view::npos || host.find_first_not_of("0123456789.") == std::string_view::npos;
+  return host.contains(':') || host.find_first_not_of("0123456789.") == std::string_view::npos;
 }
 
 }  // namespace kraftsim::tools

@@ -64,7 +64,7 @@ void check_retention_time(const Properties& settings, std::vector<RefusedValue>&
 
 }  // namespace
 
-bool has_placeholder(std::string_view value) { return value.find("${") != std::string_view::npos; }
+bool has_placeholder(std::string_view value) { return value.contains("${"); }
 
 bool is_typed_key(std::string_view key) { return std::ranges::count(kafka_keys(), key, &KafkaKey::name) > 0; }
 

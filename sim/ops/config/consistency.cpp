@@ -182,7 +182,7 @@ void check_chroots(const std::vector<const Node*>& nodes) {
   std::map<std::string, std::vector<const Node*>> by_chroot;
   for (const Node* node : nodes) {
     const std::string connect = node->settings.value("zookeeper.connect");
-    if (connect.empty() || connect.find('$') != std::string::npos) continue;
+    if (connect.empty() || connect.contains('$')) continue;
     std::string chroot = connect.substr(std::min(connect.find('/'), connect.size()));
     if (chroot.ends_with('/')) chroot.pop_back();
     by_chroot[chroot].push_back(node);

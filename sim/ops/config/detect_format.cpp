@@ -201,7 +201,7 @@ Inputs detect_section(InputText& file) {
   InputFormat& format = inputs.front().format;
   for (const auto& [marker, platform] : kMarkers) {
     const bool is_vague = format >= kUnidentifiedValues || (format == kPartialProperties && platform != kAnsible);
-    if (is_vague && file.text.find(marker) != std::string::npos) format = platform;
+    if (is_vague && file.text.contains(marker)) format = platform;
   }
   return inputs;
 }

@@ -48,7 +48,7 @@ std::optional<PropertyEntry> take_property_entry(std::string_view& text, int& li
 
 std::size_t end_of_key(std::string_view line) {
   std::size_t i = 0;
-  while (i < line.size() && std::string_view("=: \t\f").find(line[i]) == std::string_view::npos) {
+  while (i < line.size() && !std::string_view("=: \t\f").contains(line[i])) {
     i += line[i] == '\\' ? 2 : 1;
   }
   return std::min(i, line.size());
@@ -131,7 +131,7 @@ std::string property_escaped(std::string_view text, std::string_view special) {
       out += fmt::format("\\u{:04x}", code);
     } else {
       const auto c = static_cast<char>(code);
-      if (special.find(c) != std::string_view::npos || (c == ' ' && out.empty())) out += '\\';
+      if (special.contains(c) || (c == ' ' && out.empty())) out += '\\';
       out += c;
     }
   }

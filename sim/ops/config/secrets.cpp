@@ -62,7 +62,7 @@ constexpr std::string_view kHarmlessEndings[] = {"ssl.client.auth",
                                                  "connections.max.reauth.ms"};
 
 bool has_secret_word(std::string_view name) {
-  return std::ranges::any_of(kWords, [&](std::string_view word) { return name.find(word) != std::string_view::npos; });
+  return std::ranges::any_of(kWords, [&](std::string_view word) { return name.contains(word); });
 }
 
 /// Whether the text has "scheme://user:password@host".
@@ -95,7 +95,7 @@ bool is_secret_key(std::string_view key) {
   if (name.starts_with("user_")) return true;  // PlainLoginModule's user_NAME="password"
   std::ranges::replace(name, '_', '.');        // an environment variable
   // A third-party config provider may give its credentials any name.
-  if (name.starts_with("config.providers.") && name.find(".param.") != std::string::npos) {
+  if (name.starts_with("config.providers.") && name.contains(".param.")) {
     return !name.ends_with(".allowed.paths") && !name.ends_with(".allowlist.pattern");
   }
   const std::string_view last = std::string_view(name).substr(name.rfind('.') + 1);
@@ -111,7 +111,7 @@ bool contains_secret(std::string_view key, std::string_view value) {
 
 bool is_printable_key(std::string_view key, std::string_view value) {
   if (key.empty() || key.find_first_not_of(secrets::kKeyCharacters) != std::string_view::npos) return false;
-  if (key.find('.') == std::string_view::npos) {  // "listeners", or a key of zoo.cfg such as "tickTime"
+  if (!key.contains('.')) {  // "listeners", or a key of zoo.cfg such as "tickTime"
     const bool is_plain = config_integer(value) || config_boolean(value) || value.starts_with('/');
     return key == "listeners" || (is_plain && key.find_first_not_of(secrets::kLetters) == std::string_view::npos);
   }
@@ -130,8 +130,7 @@ bool is_harmless_setting(std::string_view key, std::string_view value) {
   const bool is_server = key.starts_with("server.") && config_integer(key.substr(key.find('.') + 1));
   const bool is_provider = key.starts_with("config.providers.") && key.ends_with(".class");
   const bool is_known = is_typed_key(without_listener) || cluster::find_key(key) != nullptr || is_server ||
-                        is_provider ||
-                        secrets::kHarmlessKeys.find(" " + std::string(key) + " ") != std::string_view::npos ||
+                        is_provider || secrets::kHarmlessKeys.contains(" " + std::string(key) + " ") ||
                         std::ranges::any_of(secrets::kHarmlessEndings, is_ending);
   return is_known && !contains_secret(key, value);
 }

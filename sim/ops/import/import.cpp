@@ -130,7 +130,7 @@ void Importer::check_scenario(const std::string& text) {
     for (const bool can_add : {false, true}) said.insert(line(cluster::two_voters(can_add)));
     for (const scenario::Diagnostic& warning : read.warnings) {
       const std::string key = warning.pointer.substr(warning.pointer.rfind('/') + 1);
-      const bool is_setting = key.find('.') != std::string::npos;
+      const bool is_setting = key.contains('.');
       if (!said.insert(is_setting ? key : warning.message).second) continue;
       if (!is_setting) {
         problems_.emplace_back(ProblemCode::kScenarioWarning, with_real_ids(warning.message));

@@ -138,7 +138,7 @@ class Preconditions : PlanContext {
       ++known;
       if (is_3_9(version)) continue;
       others.insert(fmt::format("{} in {}", version, node.from));
-      has_comment = has_comment || version.find('#') != std::string::npos;
+      has_comment = has_comment || version.contains('#');
     }
     const std::string what = "inter.broker.protocol.version is 3.9 on every broker.";
     if (!others.empty()) {
@@ -382,7 +382,7 @@ class Preconditions : PlanContext {
       if (has_placeholder(value)) unresolved.push_back(key);
       const bool is_replaced = key == "broker.id" || key == "log.dir" || key == "inter.broker.protocol.version" ||
                                key == "security.inter.broker.protocol";
-      if (!is_replaced && controller.find("\n" + property_line(key, "")) == std::string::npos) omitted.push_back(key);
+      if (!is_replaced && !controller.contains("\n" + property_line(key, ""))) omitted.push_back(key);
     }
     if (!unresolved.empty() || settings_.contains("config.providers")) {
       found.push_back(

@@ -89,7 +89,7 @@ std::vector<DetectedInput> configurations_in(const fs::path& directory, std::vec
     const std::string name = support::lower(entry.filename().string());
     std::error_code error;
     // The name excludes Kafka's own files, which may be large.
-    if (name.find(".properties") == std::string::npos || name.starts_with("meta.") || fs::is_directory(entry, error)) {
+    if (!name.contains(".properties") || name.starts_with("meta.") || fs::is_directory(entry, error)) {
       continue;
     }
     try {

@@ -92,7 +92,7 @@ void zookeeper_listener_has_no_protocol(const Quorum& quorum, Findings& found) {
     std::erase(map, ' ');
     if (map.empty()) map = "PLAINTEXT:,SSL:,SASL_PLAINTEXT:,SASL_SSL:";
     for (const Endpoint& listener : known_listeners(node, "listeners")) {
-      if (("," + map).find("," + listener.name + ":") != std::string::npos) continue;
+      if (("," + map).contains("," + listener.name + ":")) continue;
       report_refusal(fmt::format("{}: listener {} is not in {}", node.settings_from, listener.name, kMap), true, found)
           .setting(node, kMap);
     }

@@ -94,7 +94,7 @@ void shared_networks(const std::vector<Service>& services, Findings found) {
 /// Whether only the deployment could define this name for `node`. Other names may be in DNS.
 bool is_internal_name(const QuorumNode& node, const std::string& host) {
   if (is_unspecific_host(host) || is_ip_address(host) || !is_isolated(node)) return false;
-  return node.runtime.compose && !node.runtime.compose->has_other_names && host.find('.') == std::string::npos;
+  return node.runtime.compose && !node.runtime.compose->has_other_names && !host.contains('.');
 }
 
 /// POD.SERVICE.NAMESPACE.svc resolves only with the pod's own Service. The namespace may be chosen at deployment.

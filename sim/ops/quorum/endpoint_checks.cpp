@@ -157,7 +157,7 @@ void unknown_voter_host(const Quorum& quorum, Findings& found) {
   if (quorum.dynamic) return;
   std::map<std::int32_t, const QuorumNode*> by_id;
   for (const QuorumNode& node : quorum.members()) by_id.try_emplace(node.id.value(), &node);
-  const auto has_domain = [](const std::string& host) { return host.find('.') != std::string::npos; };
+  const auto has_domain = [](const std::string& host) { return host.contains('.'); };
   for (const QuorumNode& node : quorum.members()) {
     const std::map<std::int32_t, Endpoint> voters = configured_voters(node);
     const auto is_unmatched = [&](const auto& voter) {

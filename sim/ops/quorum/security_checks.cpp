@@ -61,9 +61,7 @@ std::string why_not_super_user(const QuorumNode& node, const std::string& listen
   std::string principal = peer_principal(node, listener, mechanism_key);
   std::erase(users, ' ');
   std::erase(principal, ' ');
-  if (principal.empty() || has_placeholder(users) ||
-      (";" + users + ";").find(";" + principal + ";") != std::string::npos)
-    return {};
+  if (principal.empty() || has_placeholder(users) || (";" + users + ";").contains(";" + principal + ";")) return {};
   return fmt::format("super.users lacks the principal that other nodes have on the listener {}", listener);
 }
 

@@ -99,7 +99,7 @@ TEST_CASE("every fault of a scenario with at most ten is in the text timeline, a
           (event.kind == Kind::kFault || event.kind == Kind::kController) && occurrences(measures, event.kind) <= 10;
       if (!is_first && !is_one_of_few) continue;
       INFO(event.text);
-      CHECK(text.find(without_spaces(report::moment(event.at) + event.text)) != std::string::npos);
+      CHECK(text.contains(without_spaces(report::moment(event.at) + event.text)));
     }
   });
 }

@@ -160,7 +160,7 @@ TEST_CASE("every metadata operation has a latency, and the impact table names ev
     }
     INFO(impact);
     for (const auto& [error, count] : operations.errors) {
-      CHECK(impact.find(error == "REQUEST_TIMED_OUT" ? "timed out" : error) != std::string::npos);
+      CHECK(impact.contains(error == "REQUEST_TIMED_OUT" ? "timed out" : error));
     }
   });
 }

@@ -33,7 +33,7 @@ void check_formats(const Result& result, const Layout& layout, const std::string
   CHECK(column.name == "added");
   CHECK(column.what == "a new column");
   CHECK(get<Column::Numbers>(column.values).front() == 42);
-  CHECK(csv(table).find(",added\n") != std::string::npos);
+  CHECK(csv(table).contains(",added\n"));
   CHECK(csv(table).ends_with(",42\n"));
 }
 

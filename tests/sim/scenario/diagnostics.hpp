@@ -24,7 +24,7 @@ struct ExpectedPlace {
 inline bool reports(const std::vector<Diagnostic>& found, const ExpectedPlace& place,
                     std::initializer_list<std::string_view> facts, std::string_view suggestion = {}) {
   const auto matches = [&](const Diagnostic& one) {
-    const auto is_named = [&](std::string_view fact) { return one.message.find(fact) != std::string::npos; };
+    const auto is_named = [&](std::string_view fact) { return one.message.contains(fact); };
     return one.line == place.line && (place.column == 0 || one.column == place.column) &&
            one.pointer == place.pointer && one.suggestion == suggestion && std::ranges::all_of(facts, is_named);
   };

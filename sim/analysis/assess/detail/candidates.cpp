@@ -142,7 +142,7 @@ void Candidate::add(const Candidate& next) {
     std::erase_if(overrides, [&](const scenario::Override& known) { return known.pointer == set.pointer; });
     overrides.push_back(set);
   }
-  if (trade_off.find(next.trade_off) == std::string::npos) trade_off += (trade_off.empty() ? "" : " ") + next.trade_off;
+  if (!trade_off.contains(next.trade_off)) trade_off += (trade_off.empty() ? "" : " ") + next.trade_off;
   cost += next.cost;
   lowers_durability = lowers_durability || next.lowers_durability;
 }

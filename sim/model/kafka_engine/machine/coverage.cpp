@@ -87,7 +87,7 @@ std::filesystem::path install_coverage(const ProgressLine& progress) {
 
 std::string coverage_agent(const std::filesystem::path& data) {
   const std::string file = std::filesystem::absolute(data).string();
-  if (file.find(',') != std::string::npos) {
+  if (file.contains(',')) {
     throw EngineError(EngineError::Kind::kUnavailable,
                       fmt::format("JaCoCo cannot write to '{}', since the path contains a comma", file));
   }

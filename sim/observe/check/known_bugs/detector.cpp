@@ -125,7 +125,7 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& 
   } else if (violation.invariant == NoFatalFault::kInfo.name) {
     bug = match_fatal_fault(step, own->history);
     // Kafka 3.9 halts on a voter set that follows one that it has skipped.
-    if (!bug && step.fatal_fault->find("(at VoterSetHistory.addAt,") != std::string::npos) {
+    if (!bug && step.fatal_fault->contains("(at VoterSetHistory.addAt,")) {
       bug = own->scan.explain_skipping(*step.after);
     }
   } else if (violation.invariant == RemovedLeaderResigns::kInfo.name &&

@@ -89,8 +89,7 @@ std::optional<Origin> ephemeral_storage_of(const Container& container, const Pro
     return container.ephemeral_storage;
   }
   std::vector<std::string> directories = settings.list(settings.contains("log.dirs") ? "log.dirs" : "log.dir");
-  if (directories.empty() && container.image.find("apache/kafka") != std::string::npos)
-    directories = {"/tmp/kafka-logs"};
+  if (directories.empty() && container.image.contains("apache/kafka")) directories = {"/tmp/kafka-logs"};
   directories.push_back(settings.value("metadata.log.dir"));
   for (const std::string& directory : directories) {
     const auto contains_it = [&](const auto& volume) { return path_below(volume.first, directory).has_value(); };

@@ -41,7 +41,7 @@ class Shell::Expansion {
       } else {
         shell_.work_.spend(piece.text.size() * (separators.size() / kBlanks.size()));
         for (const char& c : piece.text) {
-          if (separators.find(c) == std::string::npos) {
+          if (!separators.contains(c)) {
             append({&c, 1});
           } else {
             is_open = false;

@@ -103,7 +103,7 @@ std::vector<InputText> split_by_line_prefix(const InputText& file) {
     const std::string_view line = take_input_line(rest);
     const auto split = joined_files::prefixed(line);
     if (!split) {
-      if (line.find('=') == std::string_view::npos || trim_input(line).starts_with('#')) continue;
+      if (!line.contains('=') || trim_input(line).starts_with('#')) continue;
       throw FileError(
           fmt::format("{}:{}: expected a file or host name before this setting, as on the other lines; "
                       "supply each node's configuration as a separate file",

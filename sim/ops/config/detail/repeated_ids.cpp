@@ -87,7 +87,7 @@ bool are_whole_files(const std::vector<Block>& blocks) {
 /// Kafka's sample files name localhost. Settings that are appended to one name another cluster, or are few.
 bool overrides_sample(Block all) {
   const auto address = std::ranges::find_if(all, is_cluster_address);
-  if (address == all.end() || address->value.find("localhost:") == std::string_view::npos) return false;
+  if (address == all.end() || !address->value.contains("localhost:")) return false;
   const std::string_view id = std::ranges::find_if(all, is_id)->value;
   const auto other = std::ranges::find_if(all, [&](const Entry& entry) { return is_id(entry) && entry.value != id; });
   return (id == "0" || id == "1") &&
@@ -145,7 +145,7 @@ ConcatenatedFiles split_at_repeated_ids(const InputText& file) {
                               std::ranges::count(entries, "zookeeper.connect", &Entry::key));
   const auto joined = std::ranges::find_if(entries, [](const Entry& entry) {
     return std::ranges::any_of(std::initializer_list<std::string_view>{"broker.id=", "node.id=", "process.roles="},
-                               [&](std::string_view key) { return entry.value.find(key) != std::string_view::npos; });
+                               [&](std::string_view key) { return entry.value.contains(key); });
   });
   if (joined != entries.end() && (modes > 1 || std::ranges::count_if(entries, is_id) > 1)) {
     refuse_entry(file, *joined, "the start of another file within this line");

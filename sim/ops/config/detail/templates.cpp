@@ -29,7 +29,7 @@ std::optional<Origin> find_template_syntax(const InputText& file) {
     if (offset == std::string_view::npos) continue;
     const std::string_view before = line.substr(0, offset);
     const bool is_quoted = std::ranges::count(before, '"') % 2 == 1 || std::ranges::count(before, '\'') % 2 == 1;
-    const bool is_comment = before.starts_with('#') || before.find(" #") != std::string_view::npos;
+    const bool is_comment = before.starts_with('#') || before.contains(" #");
     if (!is_quoted && !is_comment) return Origin::file(file.name, number);
   }
   return std::nullopt;

@@ -71,7 +71,7 @@ class Source : public std::streambuf {
   /// JSON writes some characters as surrogate pairs, which YAML forbids. They become private-use characters.
   char convert_first(std::string_view text) {
     const char c = is_json_ && is_in_escape_ && is_surrogate(text) ? 'E' : text.front();
-    if (std::string_view("[]{},:?&*!#'\"").find(c) != std::string_view::npos) ++punctuation_;
+    if (std::string_view("[]{},:?&*!#'\"").contains(c)) ++punctuation_;
     is_in_escape_ = is_escaped_ && c == 'u';
     is_escaped_ = !is_escaped_ && c == '\\';
     return c;
@@ -95,7 +95,7 @@ std::string invisible_cause(const InputText& file, const YAML::Mark& mark) {
     if (number + 1 < mark.line) continue;
     const std::size_t indent = line.find_first_not_of(' ');
     const bool has_tab = indent != std::string_view::npos && line[indent] == '\t';
-    if (!has_tab && line.find("\u00A0") == std::string_view::npos) continue;
+    if (!has_tab && !line.contains("\u00A0")) continue;
     return fmt::format("; line {} has a {} where YAML needs a space", file.first_line + number,
                        has_tab ? "tab" : "non-breaking space");
   }

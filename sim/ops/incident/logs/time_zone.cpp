@@ -120,8 +120,7 @@ TimeZone::TimeZone(const std::string& name) : name_(name) {
     return;
   }
   std::error_code ignored;
-  if (name.find('.') != std::string::npos ||
-      !std::filesystem::is_regular_file("/usr/share/zoneinfo/" + name, ignored)) {
+  if (name.contains('.') || !std::filesystem::is_regular_file("/usr/share/zoneinfo/" + name, ignored)) {
     throw tools::BadRequest(fmt::format(
         "time-zone: expected an offset such as +02:00 or a name in /usr/share/zoneinfo such as Europe/Berlin, got '{}'",
         name));

@@ -45,7 +45,7 @@ std::string generated_value(const std::string& text, const std::string& key) {
 
 }  // namespace
 
-bool is_own_certificate(std::string_view key) { return key.find("ssl.key") != std::string_view::npos; }
+bool is_own_certificate(std::string_view key) { return key.contains("ssl.key"); }
 
 bool is_same_value(std::string_view key, const std::string& one, const std::string& other) {
   return comparable_value(key, one) == comparable_value(key, other);

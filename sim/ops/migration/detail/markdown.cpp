@@ -16,7 +16,7 @@ std::string markdown_text(std::string_view text) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const bool is_emphasis = text[i] == '_' && (i == 0 || !is_alphanumeric(i - 1) || !is_alphanumeric(i + 1));
     const bool is_link = text[i] == '(' && i > 0 && text[i - 1] == ']';
-    if (is_emphasis || is_link || std::string_view("\\`*<&~$").find(text[i]) != std::string_view::npos) escaped += '\\';
+    if (is_emphasis || is_link || std::string_view("\\`*<&~$").contains(text[i])) escaped += '\\';
     escaped += text[i];
   }
   return escaped;

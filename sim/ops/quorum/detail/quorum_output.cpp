@@ -49,7 +49,7 @@ class OutputReader {
     } else if (line.starts_with(kObservers)) {
       members(line.substr(kObservers.size()), quorum.observers);
     } else if (line.starts_with("NodeId")) {
-      has_directories_ = line.find("DirectoryId") != std::string_view::npos;
+      has_directories_ = line.contains("DirectoryId");
       in_table_ = true;
     } else if (!status_number(line) && in_table_) {
       row(line);

@@ -27,7 +27,7 @@ TEST_CASE("lost metadata precedes what is not modelled, and both precede the fig
   for (const std::string& text : {sweep_text(fixture::build(), facts, summaries, {}),
                                   compare_text(fixture::build(), facts, summaries, compare(summaries, {}), {})}) {
     CAPTURE(text);
-    REQUIRE(text.find("p50") != std::string::npos);
+    REQUIRE(text.contains("p50"));
     CHECK(text.find(lost) < text.find(gap));
     CHECK(text.find(gap) < text.find("p50"));
   }
@@ -63,7 +63,7 @@ TEST_CASE("the report of a run in two modes states an equal caveat once") {
   for (scenario::RunResult& run : runs) run.measures.not_modelled = {{measure::GapId::kLogRecovery, "a shared gap"}};
   const std::string text = run_text(fixture::build(), fixture::scenario(), runs, {});
   CHECK(text.find("a shared gap") == text.rfind("a shared gap"));
-  CHECK(text.find("Not modelled, as stated above: log recovery.") != std::string::npos);
+  CHECK(text.contains("Not modelled, as stated above: log recovery."));
 }
 
 TEST_CASE("tune shows a failover that did not end as a lower bound") {
@@ -71,7 +71,7 @@ TEST_CASE("tune shows a failover that did not end as a lower bound") {
   scenario::Tuned tuned;
   tuned.curve.push_back({.runs = 2, .back = measure::Censored(samples)});
   const scenario::TuneOptions how{.metric = measure::find_metric("active"), .keep_going = {}, .tell = {}};
-  CHECK(tuning_text(fixture::scenario(), tuned, how, {}).find("1.000 s  > 90.000 s") != std::string::npos);
+  CHECK(tuning_text(fixture::scenario(), tuned, how, {}).contains("1.000 s  > 90.000 s"));
   const auto replaced = tuning_result(fixture::scenario(), tuned, how, {}).json()["curve"][0]["failover_ns"];
   CHECK(replaced["p50"] == 1'000'000'000);
   CHECK(replaced["p99"].is_null());

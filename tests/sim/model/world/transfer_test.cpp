@@ -40,7 +40,7 @@ void check_near(std::optional<Duration> actual, Duration measured) {
 }
 
 std::int64_t arrivals(const Log& log) {
-  return std::ranges::count_if(log, [](const std::string& line) { return line.find("<-") != std::string::npos; });
+  return std::ranges::count_if(log, [](const std::string& line) { return line.contains("<-"); });
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ TEST_CASE("a snapshot that differs from the log is reported with the records tha
   const MetadataRecords log{topic(), retention("orders")};
   CHECK(finding_of(log, log, {Offset(0)}).info == nullptr);
   const Finding finding = finding_of(log, {topic()}, {Offset(0)});
-  CHECK(finding.detail.find("lacks Config(resourceType=2 resourceName=orders name=retention.ms") != std::string::npos);
+  CHECK(finding.detail.contains("lacks Config(resourceType=2 resourceName=orders name=retention.ms"));
   CHECK_FALSE(finding.signature);
 }
 

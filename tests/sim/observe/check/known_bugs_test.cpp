@@ -262,7 +262,7 @@ TEST_CASE("commit_before_fsync is a violation if a crash loses the records") {
   Cluster cluster("4.4.0");
   CHECK_FALSE(commit_before_sync(cluster, {1}));
   cluster.node().view.up = false;
-  CHECK(cluster.look(1).value_or("").find("commit_before_fsync") != std::string::npos);
+  CHECK(cluster.look(1).value_or("").contains("commit_before_fsync"));
   CHECK(cluster.detector().hits().front().affects_safety);
 }
 

@@ -41,9 +41,7 @@ struct ImpactRun {
     const auto found = row(area);
     return found ? line(found->status) : "absent";
   }
-  [[nodiscard]] bool is_lower_bound(ImpactArea area) const {
-    return row(area).value().text.find("at least") != std::string::npos;
-  }
+  [[nodiscard]] bool is_lower_bound(ImpactArea area) const { return row(area).value().text.contains("at least"); }
 };
 
 TEST_CASE("impact: a run without faults has five unaffected rows") {

@@ -94,7 +94,7 @@ void EngineProcess::fail_with_garbage(const std::string& problem, std::size_t fr
 void EngineProcess::fail_with_exit() {
   const std::optional<ExitStatus> status = child_.finish(std::chrono::seconds(2));
   if (!status) fail("closed its standard output and was killed");
-  if (child_.error_output().find("OutOfMemoryError") != std::string::npos) {
+  if (child_.error_output().contains("OutOfMemoryError")) {
     fail(fmt::format("ran out of memory and {}. To raise its limit, set {}, for example to -Xmx2g", status->text(),
                      kJavaOptionsVariable));
   }

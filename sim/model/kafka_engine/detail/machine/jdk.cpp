@@ -49,7 +49,7 @@ void Jdk::require_compiler() const {
 }
 
 void require_class_path_entry(const std::filesystem::path& path) {
-  if (path.string().find(':') == std::string::npos) return;
+  if (!path.string().contains(':')) return;
   throw EngineError(EngineError::Kind::kUnavailable,
                     fmt::format("Java cannot load classes from '{}', since the path contains a colon", path.string()));
 }

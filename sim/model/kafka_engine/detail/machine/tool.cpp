@@ -21,7 +21,7 @@ std::optional<std::filesystem::path> find_program(const std::string& name) {
     if (!std::filesystem::is_regular_file(path, error) || ::access(path.c_str(), X_OK) != 0) return std::nullopt;
     return std::filesystem::absolute(path, error);
   };
-  if (name.find('/') != std::string::npos) return if_executable(name);
+  if (name.contains('/')) return if_executable(name);
   const std::string directories = environment_variable("PATH").value_or("");
   for (std::string_view rest = directories; !rest.empty();) {
     const std::string_view directory = rest.substr(0, rest.find(':'));

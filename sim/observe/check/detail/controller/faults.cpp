@@ -30,7 +30,7 @@ bool lists_removed_replica(const api::Image& image) {
 std::optional<KnownBugId> signature(const std::string& fault, const api::Image& before,
                                     const kraft::node::Body* request, const kraft::differential::StaleIndexes& stale) {
   const auto is_thrown = [&](std::string_view exception, std::string_view frame) {
-    return fault.find(exception) != std::string::npos && fault.find(frame) != std::string::npos;
+    return fault.contains(exception) && fault.contains(frame);
   };
   if (is_thrown("java.lang.NumberFormatException", "ReplicationControlManager.getTopicEffectiveMinIsr") &&
       kraft::differential::has_padded_min_isr(before)) {
@@ -63,7 +63,7 @@ std::optional<Finding> check_controller_fault(kraft::NodeId node, const std::str
                                               const kraft::metadata::Image* before, const kraft::node::Body* request,
                                               const kraft::differential::StaleIndexes& stale) {
   // QuorumController.appendRecords wraps the exception in a RuntimeException.
-  if (fault.find("org.apache.kafka.common.errors.RecordBatchTooLargeException") != std::string::npos) {
+  if (fault.contains("org.apache.kafka.common.errors.RecordBatchTooLargeException")) {
     return std::nullopt;
   }
   return Finding{

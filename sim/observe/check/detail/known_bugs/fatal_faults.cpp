@@ -11,7 +11,7 @@ namespace fatal_faults {
 namespace {
 
 bool is_thrown(const Step& step, std::string_view exception, const std::string& frames) {
-  return step.fatal_fault->starts_with(exception) && step.fatal_fault->find("(at " + frames + ",") != std::string::npos;
+  return step.fatal_fault->starts_with(exception) && step.fatal_fault->contains("(at " + frames + ",");
 }
 
 /// The leader that a response or an EndQuorumEpoch request names.
@@ -38,19 +38,19 @@ std::optional<KnownBugId> match_fatal_fault(const Step& step, const LeaderHistor
     const bool lost_election = state.voted_key && state.voted_key->id == node.id && state.leader_id;
     if (lost_election && !node.voter_set->contains(node.id)) return KnownBugId::kRemovedVoterCannotStart;
   }
-  if (step.fatal_fault->find("would exhaust the heap") != std::string::npos) {
+  if (step.fatal_fault->contains("would exhaust the heap")) {
     // createPartitions places any number of partitions.
-    if (step.fatal_fault->find("(at ReplicationControlManager.createPartitions,") != std::string::npos) {
+    if (step.fatal_fault->contains("(at ReplicationControlManager.createPartitions,")) {
       return KnownBugId::kUnboundedPartitionCount;
     }
     // createTopics limits the sum of the partition counts, which it computes in an int.
-    if (step.fatal_fault->find("(at ReplicationControlManager.createTopic,") != std::string::npos) {
+    if (step.fatal_fault->contains("(at ReplicationControlManager.createTopic,")) {
       return KnownBugId::kPartitionCountOverflow;
     }
   }
   // TopicsDelta keeps a topic that it has created and deleted among the created ones.
-  if (step.fatal_fault->find("java.lang.NullPointerException") != std::string::npos &&
-      step.fatal_fault->find("(at TopicDelta.replay, TopicsDelta.maybeReplayClearElrRecord,") != std::string::npos) {
+  if (step.fatal_fault->contains("java.lang.NullPointerException") &&
+      step.fatal_fault->contains("(at TopicDelta.replay, TopicsDelta.maybeReplayClearElrRecord,")) {
     return KnownBugId::kClearElrAfterDeletionHalts;
   }
   if (step.received == nullptr) return std::nullopt;

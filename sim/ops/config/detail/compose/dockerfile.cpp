@@ -55,7 +55,7 @@ std::vector<std::string> instruction_words(std::string_view text, std::string_vi
   char quote = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
-    if (quote == 0 && separators.find(c) != std::string_view::npos) {
+    if (quote == 0 && separators.contains(c)) {
       is_in_word = false;
       continue;
     }
@@ -172,7 +172,7 @@ class DockerfileReader {
 
   /// "ENV A=1 B=2", or the older "ENV A some value".
   void set_variables(std::vector<std::string>& words, const Origin& origin, BuiltImage& image) {
-    if (words.front().find('=') == std::string::npos) {
+    if (!words.front().contains('=')) {
       std::string assignment = words.front();
       for (std::size_t i = 1; i < words.size(); ++i) assignment += (i == 1 ? "=" : " ") + words[i];
       words = {assignment};
@@ -190,7 +190,7 @@ class DockerfileReader {
     const std::string target = in_image(expand(words.back(), origin).value, image);
     for (std::size_t i = 0; i + 1 < words.size(); ++i) {
       if (words[i].starts_with("--from")) return;
-      if (words[i].starts_with("--") || words[i].find("://") != std::string::npos) continue;
+      if (words[i].starts_with("--") || words[i].contains("://")) continue;
       const std::filesystem::path name = std::filesystem::path(expand(words[i], origin).value).relative_path();
       const std::filesystem::path source = (build_.context / name).lexically_normal();
       std::error_code error;

@@ -92,8 +92,7 @@ class EnvFileParser {
     }
     const std::string name(without_trailing_blanks(take(rest_.find_first_of("=:\n"))));
     const bool is_name = std::ranges::all_of(name, [](unsigned char c) {
-      return std::isalnum(c) != 0 || c >= 0x80 ||
-             std::string_view("_.-[]\t").find(static_cast<char>(c)) != std::string_view::npos;
+      return std::isalnum(c) != 0 || c >= 0x80 || std::string_view("_.-[]\t").contains(static_cast<char>(c));
     });
     // The line is not quoted: it may be the continuation of a secret.
     if (!is_name) throw FileError(position_.text() + ": expected NAME=value, found a space or symbol in the name");

@@ -102,7 +102,7 @@ class ProjectLoader {
         ConfigSource& source = project_.configs[name] = {};
         if (const Yaml* file = config.find({"file"})) source.file = scope.path(scope.text(*file).value);
         if (const Yaml* content = config.find({"content"})) {
-          const bool is_block = content->text.find('\n') != std::string::npos;
+          const bool is_block = content->text.contains('\n');
           source.content = InputText{.name = content->origin.source,
                                      .text = scope.text(*content).value,
                                      .first_line = content->origin.line + (is_block ? 1 : 0)};
@@ -115,7 +115,7 @@ class ProjectLoader {
         if (volume.entries.empty()) continue;
         const std::string type = volume.text_at({"driver_opts", "type"});
         const std::string driver = volume.text_at({"driver"});
-        const bool binds = volume.text_at({"driver_opts", "o"}).find("bind") != std::string::npos;
+        const bool binds = volume.text_at({"driver_opts", "o"}).contains("bind");
         project_.volumes[name] = {.name = volume.text_at({"name"}),
                                   .device = binds ? scope.path(volume.text_at({"driver_opts", "device"})).string() : "",
                                   .is_in_memory = type == "tmpfs",
@@ -126,7 +126,7 @@ class ProjectLoader {
   }
 
   const std::vector<Yaml>& required_documents(const Text& name, const Scope& scope, std::string_view attribute) {
-    if (name.value.find("://") != std::string::npos || name.value.starts_with("git@")) {
+    if (name.value.contains("://") || name.value.starts_with("git@")) {
       throw FileError(
           fmt::format("{}: expected a local file in `{}`, found a remote one; supply the output of "
                       "`docker compose config` instead",

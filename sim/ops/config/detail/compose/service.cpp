@@ -276,11 +276,10 @@ class DefinitionMerger {
       const std::string type = scope_.text(*item, "type").value;
       const std::string text = item->kind == Yaml::Kind::kMap ? "" : scope_.text(*item).value + ",";
       const std::string options = "," + text.substr(text.rfind(':') + 1);
-      Mount mount{
-          .source = source,
-          .origin = item->origin,
-          .is_read_only = options.find(",ro,") != std::string::npos || scope_.text(*item, "read_only").value == "true",
-          .sub_path = item->text_at({"volume", "subpath"})};
+      Mount mount{.source = source,
+                  .origin = item->origin,
+                  .is_read_only = options.contains(",ro,") || scope_.text(*item, "read_only").value == "true",
+                  .sub_path = item->text_at({"volume", "subpath"})};
       if (type == "tmpfs") mount.kind = Mount::Kind::kTmpfs;
       if (type == "bind" || (type.empty() && is_host_path(source))) {
         mount.kind = Mount::Kind::kBind;

@@ -138,7 +138,7 @@ Options::Options(const Words& arguments, std::string_view with_value) {
         Words& list = values[word[at]];
         list.emplace_back();
         if (word[at] == 'i' && word.substr(at + 1).starts_with('.')) break;  // the backup suffix of sed -i
-        if (with_value.find(word[at]) == std::string_view::npos) continue;
+        if (!with_value.contains(word[at])) continue;
         list.back() = at + 1 == word.size() && i + 1 < arguments.size() ? arguments[++i] : word.substr(at + 1);
         break;
       }

@@ -18,8 +18,7 @@ struct Options {
   [[nodiscard]] bool has(char option) const { return values.contains(option); }
   [[nodiscard]] std::string value(char option) const { return has(option) ? values.at(option).back() : ""; }
   [[nodiscard]] bool has_only(std::string_view supported) const {
-    return std::ranges::all_of(values,
-                               [&](const auto& each) { return supported.find(each.first) != std::string_view::npos; });
+    return std::ranges::all_of(values, [&](const auto& each) { return supported.contains(each.first); });
   }
 
   std::map<char, Words> values;  // long options are listed under '-'

@@ -36,9 +36,7 @@ class WorkLimit {
 
 inline constexpr std::string_view kBlanks = " \t\n";
 
-[[nodiscard]] inline bool contains(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
+[[nodiscard]] inline bool contains(std::string_view text, std::string_view part) { return text.contains(part); }
 [[nodiscard]] inline bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts) {
   return std::ranges::any_of(parts, [&](std::string_view part) { return contains(text, part); });
 }

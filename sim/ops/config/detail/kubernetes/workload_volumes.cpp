@@ -136,7 +136,7 @@ std::optional<Container::MountedFile> ContainerVolumes::file(const std::string& 
     const std::optional<std::string> rest = path_below(mount_path, path);
     if (!rest) continue;
     const std::string name = path_below("/", mount.sub_path + "/" + *rest).value_or("");
-    if (mount.is_external && rest->find('/') == std::string::npos) {
+    if (mount.is_external && !rest->contains('/')) {
       return Container::MountedFile{.mount = mount.origin, .is_exact = rest->empty()};
     }
     if (name.empty()) return std::nullopt;
@@ -159,13 +159,13 @@ std::optional<Container::MountedFile> ContainerVolumes::projected_file(const Pro
     if (item == items.end()) return std::nullopt;
     key = item->text_at({"key"});
     is_named = true;
-  } else if (key.find('/') != std::string::npos) {
+  } else if (key.contains('/')) {
     return std::nullopt;
   }
   if (projection.resource == nullptr) return Container::MountedFile{.mount = mount, .is_exact = is_named};
   const Yaml* value = projection.resource->find({"data", key});
   if (value != nullptr && !projection.is_secret) {
-    const bool is_block = value->text.find('\n') != std::string::npos;
+    const bool is_block = value->text.contains('\n');
     return Container::MountedFile{
         mount,
         InputText{

@@ -107,8 +107,7 @@ void Source::end_error() {
   const std::optional<LoggedError> error = error_.take();
   if (!error) return;
   // A client can run within the broker, as that of a metrics reporter does, and then shares its memory.
-  if (current_ == Process::kOther && has_server_line_ &&
-      error->root_cause.find("OutOfMemoryError") != std::string::npos)
+  if (current_ == Process::kOther && has_server_line_ && error->root_cause.contains("OutOfMemoryError"))
     std::tie(current_, error_place_.is_of_other_process) = std::pair(last_server_, false);
   Stream* const stream = stream_of(current_);
   if (stream == nullptr && error->is_warning()) return;
