@@ -16,6 +16,7 @@ BUG = "81_acknowledged_before_commit"
 def run_example(repository: Path, module: Path) -> subprocess.CompletedProcess[str]:
     """With the package in this folder."""
     return subprocess.run([sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--hypothesis-seed=1",
+                           "--hypothesis-profile=default",  # its CI profile would ignore the seed
                            repository / "python/examples/test_cluster_machine.py"],
                           env=os.environ | {"PYTHONPATH": str(module)}, cwd=module, text=True, check=False,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)

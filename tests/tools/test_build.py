@@ -70,12 +70,13 @@ def test_ci_reuses_cached_objects_and_still_fails_on_their_warnings(tmp_path):
     (first / "tools").mkdir(parents=True)
     for name in ("CMakePresets.json", "tools/build", "tools/progress", "tools/environment.sh"):
         shutil.copy(ROOT / name, first / name)
+    (first / "tools/python").symlink_to(sys.executable)  # instead of a new environment
     (first / "CMakeLists.txt").write_text(
         f"cmake_minimum_required(VERSION 4.4)\nproject(one CXX)\n{launcher[0]}\n"
         "add_compile_options(-Wall)\nadd_library(one one.cpp)\n"
     )
     (first / "one.cpp").write_text("void one() { int unused; }\n")
-    shutil.copytree(first, second)
+    shutil.copytree(first, second, symlinks=True)
 
     def build(clone, preset, **settings):
         done = subprocess.run([clone / "tools/build", preset], env=environment | settings, capture_output=True)

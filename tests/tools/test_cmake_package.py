@@ -60,6 +60,7 @@ def test_a_project_that_includes_kraftsim_builds_only_what_it_links(tmp_path):
     (tmp_path / "CMakeLists.txt").write_text(
         "cmake_minimum_required(VERSION 4.4)\nproject(mine CXX)\ninclude(FetchContent)\n"
         f'FetchContent_Declare(kraftsim SOURCE_DIR "{ROOT}")\nFetchContent_MakeAvailable(kraftsim)\n'
+        "set(CMAKE_CXX_SCAN_FOR_MODULES OFF)\n"  # so that the compile command runs on its own
         "add_executable(mine main.cpp)\ntarget_link_libraries(mine PRIVATE kraftsim::core kraftsim_core_raft)\n"
     )
     build = tmp_path / "build"
