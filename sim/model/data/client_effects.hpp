@@ -42,9 +42,6 @@ struct ClientStep {
 
 /// A partition counts as unavailable once progress is overdue by this much.
 inline constexpr kraft::Duration kStallThreshold = std::chrono::milliseconds(200);
-/// The least time between two fetches of a consumer from one broker. It keeps the consumer's cost independent of the
-/// number of writers.
-inline constexpr kraft::Duration kFetchInterval = std::chrono::milliseconds(100);
 /// Clients start before their topics exist. A partition that they have not found this long after its first leader was
 /// elected counts as unavailable.
 inline constexpr kraft::Duration kDiscoveryAllowance = std::chrono::seconds(3);

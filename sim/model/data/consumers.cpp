@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "sim/model/data/fetch_interval.hpp"
 #include "sim/model/spec/keys/keys.hpp"
 
 namespace kraftsim::data {
@@ -12,7 +13,8 @@ namespace {
 
 /// The leader of an available partition responds at least this often, with interim responses if the fetch waits longer.
 constexpr Duration kResponseInterval = std::chrono::milliseconds(500);
-constexpr Duration kLook = std::chrono::milliseconds(100);  // how often it is seen whether a partition stands
+
+Time next_multiple(Time now, Duration interval) { return now + interval - now.time_since_epoch() % interval; }
 
 }  // namespace
 
@@ -23,6 +25,7 @@ Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, con
     : client_(client),
       config_(config),
       sends_epochs_(sends_epochs),
+      fetch_interval_(fetch_interval(these)),
       connections_(client, config_, seed),
       metadata_(client, config_, brokers, partitions),
       reasons_(client, these, partitions.indexes()),
@@ -46,7 +49,7 @@ void Consumers::tick(ClientStep& step) {
     fail(step, *endpoint, Disconnect::kRequestTimeout);
   }
   if (step.now >= next_look_) {
-    next_look_ = step.now + kLook;
+    next_look_ = next_multiple(step.now, fetch_interval_);
     detect_stalls(step);
     const auto has_expired = [&](const auto& lease) { return lease.second.until <= step.now; };
     if (std::erase_if(leases_, has_expired) > 0) group_by_source();
@@ -161,12 +164,14 @@ void Consumers::send_fetch(ClientStep& step, Fetch& fetch) {
       std::ranges::count(partitions_, true, &Partition::known) < std::ssize(metadata_.partitions())) {
     request.max_wait = kStartupFetchWait;
   }
+  // The time for which only the sampling held the request back counts towards its wait.
+  if (fetch.wanted_since < step.now) request.max_wait -= std::min(request.max_wait, step.now - fetch.wanted_since);
   const Duration timeout =
       config_.response_timeout + (config_.behaviour.timeout_adds_fetch_wait ? request.max_wait : Duration{});
   if (request.max_wait > std::min(kResponseInterval, timeout / 2)) request.interim_every = kResponseInterval / 2;
   fetch.state = Fetch::State::kSent;
   fetch.deferral = {.from = std::exchange(fetch.wanted_since, kraft::kNever), .until = fetch.not_before};
-  fetch.not_before = step.now + kFetchInterval;
+  fetch.not_before = next_multiple(step.now, fetch_interval_);
   fetch.id = connections_.send(step, {fetch.broker}, std::move(request), step.now + timeout);
 }
 

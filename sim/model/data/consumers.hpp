@@ -75,7 +75,7 @@ class Consumers {
     std::vector<PartitionIndex> led{};  // read from this broker, as of `grouped_version_`
     std::vector<FetchFrom> asked{};  // empty in the state kNone, except while a request is assembled
     FetchResponse response{};
-    Time not_before{};  // of the next one; see kFetchInterval
+    Time not_before{};  // of the next one; see fetch_interval_
     Time wanted_since = kraft::kNever;  // the next one, while it waits for that
     FetchDeferral deferral{};           // of this one
 
@@ -110,6 +110,7 @@ class Consumers {
   std::int32_t client_;
   ClientConfig config_;
   bool sends_epochs_;
+  Duration fetch_interval_;  // fetches and the detection of stalls are on one grid, so that one timer serves all
   ClientConnections connections_;
   ClientMetadata metadata_;
   ClientReasons reasons_;

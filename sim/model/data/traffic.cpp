@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/model/data/client_effects.hpp"
+#include "sim/model/data/fetch_interval.hpp"
 #include "sim/model/spec/write_size.hpp"
 
 namespace kraftsim::data {
@@ -37,6 +38,7 @@ Traffic::Traffic(const cluster::ClusterSpec& spec, const ClientSample& sample) {
     if (!each.reads && each.rate > 0) spread_ = std::max(spread_, each.every);
   }
   if (spread_ == kraft::Duration{}) return;
+  fetch_interval_ = longest_fetch_interval(clients);
   if (std::ranges::any_of(clients, awaits_a_round_per_partition)) replication_weight_ = 2;
   thread_latency_ = spec.recovery->thread_latency;
   for (const cluster::NodeSpec& broker : spec.brokers) brokers_[broker.id] = cluster::recovery_config(broker.config);
@@ -75,7 +77,7 @@ std::vector<std::int64_t> Traffic::fetch_limits() const {
   limits.reserve(partitions_.size());
   for (const Partition& partition : partitions_) {
     const std::int64_t written =
-        cluster::scaled(partition.bytes_per_second, (spread_ + kFetchInterval).count(), cluster::kNanosPerSecond);
+        cluster::scaled(partition.bytes_per_second, (spread_ + fetch_interval_).count(), cluster::kNanosPerSecond);
     limits.push_back(std::max<std::int64_t>(1, (kMostBytes + written) / partition.record_bytes));
   }
   return limits;

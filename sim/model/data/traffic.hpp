@@ -51,6 +51,7 @@ class Traffic {
   std::int64_t bytes_per_second_ = 0;
   std::int64_t replication_weight_ = 1;  // Stream::weight
   kraft::Duration spread_{};             // the longest interval of producers with a rate
+  kraft::Duration fetch_interval_{};     // the longest of consumers
   kraft::Duration thread_latency_{};
   boost::container::flat_map<NodeId, cluster::RecoveryConfig> brokers_;
 };

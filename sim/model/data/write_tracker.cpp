@@ -1,16 +1,20 @@
-// A consumer's lag is the records that have been committed for kSlowRecord and that it has not read. Younger ones would
-// make it depend on the interval of the sampled writes.
+// A consumer's lag is the records that have been committed for a while and that it has not read. Younger ones would
+// make it depend on the intervals of the sampled writes and fetches.
 #include "sim/model/data/write_tracker.hpp"
 
 #include <algorithm>
 #include <utility>
+
+#include "sim/model/data/fetch_interval.hpp"
 
 namespace kraftsim::data {
 
 using cluster::WriteOutcome;
 
 WriteTracker::WriteTracker(const std::vector<cluster::DataClients>& clients, const ClientSample& sample)
-    : partitions_(sample.places.size()), statistics_(clients.size()) {
+    : partitions_(sample.places.size()),
+      statistics_(clients.size()),
+      lag_after_(cluster::kSlowRecord + longest_fetch_interval(clients) - kShortestFetchInterval) {
   for (std::size_t client = 0; client < sample.clients.size(); ++client) {
     if (!clients[client].reads) continue;
     for (const PartitionIndex index : sample.clients[client].used) {
@@ -86,7 +90,7 @@ void WriteTracker::read(kraft::Time now, std::int32_t consumers, PartitionIndex 
   auto& [unread, readers] = at(partition);
   Reader& reader = *std::ranges::find(readers, consumers, &Reader::client);
   auto next = std::ranges::upper_bound(unread, reader.position, {}, &Appended::to);
-  if (next != unread.end() && next->replicated <= now - cluster::kSlowRecord && now > lag_measured_at_) {
+  if (next != unread.end() && next->replicated <= now - lag_after_ && now > lag_measured_at_) {
     measure_lag(now);
   }
   for (; next != unread.end() && next->from < to; ++next) {
@@ -105,8 +109,8 @@ void WriteTracker::measure_lag(kraft::Time now) {
   lag_measured_at_ = now;
   std::vector<std::int64_t> lags;
   for (const auto& [unread, readers] : partitions_) {
-    if (unread.empty() || unread.front().replicated > now - cluster::kSlowRecord) continue;
-    const auto young = std::ranges::upper_bound(unread, now - cluster::kSlowRecord, {}, &Appended::replicated);
+    if (unread.empty() || unread.front().replicated > now - lag_after_) continue;
+    const auto young = std::ranges::upper_bound(unread, now - lag_after_, {}, &Appended::replicated);
     lags.resize(statistics_.size());
     for (const Reader& reader : readers) {
       const std::int64_t lag = std::prev(young)->to - std::max(reader.position, unread.front().from);
@@ -123,8 +127,8 @@ bool WriteTracker::has_lag(kraft::Time now) const {
     if (partition.unread.empty()) return false;
     const Appended& oldest = partition.unread.front();
     const bool grows =
-        oldest.written < now - cluster::kSlowRecord && partition.unread.back().written > now - std::chrono::minutes(1);
-    return grows || oldest.replicated <= now - cluster::kSlowRecord;
+        oldest.written < now - lag_after_ && partition.unread.back().written > now - std::chrono::minutes(1);
+    return grows || oldest.replicated <= now - lag_after_;
   });
 }
 
@@ -145,7 +149,7 @@ void WriteTracker::add_skipped(kraft::Time now, kraft::Duration length, const st
     statistics_[client].add_skipped(now, length, sums[client]);
   for (Partition& partition : partitions_) {
     for (Appended& records : partition.unread) {
-      if (records.written < now - cluster::kSlowRecord) records.written -= length;  // they have waited all that time
+      if (records.written < now - lag_after_) records.written -= length;  // they have waited all that time
     }
   }
 }
@@ -155,7 +159,7 @@ std::vector<cluster::WriteStatistics> WriteTracker::finish(kraft::Time now) && {
   for (std::int32_t i = 0; i < std::ssize(partitions_); ++i) {
     const auto& [unread, readers] = at(PartitionIndex(i));
     for (const Appended& records : unread) {
-      if (now - records.written < cluster::kSlowRecord) continue;
+      if (now - records.written < lag_after_) continue;
       for (const Reader& reader : readers) add_unread(now, PartitionIndex(i), reader, records, WriteOutcome::kPending);
     }
   }

@@ -22,7 +22,7 @@ struct Write {
   Offset appended_at{};
 };
 
-/// The time for which only the sampling of the consumers held a Fetch request back (kFetchInterval).
+/// The time for which only the sampling of the consumers held a Fetch request back (fetch_interval.hpp).
 struct FetchDeferral {
   kraft::Time from = kraft::kNever;
   kraft::Time until{};
@@ -104,6 +104,7 @@ class WriteTracker {
 
   std::vector<Partition> partitions_;
   std::vector<cluster::WriteStatistics> statistics_;
+  kraft::Duration lag_after_;  // unread records that have been committed for so long are lag
   kraft::Time lag_measured_at_{};
 };
 
