@@ -52,7 +52,7 @@ class Generator {
                       {"warm_up", "1s"},
                       {"replay", {{"seed", std::to_string(seed_)}, {"shuffle_ties", dice_.chance(1, 4)}}},
                       {"cluster", cluster()},
-                      {"network", {{"latency", {{"p50", "4ms"}, {"p99", dice_.chance(1, 2) ? "15ms" : "150ms"}}}}},
+                      {"network", network()},
                       {"workload", workload()},
                       {"faults", Document::array()},
                       {"liveness", {{"core", "all"}}}};
@@ -99,11 +99,18 @@ class Generator {
             {"topics", Document::array({{{"partitions", dice_.one_to(3)}, {"replication", replication}}})}};
   }
 
-  /// The number of producers is the number of records in a batch.
+  Document network() {
+    is_slow_ = !dice_.chance(1, 2);
+    return {{"latency", {{"p50", "4ms"}, {"p99", is_slow_ ? "150ms" : "15ms"}}}};
+  }
+
+  /// The number of producers is the number of records in a batch. The host may limit a fetch to one batch, so on the
+  /// slow network a follower copies only about 12 batches a second. It can catch up only if far fewer are written.
   Document producers(const char* acks) {
+    const int slowdown = is_slow_ ? 3 : 1;
     return {{"producers", dice_.one_to(5)},
             {"acks", acks},
-            {"every", duration_value(dice_.in_ms(milliseconds(150), milliseconds(500)))},
+            {"every", duration_value(slowdown * dice_.in_ms(milliseconds(150), milliseconds(500)))},
             {"config", {{keys::kRequestTimeout.name, 1'500}, {keys::kMetadataMaxAge.name, 3'000}}}};
   }
 
@@ -180,6 +187,7 @@ class Generator {
   Dice dice_;
   std::int64_t voters_ = 0;
   std::int64_t brokers_ = 0;
+  bool is_slow_ = false;  // the network
 };
 
 }  // namespace
