@@ -31,7 +31,7 @@ STUDIES: dict[str, list[str]] = {
     "migration": ["migration_times"],
     "repairs": ["repairs --recorded"],
     "engine_failover": ["engine_failover"],
-    "replication": ["replication_agreement --first 9001"],
+    "replication": ["replication_agreement --first 12001"],
     "explain": ["explain_oracle --scenarios 100", "explained --faults 300 --settings 50 --splits 50"],
     "statistics": ["null_check", "plan_check", "forecasts coverage", "forecasts brute-force", "forecasts background"],
     "assess": [
