@@ -16,7 +16,7 @@
 #include "sim/report/data/file_results.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/report/saved_digest.hpp"
-#include "sim/report/text/run_diff.hpp"
+#include "sim/report/run_diff.hpp"
 #include "sim/report/trace/openmetrics.hpp"
 #include "sim/report/trace/perfetto.hpp"
 #include "sim/report/tuning.hpp"
@@ -100,9 +100,9 @@ py::tuple replay_saved(const ScenarioPtr& saved, bool trace, const OptionalText&
   std::vector<report::Replayed> files{{.path = subject.path, .scenario = subject, .run = result}};
   if (!subject.replay.property.empty() && result.verdict == scenario::Verdict::kHeld)
     files.front().untested = "its property is defined in Python";
-  const std::string change = report::digest_change_text(subject, result);
-  const std::string text = report::replay_outcome_text(subject, result) + (change.empty() ? "" : "\n" + change);
-  return py::make_tuple(rendered(replay_result(files, request_of(request).text(), text), watch.ns()),
+  if (std::string change = report::digest_change_text(subject, result); !change.empty())
+    files.front().notes.push_back({"Caveat", std::move(change)});
+  return py::make_tuple(rendered(replay_result(files, request_of(request).text()), watch.ns(), /*with_charts=*/false),
                         shown(subject, result));
 }
 
@@ -205,8 +205,7 @@ py::tuple plan_cluster(const std::vector<std::string>& paths, std::int32_t contr
         return planned;
       },
       [] {});
-  return py::make_tuple(rendered(report::migration_result(plan, request_of(request)), watch.ns()),
-                        report::migration_markdown(plan), failed);
+  return py::make_tuple(rendered(report::migration_result(plan, request_of(request)), watch.ns()), failed);
 }
 
 }  // namespace

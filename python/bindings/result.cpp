@@ -4,6 +4,7 @@
 #include <pybind11/stl.h>
 
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/pages.hpp"
 #include "sim/cli/results/layouts.hpp"
 #include "sim/report/data/csv.hpp"
 
@@ -26,14 +27,14 @@ scenario::Request request_of(const GivenRequest& given) {
   return {command, operands, {options.begin(), options.end()}};
 }
 
-pybind11::tuple rendered(report::Result result, std::int64_t wall_ns, bool with_page) {
+pybind11::tuple rendered(report::Result result, std::int64_t wall_ns, bool with_charts) {
   result.heading.wall_ns = wall_ns;
-  return pybind11::make_tuple(result.layout().name, result.json_text(), result.text({}), result.text({.verbose = true}),
-                              result.junit(), with_page ? result.page() : "");
+  return pybind11::make_tuple(result.layout().name, result.json_text(), Pages(result, with_charts));
 }
 
 void bind_result(pybind11::module_& module) {
   using result_binding::layout_named;
+  bind_pages(module);
   module.def(
       "main_table", [](const std::string& kind) { return layout_named(kind).main_table; },
       "The table that --format csv prints.");

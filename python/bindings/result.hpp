@@ -29,9 +29,8 @@ class Stopwatch {
   Clock::time_point began_ = Clock::now();
 };
 
-/// The name of the layout, the JSON, the text, the verbose text, the JUnit XML and the HTML page. A page that repeats
-/// runs is made only on request, and is empty without `with_page`.
-[[nodiscard]] pybind11::tuple rendered(report::Result result, std::int64_t wall_ns, bool with_page = true);
+/// The name of the layout, the JSON and the Pages. Charts that repeat runs are made only on request.
+[[nodiscard]] pybind11::tuple rendered(report::Result result, std::int64_t wall_ns, bool with_charts = true);
 
 void bind_result(pybind11::module_& module);
 

@@ -10,8 +10,8 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
-#include "sim/support/build.hpp"
 #include "sim/report/data/run_result.hpp"
+#include "sim/report/document/render.hpp"
 #include "sim/support/duration_text.hpp"
 
 namespace kraftsim::python {
@@ -101,6 +101,8 @@ std::int64_t nanoseconds(const std::string& text) {
 
 void bind_simulation(py::module_& module) {
   module.def("nanoseconds", &nanoseconds, py::arg("text"), "Of a duration as scenarios have it, \"150ms\".");
+  module.def("viewer_page", [] { return report::doc::html_file("Simulation", {}, scenario::Document::array()); },
+             "A report without content.");
   py::class_<Live>(module, "Live", "A run in progress; kraftsim.Simulation is made of it.")
       .def(py::init<const std::string&, const std::string&, const Settings&, std::uint64_t,
                     const std::optional<std::string>&, const std::optional<std::string>&>(),
@@ -151,9 +153,9 @@ void bind_simulation(py::module_& module) {
            py::arg("seed"))
       .def("so_far",
            [](const Live& live, const ScenarioPtr& scenario) {
-             return report::run_result(*scenario, {live.see().so_far()}).json_text();
+             return report::live_timeline(*scenario, live.see().so_far(), live.see().time_ns()).dump();
            },
-           py::arg("scenario"), "What came of it until now: the result object as JSON.")
+           py::arg("scenario"), "The timeline until now, as JSON for the function `tell` of `viewer_page`.")
       .def("finish",
            [](Live& live, const ScenarioPtr& scenario) {
              return shown(*scenario, live.away([](Simulation& simulation, const auto& stop) {

@@ -14,7 +14,7 @@
 #include "sim/analysis/search/sweep_header.hpp"
 #include "sim/report/comparison_notes.hpp"
 #include "sim/report/engine_notes.hpp"
-#include "sim/report/html/page.hpp"
+#include "sim/report/data/sweep_result.hpp"
 #include "sim/report/search/sweep_report.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/run/expect.hpp"
@@ -203,9 +203,10 @@ std::optional<bool> within(DrivenSweep& self, std::size_t side, const std::strin
 
 std::string page(DrivenSweep& self, const Texts& code) {
   const search::SweepReport& made = self.report();
+  report::SweepFacts facts = made.facts();
+  facts.run_code = code;
   return away_from_python(
-      [&](const std::atomic<bool>&) { return report::page(made.facts(), made.summaries(), made.comparison(), code); },
-      [] {});
+      [&](const std::atomic<bool>&) { return sweep_result(facts, made.summaries(), made.comparison()).html(); }, [] {});
 }
 
 /// Whether the target precision was reached, and a sentence about it. None until that is decided.
@@ -244,18 +245,9 @@ void bind_sweep_search(pybind11::module_& module) {
       .def("within", &within, "Whether a side is worse by at most a fraction; None if that is inconclusive.")
       .def_property_readonly("points", &points_for_python)
       .def_property_readonly("sides", &sides_for_python, "Each has its point, mode, name, title and seeds.")
-      .def_property_readonly("passes_with_loss", [](Self& self) { return passes_with_loss(self.report().summaries()); })
       .def_property_readonly("precision", &precision)
-      .def_property_readonly("not_recorded", [](Self& self) { return not_recorded(self.search().header()); })
-      .def_property_readonly("engine_notes", [](Self& self) { return engine_sentences(self.report().summaries()); })
       .def_property_readonly("varying_metric",
-                             [](Self& self) { return varying_metric(self.report().summaries()).name; })
-      .def_property_readonly("default_metrics", [](Self& self) {
-        Texts names;
-        for (const measure::Metric* metric : default_metrics(self.report().summaries()))
-          names.emplace_back(metric->name);
-        return names;
-      });
+                             [](Self& self) { return varying_metric(self.report().summaries()).name; });
   module.def("has_sweep_expectations", [](const ScenarioPtr& subject, const std::string& coordination) {
     return !scenario::sweep_expectations(*subject, choose(*subject, coordination)).empty();
   });

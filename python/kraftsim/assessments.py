@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING
 
 from . import _core
 from .arguments import FilePath
-from .interface import Paged
+from .interface import Result
 from .records import Record
 
 if TYPE_CHECKING:
     import pandas
 
 
-class Assessment(Paged):
+class Assessment(Result):
     """The result of `assess`. `str()` gives the text report, and a notebook shows the HTML report.
 
     The verdict is the worst over the metadata modes. If it is `interrupted`, only the completed failures are listed.

@@ -39,16 +39,6 @@ class Tuning(Result):
 class MigrationPlan(Result):
     """The result of `plan_migration`."""
 
-    def __init__(self, rendered: _core.Rendered, markdown: str) -> None:
-        super().__init__(rendered)
-        self._markdown = markdown
-
-    def to_markdown(self) -> str:
-        """Returns the plan as Markdown, as `--format markdown` prints it."""
-        return self._markdown
-
-    _repr_markdown_ = to_markdown
-
 
 class QuorumDescription(Result):
     """The result of `describe_quorum`. It fails if there is a problem, and is inconclusive for a newer file format."""
@@ -299,12 +289,12 @@ def plan_migration(
     paths = [os.fspath(one) for one in (path, *more)]
     flags = _changed(plan_migration, controllers=controllers, static_quorum=bool(static_quorum), restart=restart)
     asked = request("plan", "migration", *paths, seeds=ranges, no_runs=ranges is None, **flags)
-    rendered, markdown, failed = _core.plan_migration(
+    rendered, failed = _core.plan_migration(
         paths, controllers, static_quorum, restart, ranges, checked_jobs(jobs), asked
     )
     if failed:
         warn(f"{failed} runs did not pass; the durations of the steps do not include them")
-    return MigrationPlan(rendered, markdown)
+    return MigrationPlan(rendered)
 
 
 def _changed(function: Callable[..., object], **arguments: Any) -> dict[str, Any]:

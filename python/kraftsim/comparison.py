@@ -1,7 +1,6 @@
 """Paired comparison of configurations that run with the same seeds."""
 from __future__ import annotations
 
-import html
 import json
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
@@ -118,20 +117,6 @@ class Comparison(ManyRuns):
 
     def _code_for(self, configuration: Configuration) -> str:
         return f"comparison.configurations[{configuration.name!r}].scenario"
-
-    def _notes(self) -> list[str]:
-        words = {True: "passed", False: "exceeded", None: "inconclusive"}
-        limits = [f"Limit {one.limit} for {one.configuration}: {words[one.passed]}"
-                  + "".join(f", clients:{entry}" for entry in one.entries) for one in self.limits]
-        return [*super()._notes(), *self.notes, *limits]
-
-    def __repr__(self) -> str:
-        names, seeds = [one.name for one in self._configurations], min(len(one.seeds) for one in self._configurations)
-        return "\n".join([*self._notes(), f"<comparison of {', '.join(names)} over {seeds:,} seeds>"])
-
-    def _repr_html_(self) -> str:
-        notes = "".join(f"<p><b>{html.escape(note)}</b></p>" for note in self._notes())
-        return notes + self.findings._repr_html_()
 
 
 def compare(baseline: Source, variants: Source | Mapping[str, Source] | None = None,

@@ -8,7 +8,7 @@ from typing import Any
 from . import _core
 from .arguments import SECOND_NS, Duration, duration_text, nanoseconds
 from .engine_choice import engine_for, load_to_run, one_mode
-from .interface import Paged, Verdict
+from .interface import Result, Verdict
 from .kafka_home import Directory
 from .plots import pyplot
 from .records import Record
@@ -20,7 +20,7 @@ from .seeds import checked
 from .spec import Mode
 
 
-class Explanation(Paged):
+class Explanation(Result):
     """The result of `explain`: the faults, settings or timing that caused a symptom. `str()` gives the report.
 
     Its `summary` names the causes. If none was found, it says why, and the explanation still passes.

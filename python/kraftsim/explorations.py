@@ -7,7 +7,6 @@ from functools import partial
 from typing import Any
 
 from . import _core
-from .interface import Paged
 from .plots import pyplot
 from .records import Record
 from .request import Input
@@ -15,7 +14,7 @@ from .scenarios import Scenario
 from .searching import Searched
 
 
-class Exploration(Searched, Paged):
+class Exploration(Searched):
     """The result of `explore`. `str()` gives the report of `kraftsim explore`, and a notebook shows the HTML report."""
 
     complete: bool  #: whether all placements were run

@@ -22,7 +22,7 @@ _EXIT_INCONCLUSIVE = 4
 class CheckFailed(AssertionError):
     """Raised by `check` for an invariant violation, a failed expectation or property, or an inconclusive run.
 
-    `run` is the failing run. `str()` gives the failure, the timeline and a command that reproduces the run.
+    `run` is the failing run. `str()` gives the failure, its cause, the timeline and a command that reproduces the run.
     """
 
     __module__ = "kraftsim"
@@ -44,11 +44,8 @@ class CheckFailed(AssertionError):
 
     def __str__(self) -> str:
         run = self.run
-        mode = ", ".join(filter(None, [run.coordination, run._engine_text]))
-        lines = [self._headline(), f"in {run.scenario.name}, {mode}, seed {run.seed}{self.others}"]
-        lines += run._known_bug_texts
-        lines += run.scenario.warnings
-        lines += ["", f"Impact and timeline: {run._brief}"]
+        lines = [self._headline(), f"in {run.scenario.name}, {run.coordination}, seed {run.seed}{self.others}"]
+        lines += [*run.scenario.warnings, "", f"Impact: {run.summary}", run._pages.form("excerpt").rstrip()]
         if self.shrunk:
             lines += ["", self.shrunk]
         return "\n".join([*lines, "", "To reproduce:", *(f"  {command}" for command in self.commands)])
@@ -86,21 +83,8 @@ class SweepFailed(CheckFailed):
         self.args = run, expectation
         self.expectation = expectation
 
-    def __str__(self) -> str:
-        verdict = "Inconclusive" if self.expectation.passed is None else "Expectation failed"
-        return "\n".join(
-            [
-                f"{verdict}: {self.expectation.text}",
-                f"in {self.run.scenario.name}",
-                *filter(None, [self.run._engine_text]),
-                *self.run._known_bug_texts,
-                "",
-                f"Impact and timeline of seed {self.run.seed}: {self.run._brief}",
-                "",
-                "To reproduce:",
-                *(f"  {command}" for command in self.commands),
-            ]
-        )
+    def _headline(self) -> str:
+        return f"{'Inconclusive' if self.expectation.passed is None else 'Expectation failed'}: {self.expectation.text}"
 
 
 class PropertyFailed(CheckFailed):

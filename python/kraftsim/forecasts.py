@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from typing import Any
 
 from . import _core
-from .interface import Paged
 from .plots import pyplot
 from .records import Record
 from .request import Input
@@ -15,7 +14,7 @@ from .searching import Searched
 _MINUTE_NS = 60e9
 
 
-class Forecast(Searched, Paged):
+class Forecast(Searched):
     """The result of `forecast`. `print` shows the command's report."""
 
     #: each metric over a year: coordination, variant, metric, unit, value (None if it was never observed), its 95 %

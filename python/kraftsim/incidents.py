@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from . import _core
 from .arguments import FilePath
-from .interface import Paged
+from .interface import Result
 from .records import Record
 from .request import request
 from .scenarios import Scenario, load
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     import pandas
 
 
-class Incident(Paged):
+class Incident(Result):
     """The result of `incident`. `str()` gives the text report, and a notebook shows the HTML report.
 
     It passes if the finding is "all_clear". Times in its records are datetimes in UTC.

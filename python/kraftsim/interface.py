@@ -30,7 +30,7 @@ class Shown:
 
 
 class Result:
-    """What every result offers. It can be pickled.
+    """What every result offers. It can be pickled. `print` and a notebook show the report that the command prints.
 
     Each key of `to_dict` is also an attribute, in which an object is a Record. `passed` is always a truth value; the
     number of runs that passed is in `to_dict`.
@@ -39,7 +39,7 @@ class Result:
     #: "passed", "failed" or "inconclusive", for which the command exits with 0, 1 or 4. A search that was stopped
     #: before its end does not pass.
     verdict: Verdict
-    reasons: list[Record]  #: why it did not pass, each with code, subject, runs and text
+    reasons: list[Record]  #: why it did not pass, each with code, subject, runs, text and advice
     summary: str  #: the result in one sentence
     caveats: list[str]  #: what the verdict does not cover, such as data loss in a run that passed
     command: str  #: a shell command that gives the same result; a scenario that is in no file is a here-document
@@ -51,7 +51,7 @@ class Result:
     _is_requested_part = False
 
     def __init__(self, rendered: _core.Rendered, given: Input | None = None) -> None:
-        self._kind, self._json, self._text, self._verbose_text, self._junit, self._page = rendered
+        self._kind, self._json, self._pages = rendered
         self._input = given
 
     @cached_property
@@ -110,7 +110,11 @@ class Result:
 
     def to_text(self, verbose: bool = False) -> str:
         """Returns the report that the command prints, optionally as with `--verbose`."""
-        return self._verbose_text if verbose else self._text
+        return self._pages.form("verbose" if verbose else "text")
+
+    def to_markdown(self) -> str:
+        """Returns the whole report as Markdown, as `--format markdown` prints it."""
+        return self._pages.form("markdown")
 
     def to_csv(self, table: str | None = None) -> str:
         """Returns one of `tables` as CSV, by default the main one. Raises KeyError for an unknown table."""
@@ -118,11 +122,11 @@ class Result:
 
     def to_junit(self) -> str:
         """Returns the JUnit XML that `--junit` writes."""
-        return self._junit
+        return self._pages.form("junit")
 
     def to_html(self) -> str:
         """Returns the self-contained HTML report that `--html` writes."""
-        return self._page
+        return self._pages.html()
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -135,16 +139,8 @@ class Result:
     def __repr__(self) -> str:
         return self.to_text()
 
-
-class Paged(Result):
-    """A result that a notebook displays as its HTML report, and `print` as its text report."""
-
-    def _repr_html_(self) -> str:
-        return self.show()._repr_html_()
-
     def __str__(self) -> str:
         return self.to_text()
 
-
-def reason_text(reason: Record) -> str:
-    return f"{reason.text}" + (f" ({reason.runs:,} run{'s' * (reason.runs != 1)})" if reason.runs else "")
+    def _repr_html_(self) -> str:
+        return self._pages.form("cell")

@@ -54,7 +54,7 @@ export default {
         node.disabled = told.finished;
         return node;
       }));
-      frame.contentWindow?.tell?.({about: {duration_ns: told.time_ns}, result: structuredClone(told.result)});
+      frame.contentWindow?.tell?.(structuredClone(told.timeline));
     };
     frame.addEventListener("load", tell);
     model.on("change:told", tell);

@@ -32,23 +32,15 @@ class Panel(anywidget.AnyWidget):
 
     def __init__(self, simulation: Simulation, height: int) -> None:
         self._simulation = simulation
-        page = _core.page(simulation.scenario._checked, self._result(), "")
-        super().__init__(page=page, height=height, deeds=DEEDS)
+        super().__init__(page=_core.viewer_page(), height=height, deeds=DEEDS)
         self.tell()
         self.observe(self._answer, "asked")
-
-    def _result(self) -> str:
-        sim = self._simulation
-        result = json.loads(sim._live.so_far(sim.scenario._checked))
-        if not sim.finished:  # it goes on: what lasts is drawn up to now
-            result["runs"][0] |= {"now_ns": sim.time_ns, "verdict": "failed" if sim.violation else "passed"}
-        return json.dumps(result)
 
     def tell(self, said: str = "") -> None:
         """Shows how the simulation stands now. The simulation calls this whenever it has gone on."""
         sim = self._simulation
         self.told = {"said": said, "finished": sim.finished, "active": sim.active_controller, "time_ns": sim.time_ns,
-                     "result": json.loads(self._result()),
+                     "timeline": json.loads(sim._live.so_far(sim.scenario._checked)),
                      "nodes": {name: [node.process, node.role, node.epoch] for name, node in sim.nodes.items()}}
 
     def _answer(self, change: dict[str, Any]) -> None:

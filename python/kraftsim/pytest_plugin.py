@@ -228,8 +228,8 @@ class Session:
             failure.shrunk = f"The scenario was not shrunk: {repr(error) if predicate else error}"
             return None
         hurried = "" if found.minimal else f" It may not be minimal: --kraftsim-shrink timed out after {seconds:g} s."
-        failure.shrunk = (f"The shrunk scenario has {found.after} (originally {found.before}).{hurried}\n"
-                          f"{found.scenario.text.rstrip()}")
+        faults = "".join(f"\n  {json.dumps(fault)}" for fault in found.scenario.to_dict().get("faults", [])[:3])
+        failure.shrunk = f"The shrunk scenario has {found.after} (originally {found.before}).{hurried}{faults}"
         return found.scenario
 
 

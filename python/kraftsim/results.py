@@ -1,9 +1,7 @@
 """The result of a run, a plain value that can be pickled, compared and displayed."""
 from __future__ import annotations
 
-import html
 import json
-import textwrap
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Literal
 
@@ -12,27 +10,13 @@ from ._core import Column
 from .arguments import Duration, in_seconds
 from .engine import KnownBug, LogLine
 from .engine_choice import engine_for, one_mode
-from .interface import TITLES, Result
+from .interface import Result
 from .request import is_in_file
 from .scenarios import Scenario
 from .tables import Table, Tables
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
-
-_REPORT_WIDTH = 100  # as in the command line's reports
-
-
-def _paragraph(text: str, prefix: str) -> list[str]:
-    """Wraps `text` into lines that follow `prefix` and are aligned with its end."""
-    return textwrap.wrap(text, _REPORT_WIDTH, initial_indent=prefix, subsequent_indent=" " * len(prefix),
-                         break_long_words=False, break_on_hyphens=False)
-
-
-def _html_table(rows: list[tuple[str, str]]) -> str:
-    cells = "".join(f"<tr><td>{html.escape(label)}</td><td style='text-align:left'>{html.escape(text)}</td></tr>"
-                    for label, text in rows)
-    return f"<table>{cells}</table>"
 
 
 class Interrupted(KeyboardInterrupt):
@@ -51,7 +35,7 @@ class Interrupted(KeyboardInterrupt):
 class Run(Result):
     """The result of one run. Except for `wall_ns`, it depends only on the scenario, the metadata mode and the seed.
 
-        print(run)                     the verdict, the impact table and the timeline
+        print(run)                     the report that `kraftsim run` prints
         run.summary                    the client-visible impact in one line
         run.impact                     the rows of the impact table
         run.show()                     the HTML report, in a notebook
@@ -90,7 +74,7 @@ class Run(Result):
     failovers: list[dict[str, Any]]
 
     def __init__(self, scenario: Scenario, data: _core.RunData, shuffle_ties: bool = False) -> None:
-        rendered, frames, self._sections, self._events, self._engine = data
+        rendered, frames, self._events, self._engine = data
         super().__init__(rendered, None if is_in_file(scenario.path) else (scenario.path, ""))
         self.scenario = scenario  #: the scenario that ran
         self._shuffle_ties = shuffle_ties
@@ -190,7 +174,7 @@ class Run(Result):
         """Returns the self-contained HTML report that `kraftsim run --html` writes. If the run was started with
         `trace=True`, the report includes every event and its cause.
         """
-        return _core.page(self.scenario._checked, self.to_json(), self._events)
+        return self._pages.html(_core.chart_data(self.scenario._checked, self.seed, json.dumps(self._run), self._events))
 
     def to_perfetto(self) -> str:
         """Repeats the run and returns a trace for ui.perfetto.dev, as `kraftsim run --format perfetto` does."""
@@ -216,60 +200,8 @@ class Run(Result):
             return ""
         return f" --engine {self.engine}" * (self.engine != "mixed") + kafka_home.argument(self.scenario._home)
 
-    @property
-    def _engine_text(self) -> str:
-        return f"engine {self.engine}, Kafka {self.engine_release}" if self.engine_release else ""
-
-    @property
-    def _known_bug_texts(self) -> list[str]:
-        return [f"Known Kafka bug {bug.name}{'' if bug.affects_safety else ' (the run continued)'}: {bug.summary}"
-                for bug in self.known_bugs]
-
-    @property
-    def _verdict_text(self) -> str:
-        losses = {None: "", "observed": " with data loss", "possible": " with possible data loss"}
-        return "passed" + losses[self.data_loss] if self.passed else self.verdict
-
-    @property
-    def _headline(self) -> str:
-        invariant = f" ({self.invariant})" if self.invariant else ""
-        engine = f" ({self._engine_text})" if self.engine_release else ""
-        return f"{TITLES[self.coordination]}{engine}: {self._verdict_text}{invariant}"
-
-    @property
-    def _impact_rows(self) -> list[tuple[str, str]]:
-        return [(row["label"], row["text"]) for row in self.impact]
-
-    @property
-    def _brief(self) -> str:
-        """The summary, the caveats and the timeline, for a message that already states the verdict."""
-        caveats, timeline, *_ = self._sections
-        return f"{self.summary}\n{caveats}{timeline}".rstrip()
-
-    def __str__(self) -> str:
-        width = max(len(label) for label, _ in self._impact_rows)
-        impact = [line for label, text in self._impact_rows for line in _paragraph(text, f"  {label:{width}}  ")]
-        caveats, timeline, elections, expectations = (text.splitlines() for text in self._sections)
-        bugs = [line for text in self._known_bug_texts for line in _paragraph(text, "")]
-        sections = [[self._headline, *_paragraph(self.detail, "  "), *expectations], bugs, ["Impact", *impact],
-                    caveats, ["Timeline", *timeline] if timeline else [], ["Elections", *elections] if elections else []]
-        return "\n\n".join("\n".join(section) for section in sections if section)
-
     def __repr__(self) -> str:
-        verdict = f"{self.verdict} {self.invariant}" if self.invariant else self._verdict_text
+        loss = {None: "", "observed": " with data loss", "possible": " with possible data loss"}[self.data_loss]
+        verdict = f"{self.verdict} {self.invariant}" if self.invariant else self.verdict + loss * self.passed
         return (f"<run {self.scenario.name} {self.coordination} seed {self.seed}: {verdict}, {len(self.failovers)} "
                 f"failover{'s' * (len(self.failovers) != 1)}, {self.events} events, digest {self.digest}>")
-
-    def _repr_html_(self) -> str:
-        parts = [f"<p><b>{html.escape(self._headline)}</b></p>"]
-        if self.detail:
-            parts.append(f"<p>{html.escape(self.detail)}</p>")
-        parts += [f"<p>{html.escape(text)}</p>" for text in self._known_bug_texts]
-        parts += ["<p><b>Impact</b></p>", _html_table(self._impact_rows)]
-        if self.assumptions:
-            parts.append(f"<p>Assumed: {html.escape(' '.join(self.assumptions))}</p>")
-        parts += [f"<p>Not modelled: {html.escape(gap['text'])}</p>" for gap in self.not_modelled]
-        if self.timeline:
-            parts += ["<p><b>Timeline</b></p>",
-                      _html_table([(f"{entry['at_ns'] / 1e9:.1f} s", entry["text"]) for entry in self.timeline])]
-        return "".join([*parts, f"<p>{html.escape(repr(self)[1:-1])}</p>"])

@@ -118,7 +118,7 @@ class Searched(Result):
             raise ValueError("cannot combine runs from different versions of the simulator")
         error = ValueError(
             f"{'resume: ' * resumes}expected parts of one {theirs['kind']}, with the same seeds, scenario and options, "
-            f"got {repr(self).splitlines()[-1]}"
+            f"got the result of: {self.command.splitlines()[0]}"
         )
         free = dict.fromkeys(
             ("seeds", "until", "stops_early") if resumes and isinstance(core, _core.SweepSearch) else ()

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, NamedTuple
 from . import _core, engine_choice
 from .arguments import Duration, FilePath
 from .failures import is_failed_check, requested_replay
-from .interface import reason_text
 from .kafka_home import Directory, KafkaHome, argument, locate
 from .properties import Predicate, Property
 from .records import Record
@@ -87,13 +86,6 @@ class Swarm(Searched):
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Swarm) and {**self._facts, "wall_ns": 0} == {**other._facts, "wall_ns": 0}
-
-    def __repr__(self) -> str:
-        first = f", first seed {self.failures[0].seed}: {self.failures[0].invariant}" if self.failures else ""
-        of = f" of {len(self) + sum(map(len, self.missing)):,}" if self._missing else ""
-        undecided = [f"Inconclusive: {reason_text(reason)}." for reason in self.reasons if reason.runs]
-        counts = f"{self._facts['passed']:,} passed, {self._facts['failed']:,} failed"
-        return "\n".join([*self.caveats, *undecided, f"<swarm of {len(self):,}{of} runs: {counts}{first}>"])
 
 
 def swarm(scenario: Source | None = None, seeds: Iterable[int] | str | None = None, *,

@@ -13,7 +13,6 @@ from ._core import Column
 from .arguments import plain
 from .bounds import Observed, at_least_name, warn_of_lower_bounds
 from .engine_choice import engine_for, one_mode
-from .interface import reason_text
 from .precision import Interval, observed_interval
 from .records import Record
 from .request import input_of
@@ -73,16 +72,8 @@ class ManyRuns(Searched):
         return self._search.json(self._wall_ns)
 
     @cached_property
-    def _rendered(self) -> _core.Rendered:
-        return self._search.report(self._wall_ns)
-
-    def to_text(self, verbose: bool = False) -> str:
-        """Returns the report that the command prints, optionally as with `--verbose`."""
-        return self._rendered[3 if verbose else 2]
-
-    def to_junit(self) -> str:
-        """Returns the JUnit XML that `--junit` writes."""
-        return self._rendered[4]
+    def _pages(self) -> _core.Pages:  # type: ignore[override]
+        return self._search.report(self._wall_ns)[2]
 
     @cached_property
     def tables(self) -> Tables:
@@ -309,16 +300,6 @@ class ManyRuns(Searched):
     def __len__(self) -> int:
         return sum(len(one.seeds) for one in self._configurations)
 
-    def _notes(self) -> list[str]:
-        notes = self._search.engine_notes
-        if build := self._facts["recorded_by"]:
-            notes.append(f"These runs were recorded by kraftsim {build}. The simulator differs in this version, so "
-                         "rerunning a seed may give a different result.")
-        lacking = self._search.not_recorded
-        return [*notes, *self.caveats, *(result.text for result in self.expectations),
-                *[f"Not recorded by kraftsim {build}: {', '.join(lacking)}."] * bool(lacking),
-                *(f"Inconclusive: {reason_text(reason)}." for reason in self.reasons if reason.runs)]
-
 
 class Sweep(ManyRuns):
     """The results of many runs, as tables.
@@ -371,21 +352,6 @@ class Sweep(ManyRuns):
     def _code_for(self, configuration: Configuration) -> str:
         first_row = sum(len(one.seeds) for one in self._configurations if one.point < configuration.point)
         return f"sweep.scenario_at({first_row})"
-
-    def __repr__(self) -> str:
-        rows = self._facts["configurations"]
-        losses = f" ({self._search.passes_with_loss})" * bool(self._search.passes_with_loss)
-        planned = len(rows) * sum(last - first + 1 for first, last in stretches(self._facts["seeds"]))
-        runs = f"{len(self)}{f' of {planned}' * (planned > len(self))} runs"
-        passed = f"{sum(row['passed'] for row in rows)} passed{losses}"
-        return "\n".join([*self._notes(),
-                          f"<sweep of {self.scenario.name}: {runs}, {passed}, {self.failovers.rows} failovers>"])
-
-    def _repr_html_(self) -> str:
-        *notes, summary = repr(self).splitlines()
-        texts = "".join(f"<p>{html.escape(note)}</p>" for note in [*notes, *self.warnings])
-        table = overview.table_html(self, self._search.default_metrics)
-        return f"<p><b>{html.escape(summary[1:-1])}</b></p>{texts}{table}"
 
 
 def _table(core: _core.SweepSearch, name: str) -> Table:

@@ -11,7 +11,7 @@ from . import _core
 from .commands import Replay, replay_loaded
 from .explorations import Exploration
 from .failures import CheckFailed, NotPassed, PropertyFailed, PropertyUndecided, SweepFailed, requested_replay
-from .interface import Result, reason_text
+from .interface import Result
 from .properties import Predicate, Property
 from .results import Run
 from .seeds import stretches
@@ -65,7 +65,7 @@ def check(result: Checked, holds: Predicate | None = None, *, fails: Predicate |
     elif checked:
         raise TypeError(f"expected a result that has runs to evaluate the property on, got {type(subject).__name__}")
     if not _is_accepted(subject):
-        raise NotPassed(subject, _failure_text(subject))
+        raise NotPassed(subject, str(subject))
     return result
 
 
@@ -73,13 +73,6 @@ def _is_accepted(result: Result) -> bool:
     if result._is_requested_part and result.verdict == "inconclusive":
         return {reason.code for reason in result.reasons} == {"runs_missing"}
     return result.passed
-
-
-def _failure_text(result: Result) -> str:
-    if result.verdict == "inconclusive" and result.reasons:
-        last = repr(result).splitlines()[-1] if isinstance(result, ManyRuns | Swarm) else str(result)
-        return "\n".join([*(f"Inconclusive: {reason_text(reason)}" for reason in result.reasons), last])
-    return f"The verdict is '{result.verdict}'.\n{result}"
 
 
 def _check_property(checked: Property | None, runs: Iterable[Run], count: int = 0, tolerated: float = 0) -> None:
@@ -108,7 +101,7 @@ def _check_swarm(swarm: Swarm) -> None:
     __tracebackhide__ = True
     if not (failures := swarm._fatal_failures):
         if not swarm._facts["passed"]:
-            raise NotPassed(swarm, f"Inconclusive: no run passed in {swarm!r}")
+            raise NotPassed(swarm, f"No run passed.\n{swarm}")
         return
     first = failures[0]
     run, others = replay_loaded(first.scenario).run, f"; {len(failures)} of {len(swarm)} runs failed"
@@ -120,7 +113,7 @@ def _check_swarm(swarm: Swarm) -> None:
 def _check_exploration(exploration: Exploration) -> None:
     __tracebackhide__ = True
     if exploration.verdict == "inconclusive":
-        raise NotPassed(exploration, "\n".join(["Inconclusive:", *map(reason_text, exploration.reasons)]))
+        raise NotPassed(exploration, str(exploration))
     for first in (group for group in exploration.failures if not group.allowed):
         run = replay_loaded(first.scenario).run
         placed = "; then ".join(first.faults) or "without a placed fault"

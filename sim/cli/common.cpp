@@ -22,8 +22,7 @@
 #include "sim/ops/log_file.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/data/run_result.hpp"
-#include "sim/report/html/events.hpp"
-#include "sim/report/html/page.hpp"
+#include "sim/report/document/render.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/support/duration_text.hpp"
@@ -39,7 +38,7 @@ using kraft::Duration;
 
 using Words = std::span<const char* const>;
 constexpr const char* kCoordinations[] = {"kraft", "zookeeper", "migration"};
-constexpr const char* kFormats[] = {"text", "json", "csv", "openmetrics", "perfetto", "mermaid"};
+constexpr const char* kFormats[] = {"text", "json", "csv", "markdown", "openmetrics", "perfetto", "mermaid"};
 constexpr const char* kColours[] = {"auto", "always", "never"};
 
 /// One of the words, by its place.
@@ -115,11 +114,6 @@ void add_result_options(Options& options, std::size_t formats) {
        "colour the text output; auto uses colour on a terminal unless NO_COLOR is set");
 }
 
-void add_verbose_option(Options& options) {
-  options.add_options()("verbose,v", po::bool_switch(),
-                        "also print every metric, the phases and method of a comparison, and coverage markers");
-}
-
 void add_jobs_option(Options& options) {
   options.add_options()("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
                         "number of parallel runs; does not affect the result");
@@ -160,8 +154,7 @@ std::string replay_page(const scenario::Scenario& scenario, const std::string& o
   options.trace = true;
   const std::vector runs{scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, options)};
   const std::string command = "kraftsim replay " + scenario::shell_word(scenario.path) + options_text;
-  return report::page(scenario, report::run_result(scenario, runs, command).json(),
-                      {report::packed_events(runs.front())});
+  return report::run_result(scenario, runs, command, /*with_events=*/true).html();
 }
 
 bool wants_jmx_table(const Arguments& arguments) {
@@ -226,12 +219,11 @@ std::string said_coordination(const Arguments& arguments) {
   return " --coordination " + arguments["coordination"].as<std::string>();
 }
 
-report::TextOptions text_options(const Arguments& arguments) {
+std::string page_text(const Arguments& arguments, const report::doc::Page& page) {
   const std::size_t when = choice("color", arguments["color"].as<std::string>(), kColours);
-  const bool verbose = arguments.count("verbose") > 0 && flag(arguments, "verbose");
-  if (when > 0) return {.colour = when == 1, .verbose = verbose};
   const char* no_color = std::getenv("NO_COLOR");  // https://no-color.org: set and not empty
-  return {.colour = isatty(STDOUT_FILENO) == 1 && (no_color == nullptr || *no_color == '\0'), .verbose = verbose};
+  const bool colour = when > 0 ? when == 1 : isatty(STDOUT_FILENO) == 1 && (no_color == nullptr || *no_color == '\0');
+  return as_text(flag(arguments, "verbose") ? page : brief(page), colour);
 }
 
 bool is_under_github_actions() { return std::getenv("GITHUB_ACTIONS") != nullptr; }

@@ -10,24 +10,22 @@
 
 #include "sim/cli/command.hpp"
 #include "sim/analysis/experiment/summary.hpp"
-#include "sim/report/text/text.hpp"
+#include "sim/report/document/page.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::cli {
 
-enum class Format { kText, kJson, kCsv, kOpenMetrics, kPerfetto, kMermaid };
+enum class Format { kText, kJson, kCsv, kMarkdown, kOpenMetrics, kPerfetto, kMermaid };
 
 // What an option may be is checked before a command begins. `formats`: how many of Format it knows.
 
 /// --coordination, --set, --shuffle-ties, the engine options and those of outputs.hpp.
-void add_run_options(Options& options, std::size_t formats = 3);
+void add_run_options(Options& options, std::size_t formats = 4);
 /// --format, --quiet, --color.
 void add_result_options(Options& options, std::size_t formats = 2);
 void add_format_option(Options& options, std::size_t formats = 2);
 void add_coordination_option(Options& options, const char* what);
-/// --verbose, which text_options() reads.
-void add_verbose_option(Options& options);
 /// --jobs, which jobs() of many.hpp reads.
 void add_jobs_option(Options& options);
 /// --set. `prefix` begins its help.
@@ -61,7 +59,8 @@ void expect_no_settings(const std::string& path);
 /// " --coordination kraft", if that was said.
 [[nodiscard]] std::string said_coordination(const Arguments& arguments);
 
-[[nodiscard]] report::TextOptions text_options(const Arguments& arguments);
+/// The text of a page, as --verbose and --color ask for it.
+[[nodiscard]] std::string page_text(const Arguments& arguments, const report::doc::Page& page);
 [[nodiscard]] bool is_under_github_actions();
 /// Writes a result to stdout. Throws OutputError.
 void print(const std::string& text);

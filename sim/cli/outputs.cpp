@@ -5,6 +5,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/report/data/csv.hpp"
+#include "sim/report/document/render.hpp"
 #include "sim/support/suggest.hpp"
 
 namespace kraftsim::cli {
@@ -22,6 +23,7 @@ void add_output_options(Options& options, std::size_t formats) {
                         "print this table of the result as CSV instead of the report");
   add_html_option(options);
   options.add_options()("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
+  options.add_options()("verbose,v", po::bool_switch(), "print the whole report instead of its most important 30 lines");
   add_result_options(options, formats);
 }
 
@@ -33,8 +35,9 @@ const measure::TableCard* run_table(const Arguments& arguments) {
 Outputs::Outputs(const Arguments& arguments, const report::Layout& layout, bool has_run_tables)
     : arguments_(&arguments), page_(html(arguments)), junit_(output(arguments, "junit")) {
   if (!arguments.contains("table")) return;
-  if (text_option(arguments, "format") == "json")
-    throw UsageError("--table: expected no --format json, because a table is printed as CSV");
+  if (format(arguments) == Format::kJson || format(arguments) == Format::kMarkdown) {
+    throw UsageError(fmt::format("--table: expected no --format {}, because a table is printed as CSV", text_option(arguments, "format")));
+  }
   std::vector<std::string> names;
   for (const measure::TableCard& table : measure::tables()) {
     if (has_run_tables) names.emplace_back(table.name);
@@ -49,21 +52,25 @@ Outputs::Outputs(const Arguments& arguments, const report::Layout& layout, bool 
 }
 
 bool Outputs::prints_text() const {
-  return text_option(*arguments_, "format") == "text" && !arguments_->contains("table");
+  return format(*arguments_) == Format::kText && !arguments_->contains("table");
 }
 
 int Outputs::write(report::Result result, const std::optional<std::string>& instead) const {
   const Arguments& arguments = *arguments_;
   result.heading.wall_ns = std::chrono::nanoseconds(Clock::now() - began_).count();
   if (arguments.contains("shard")) result.heading.command += " --shard " + text_option(arguments, "shard");
-  const bool prints_json = text_option(arguments, "format") == "json";
-  if (!prints_json && !prints_text()) {
+  const Format wanted = format(arguments);
+  if (wanted != Format::kJson && wanted != Format::kMarkdown && !prints_text()) {
     for (const std::string& caveat : result.heading.caveats) announce(arguments, "note: " + caveat);
   }
   if (instead) {
     print(*instead);
-  } else if (prints_json || prints_text()) {
-    print(prints_json ? result.json_text() : result.text(text_options(arguments)));
+  } else if (wanted == Format::kJson) {
+    print(result.json_text());
+  } else if (wanted == Format::kMarkdown) {
+    print(as_markdown(result.page()));
+  } else if (prints_text()) {
+    print(page_text(arguments, result.page()));
   } else {
     const report::Layout layout = result.layout();
     const std::string name = arguments.contains("table") ? text_option(arguments, "table") : layout.main_table;
@@ -72,7 +79,7 @@ int Outputs::write(report::Result result, const std::optional<std::string>& inst
     }
   }
   if (junit_) junit_->write(result.junit());
-  if (page_) page_->write(result.page());
+  if (page_) page_->write(result.html());
   return exit_code(result.heading.verdict);
 }
 

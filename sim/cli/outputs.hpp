@@ -10,8 +10,8 @@
 
 namespace kraftsim::cli {
 
-/// Those options, --quiet and --color. `formats` is as for add_format_option; with 0, the command declares --format.
-void add_output_options(Options& options, std::size_t formats = 3);
+/// Those options, --verbose, --quiet and --color. `formats` is as for add_format_option.
+void add_output_options(Options& options, std::size_t formats = 4);
 
 /// Writes one result. The arguments must outlive it.
 class Outputs {

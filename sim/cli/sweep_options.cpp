@@ -13,7 +13,6 @@
 #include "sim/cli/searching.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/data/sweep_result.hpp"
-#include "sim/report/html/page.hpp"
 #include "sim/report/search/sweep_report.hpp"
 #include "sim/report/sweep_junit.hpp"
 #include "sim/report/sweep_notes.hpp"
@@ -102,7 +101,6 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
 
 void add_report_options(Options& options) {
   add_metric_option(options, "show this metric instead of the default ones; may be repeated");
-  add_verbose_option(options);
 }
 
 scenario::Verdict write_sweep(const search::SweepSearch& sweep, const scenario::PassRule& rule,

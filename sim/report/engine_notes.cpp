@@ -96,14 +96,13 @@ std::string invariant_text(const scenario::RunResult& run) {
   return run.invariant.value_or("") + (bug == nullptr ? "" : "; " + check::bug_label(bug->name));
 }
 
-std::string engine_lines(const scenario::Scenario& scenario, const scenario::RunResult& run) {
+doc::Items engine_items(const scenario::Scenario& scenario, const scenario::RunResult& run) {
   const std::string engine = engine_text(scenario.spec(run.coordination), run.engine_builds);
   if (engine.empty()) return {};
-  std::string text = paragraph("engine: " + engine, 2);
-  for (const check::KnownBugHit& hit : run.known_bugs) {
-    text += paragraph(engine_notes::known_bug_text(hit), 2);
-  }
-  return text;
+  doc::Items items{{.label = "Engine", .text = engine, .rank = 1}};
+  for (const check::KnownBugHit& hit : run.known_bugs)
+    items.push_back({.label = "Bug", .text = engine_notes::known_bug_text(hit), .rank = hit.affects_safety ? 0 : 3});
+  return items;
 }
 
 std::vector<KnownBugRuns> known_bug_runs(const Side& side) {

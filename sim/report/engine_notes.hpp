@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/analysis/experiment/summary.hpp"
+#include "sim/report/document/page.hpp"
 
 namespace kraftsim::report {
 
@@ -24,8 +25,8 @@ namespace kraftsim::report {
 [[nodiscard]] const check::KnownBugHit* violating_bug(const scenario::RunResult& run);
 /// The violated invariant, followed by that bug: "LeaderCompleteness; known Kafka bug stale_voter_set".
 [[nodiscard]] std::string invariant_text(const scenario::RunResult& run);
-/// Indented paragraphs with the run's engine and each of its known bugs.
-[[nodiscard]] std::string engine_lines(const scenario::Scenario& scenario, const scenario::RunResult& run);
+/// The run's engine and each of its known bugs.
+[[nodiscard]] doc::Items engine_items(const scenario::Scenario& scenario, const scenario::RunResult& run);
 
 struct KnownBugRuns {
   std::string name{};

@@ -1,163 +1,185 @@
-// The HTML report of an explanation. The plot has one series, so it needs no legend; the table below it has its values.
+// The pages of `explain` and `explain sweep`. The brief form prefers the changes and repairs to the evidence.
+// Events have their number in the trace, under which `kraftsim run --trace` shows them.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
+#include <span>
 
+#include "sim/analysis/experiment/compared_metrics.hpp"
+#include "sim/model/spec/fault_words.hpp"
 #include "sim/observe/narrative/timeline.hpp"
 #include "sim/report/detail/explanation_words.hpp"
 #include "sim/report/detail/repair_report.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/report/explanation.hpp"
-#include "sim/report/html/static_page.hpp"
-#include "sim/report/markup.hpp"
+#include "sim/report/values.hpp"
 
 namespace kraftsim::report {
-namespace explanation_html {
+namespace explanation_page {
 namespace {
 
-using explaining::Rows;
+using measure::moment;
+using scenario::Effect;
+using scenario::Explanation;
 using scenario::ProbabilityPoint;
 
-constexpr std::string_view kStyle = R"(<style>
-.curve { width: 100%; max-width: 56rem; height: auto; }
-.curve text { font-size: 11px; fill: var(--faint); }
-.curve line { stroke: var(--rule); }
-.curve .interval { stroke: var(--series-1); stroke-width: 1.5; }
-.curve .jump { stroke: var(--series-2); stroke-width: 2; }
-.curve .link { stroke: var(--series-1); stroke-dasharray: 2 3; }
-.curve circle { fill: var(--series-1); }
-.rows { overflow-x: auto; }
-.rows :is(th, td) { text-align: left; white-space: normal; }
-.rows td:first-child { white-space: nowrap; }
-</style>)";
-
-// The area of the points, in the units of the view box.
-constexpr double kLeft = 64;
-constexpr double kWidth = 600;
-constexpr double kTop = 12;
-constexpr double kHeight = 200;
-
-std::string table_html(const Rows& rows) {
-  if (rows.size() < 2) return {};
-  std::string html = "<div class=\"rows\"><table>\n";
-  std::string_view cell = "th";
-  for (const std::vector<std::string>& row : rows) {
-    html += "<tr>";
-    for (const std::string& text : row) html += fmt::format("<{0}>{1}</{0}>", cell, markup_text(text));
-    html += "</tr>\n";
-    cell = "td";
+/// The brief form keeps both ends of the chain.
+doc::Items chain_items(const Explanation& explanation, const Effect& effect) {
+  doc::Items items;
+  for (const scenario::Step& step : explanation.steps) {
+    std::string said = step.text;
+    if (&step == &explanation.steps.back() && effect.is_event() && effect.entry->at < step.at)
+      said += fmt::format("; started at {}", moment(effect.entry->at));
+    if (step.event > 0) said += fmt::format(" [#{}]", step.event);
+    items.push_back({.label = moment(step.at),
+                     .text = std::move(said),
+                     .rank = std::min(std::ssize(items), std::ssize(explanation.steps) - 1 - std::ssize(items)),
+                     .span = doc::Span{kraft::nanos(step.at), kraft::nanos(step.at)}});
   }
-  return html + "</table></div>\n";
+  return items;
 }
 
-std::string paragraph_html(const std::string& text) {
-  return text.empty() ? "" : fmt::format("<p>{}</p>\n", markup_text(text));
+/// The fix of an expectation is a whole command, because that run then passes.
+doc::Items change_items(const scenario::Scenario& scenario, const Explanation& explanation, const Effect& effect,
+                        const std::string& command) {
+  doc::Items items;
+  for (const explaining::Fix& fix : explaining::fixes(scenario, explanation, effect)) {
+    items.push_back(doc::command("Change", effect.limit ? command + " " + fix.arguments : fix.arguments, 3 * std::ssize(items)));
+    items.back().details = {{.text = fix.result}};
+  }
+  if (items.empty()) items.push_back({.label = "Change", .text = explaining::no_fix_text(explanation, effect), .rank = 0});
+  return items;
 }
 
 /// The points are evenly spaced, because the events of an election are milliseconds apart. The scale of the
 /// probability is logarithmic, and an estimate of 0 lies on the lower edge.
-std::string plot(const std::vector<ProbabilityPoint>& points) {
+doc::Plot probability_plot(const std::vector<ProbabilityPoint>& points) {
   double least = 0.1;
-  for (const ProbabilityPoint& point : points) {
+  for (const ProbabilityPoint& point : points)
     least = std::min(least, point.estimate.mean > 0 ? point.estimate.low : point.estimate.high / 3);
-  }
   const int decades = static_cast<int>(std::ceil(-std::log10(least)));
-  const auto x_of = [&](std::size_t i) {
-    return kLeft + kWidth * (static_cast<double>(i) + 0.5) / static_cast<double>(points.size());
-  };
-  const auto y_of = [&](double value) {
-    return kTop + kHeight * (value > 0 ? std::min(1.0, -std::log10(value) / decades) : 1);
-  };
-  std::string svg;
-  for (int decade = 0; decade <= decades; ++decade) {
-    const double value = std::pow(10, -decade);
-    svg += fmt::format(R"(<line x1="{0}" x2="{1}" y1="{2:.1f}" y2="{2:.1f}"/>)"
-                       R"(<text x="{3}" y="{2:.1f}" dy="4" text-anchor="end">{4}</text>)",
-                       kLeft, kLeft + kWidth, y_of(value), kLeft - 6, explaining::percent_text(value));
-  }
-  const std::size_t points_per_label = 1 + points.size() / 11;
+  const auto y_of = [&](double value) { return value > 0 ? std::max(0.0, 1 + std::log10(value) / decades) : 0; };
+  doc::Plot plot{.title = "Probability of the symptom, with its 95 % interval",
+                 .x_title = "Time of the fork, just before an event of the chain (not to scale)",
+                 .series = {{.is_line = true}}};
+  for (int decade = 0; decade <= decades; ++decade)
+    plot.y_ticks.push_back({y_of(std::pow(10, -decade)), percent_text(std::pow(10, -decade))});
   for (std::size_t i = 0; i < points.size(); ++i) {
     const measure::Estimate& estimate = points[i].estimate;
-    if (i + 1 < points.size()) {
-      svg += fmt::format(R"(<line class="{}" x1="{:.1f}" y1="{:.1f}" x2="{:.1f}" y2="{:.1f}"><title>{}</title></line>)",
-                         points[i].jumps ? "jump" : "link", x_of(i), y_of(estimate.mean), x_of(i + 1),
-                         y_of(points[i + 1].estimate.mean), markup_text(points[i].next_events));
-    }
-    svg += fmt::format(R"(<line class="interval" x1="{0:.1f}" x2="{0:.1f}" y1="{1:.1f}" y2="{2:.1f}"/>)"
-                       R"(<circle cx="{0:.1f}" cy="{3:.1f}" r="4"><title>{4}</title></circle>)",
-                       x_of(i), y_of(estimate.low), y_of(estimate.high), y_of(estimate.mean),
-                       explaining::probability_text(estimate));
-    if (i % points_per_label != 0) continue;
-    svg += fmt::format(R"(<text x="{:.1f}" y="{}" text-anchor="middle">{}</text>)", x_of(i), kTop + kHeight + 20,
-                       explaining::instant_text(points[i].at));
+    const double x = (static_cast<double>(i) + 0.5) / static_cast<double>(points.size());
+    const std::string at = explaining::instant_text(points[i].at);
+    if (i % (1 + points.size() / 5) == 0) plot.x_ticks.push_back({x, at});
+    plot.series.front().points.push_back(
+        {.x = x,
+         .y = y_of(estimate.mean),
+         .text = fmt::format("{}: {} in {}{}{}", at, explaining::probability_text(estimate),
+                             count_text(points[i].severe.trials, "run", "runs"), points[i].next_events.empty() ? "" : "; next: ",
+                             points[i].next_events),
+         .is_hollow = estimate.mean == 0,
+         .interval = std::pair(y_of(estimate.low), y_of(estimate.high))});
   }
-  return fmt::format(R"(<svg class="curve" viewBox="0 0 680 240" role="img" )"
-                     R"(aria-label="Probability of the symptom by the time of the fork">{}</svg>)"
-                     "\n",
-                     svg);
+  return plot;
 }
 
-std::string probability_html(const scenario::Explanation& explanation, const scenario::Effect& effect) {
-  if (explanation.probability.points.empty()) return {};
-  Rows rows{{"time", "probability (95 % interval)", "forks", "next event", ""}};
-  for (const ProbabilityPoint& point : explanation.probability.points) {
-    rows.push_back({explaining::instant_text(point.at), explaining::probability_text(point.estimate),
-                    std::to_string(point.severe.trials), point.next_events, point.jumps ? "jump" : ""});
+void add_probability(const Explanation& explanation, const Effect& effect, doc::Section& section) {
+  const std::vector<ProbabilityPoint>& points = explanation.probability.points;
+  if (points.empty()) return;
+  doc::Items jumps;
+  for (std::size_t i = 0; i + 1 < points.size(); ++i) {
+    if (!points[i].jumps) continue;
+    jumps.push_back({.text = fmt::format("{} to {}: {} -> {}", explaining::instant_text(points[i].at),
+                                         explaining::instant_text(points[i + 1].at), explaining::probability_text(points[i].estimate),
+                                         explaining::probability_text(points[i + 1].estimate)),
+                     .details = {{.text = points[i].next_events}}});
   }
-  return paragraph_html(explaining::rarity_text(explanation, effect)) + plot(explanation.probability.points) +
-         "<p class=\"faint\">Each point is just before an event of the chain; the points are not to scale in time. A "
-         "solid line is a significant jump, and a point on the lower edge had no hit.</p>\n" +
-         table_html(rows);
+  std::uint64_t forks = 0;
+  for (const ProbabilityPoint& point : std::span(points).subspan(1)) forks += point.severe.trials;
+  std::string text = explaining::rarity_text(explanation, effect);
+  if (!jumps.empty()) {
+    text += " In forks of this run, that probability jumps here:";
+  } else if (forks > 0) {
+    text += fmt::format(" No jump was detected with {} forks of this run.", count_text(forks));
+  }
+  section.add(doc::Paragraph{std::move(text)}).add(std::move(jumps));
+  if (forks > 0) section.add(probability_plot(points));
 }
 
-std::string body(const scenario::Scenario& scenario, const scenario::Explanation& explanation,
-                 const scenario::Effect& effect) {
-  Rows steps{{"time", "event"}};
-  for (const scenario::Step& step : explanation.steps) steps.push_back({measure::moment(step.at), step.text});
-  Rows fixes{{"change", "result"}};
-  std::ranges::move(explaining::fix_rows(scenario, explanation, effect), std::back_inserter(fixes));
-  std::vector<std::string> gaps;
-  gaps.reserve(explanation.run.measures.not_modelled.size());
-  for (const measure::NotModelled& gap : explanation.run.measures.not_modelled) gaps.push_back(gap.text);
-  const std::string causes = explanation.causes.empty() ? paragraph_html(explaining::no_cause_text(explanation))
-                                                        : static_page::list_html(explanation.causes);
-  const std::string repairs = repairs_text(explanation, "add to this run");
-  return static_page::card("Causes", causes) +
-         static_page::card("Confirmed changes",
-                           table_html(fixes) + paragraph_html(explaining::no_fix_text(explanation, effect))) +
-         static_page::card("Not a fix",
-                           static_page::list_html(explaining::search_notes(scenario, explanation, effect))) +
-         static_page::card("Repairs", repairs.empty() ? ""
-                                                      : fmt::format("<pre class=\"rows\" tabindex=\"0\">{}</pre>\n",
-                                                                    markup_text(repairs))) +
-         static_page::card("Not modelled", static_page::list_html(gaps)) +
-         static_page::card("Probability over time", probability_html(explanation, effect)) +
-         static_page::card("Causal chain", table_html(steps)) +
-         static_page::card("Counterfactual reruns", paragraph_html(explaining::method_text(explanation, effect)) +
-                                                        table_html(explaining::rerun_rows(explanation, effect)) +
-                                                        static_page::list_html(explaining::rerun_notes(explanation)));
+std::string size_text(const scenario::InCommon& found, std::int64_t value) {
+  return value_text(value, found.is_time ? measure::Unit::kNanoseconds : measure::Unit::kCount);
 }
 
 }  // namespace
-}  // namespace explanation_html
+}  // namespace explanation_page
 
-std::string explanation_page(const Build& build, const scenario::Scenario& scenario,
-                             const scenario::Explanation& explanation, const std::string& command) {
-  const bool has_cause = !explanation.causes.empty();
-  const char* const badge = explanation.interrupted ? "INTERRUPTED"
-                            : !explanation.effect   ? "NO SYMPTOM"
-                            : has_cause             ? "EXPLAINED"
-                                                    : "UNEXPLAINED";
-  return static_page::page(
-      {.verb = "explain",
-       .kind = "Root-cause analysis",
-       .subject = scenario.name,
-       .command = command,
-       .tone = has_cause && !explanation.interrupted ? "neutral" : "warn",
-       .badge = badge,
-       .headline = explanation.effect ? explanation.effect->text : explaining::no_effect_text(explanation),
-       .style = explanation_html::kStyle},
-      explanation.effect ? explanation_html::body(scenario, explanation, *explanation.effect) : "", build);
+void add_explanation(const scenario::Scenario& scenario, const scenario::Explanation& explanation,
+                     const std::string& command, doc::Page& page) {
+  using namespace explanation_page;
+  page.checked = "analysis";
+  page.finding = !explanation.effect ? "NO SYMPTOM" : explanation.causes.empty() ? "UNEXPLAINED" : "EXPLAINED";
+  if (!explanation.effect) {
+    page.finding_tone = doc::Tone::kGood;
+    page.lead.append_range(engine_items(scenario, explanation.run));
+    return;
+  }
+  const Effect& effect = *explanation.effect;
+  page.answer = doc::sentence(effect.text);
+  doc::Items lead;
+  for (const std::string& cause : explanation.causes) lead.push_back({.label = "Cause", .text = cause, .rank = std::ssize(lead)});
+  if (lead.empty()) lead.push_back({.label = "Cause", .text = explaining::no_cause_text(explanation), .rank = 0});
+  lead.append_range(change_items(scenario, explanation, effect, command));
+  page.lead.insert_range(page.lead.begin(), lead);
+  page.lead.append_range(engine_items(scenario, explanation.run));
+  add_repairs(explanation, command, page);
+  page.section("Not a fix", 8).add(doc::items_of(explaining::search_notes(scenario, explanation, effect)));
+  page.section("Causal chain", 4).add(chain_items(explanation, effect));
+  if (!explanation.steps.empty())
+    page.sections.back().add(doc::Paragraph{"[#N] is the event's number in the output of --trace FILE.", doc::kVerbose});
+  add_probability(explanation, effect, page.section("Probability over time", 7));
+  if (explanation.luck.runs > 0) {
+    page.section("Counterfactual reruns")
+        .add(doc::Paragraph{explaining::method_text(explanation, effect)})
+        .add(explaining::rerun_table(explanation, effect))
+        .add(doc::items_of(explaining::rerun_notes(explanation)));
+  }
+  page.tail.push_back(doc::command("Next", command + " --html run.html", 0));
+}
+
+scenario::InCommon explain_sweep(const std::vector<const scenario::RunResult*>& runs, const measure::Metric* metric) {
+  constexpr std::uint64_t kWorstPerMille = 10;
+  if (metric != nullptr) return scenario::in_common(runs, *metric, kWorstPerMille);
+  std::vector<RunValues> values;
+  values.reserve(runs.size());
+  for (const scenario::RunResult* run : runs) values.push_back(run_values(*run));
+  return scenario::in_common(runs, longest_outage(values), kWorstPerMille);
+}
+
+std::string in_common_summary(const scenario::InCommon& found) {
+  using explanation_page::size_text;
+  if (found.worst.empty()) return fmt::format("Too few runs have a sample of {} (found {}).", found.metric, found.runs);
+  return fmt::format("The worst {} of {} runs by {}: {} to {}. The median of all runs is {}.", found.worst.size(),
+                     count_text(found.runs), found.metric, size_text(found, found.least), size_text(found, found.most),
+                     size_text(found, found.median));
+}
+
+void add_in_common(const scenario::InCommon& found, const std::string& command, doc::Page& page) {
+  page.checked = "analysis";
+  page.finding = found.traits.empty() || found.open == found.runs ? "UNEXPLAINED" : "EXPLAINED";
+  if (found.worst.empty()) return;
+  if (found.open > 0) {
+    page.tail.push_back(
+        {.label = "Caveat",
+         .text = fmt::format("The interval was still open at the end of {} of the runs, so these figures are lower bounds.",
+                             found.open == found.runs ? "all" : count_text(found.open))});
+  }
+  doc::Table table{"lrr", {"feature", "worst", "others"}};
+  for (const scenario::Trait& trait : found.traits)
+    table.add({trait.text, share_text(trait.worst, found.worst.size()), share_text(trait.rest, found.runs - found.worst.size())});
+  if (found.open < found.runs) {
+    doc::Section& section = page.section("Common features of the worst runs", 1).add(std::move(table));
+    if (found.traits.empty()) section.add(doc::Paragraph{"No feature is more common in the worst runs than in the others."});
+  }
+  page.tail.push_back(doc::command("Next", fmt::format("{} --seed {} --metric {}", command, found.worst.front(), found.metric), 0));
 }
 
 }  // namespace kraftsim::report

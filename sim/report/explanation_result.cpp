@@ -229,9 +229,7 @@ Result explanation_result(const scenario::Scenario& scenario, const scenario::Ex
       .layout = explanation_layout,
       .heading = std::move(heading),
       .body = body_of(scenario, explanation, explanation.run, explanation.run.measures),
-      .text = [&, run](const TextOptions& options) { return explanation_text(scenario, explanation, run, options); },
-      .own_page = [&, command =
-                          request.text()] { return explanation_page(this_build(), scenario, explanation, command); }};
+      .content = [&, run](doc::Page& page) { add_explanation(scenario, explanation, run, page); }};
 }
 
 Layout in_common_layout() {
@@ -268,12 +266,9 @@ Result in_common_result(const scenario::Scenario& scenario, const scenario::InCo
           .heading = {.command = request.text(),
                       .scenario = identity_of(scenario),
                       .seeds = request.options.find("seeds")->second.value_or(""),
-                      .summary =
-                          fmt::format("The worst {} of {} runs by {}.", found.worst.size(), found.runs, found.metric)},
+                      .summary = in_common_summary(found)},
           .body = body_of(found),
-          .text = [&, command = of_one.text()](const TextOptions& options) {
-            return in_common_text(found, command, options);
-          }};
+          .content = [&, command = of_one.text()](doc::Page& page) { add_in_common(found, command, page); }};
 }
 
 }  // namespace kraftsim::report

@@ -1,4 +1,4 @@
-// The four forms of one result. Only counts and failures are known of a swarm, so all of them are short.
+// Only counts and failures are known of a swarm. Its page has the first failure of each kind before the others.
 #include "sim/report/swarm.hpp"
 
 #include <fmt/format.h>
@@ -11,16 +11,14 @@
 #include "core/base/digest.hpp"
 #include "sim/observe/check/known_bugs.hpp"
 #include "sim/analysis/experiment/summary.hpp"
-#include "sim/report/detail/conclusion.hpp"
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/junit.hpp"
-#include "sim/report/markup.hpp"
+#include "sim/report/run/answer.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
-#include "sim/report/detail/schema_inputs.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -32,7 +30,6 @@ std::string passed_text(const scenario::SwarmResult& result) {
 using scenario::ShrinkResult;
 using scenario::SwarmFailure;
 using scenario::SwarmResult;
-using enum Table::Align;
 
 constexpr std::size_t kMostShown = 20;
 
@@ -66,30 +63,26 @@ const Kept* kept(const SwarmFacts& facts, std::uint64_t seed) {
   return found == facts.kept.end() ? nullptr : &*found;
 }
 
-std::string shrunk_faults_text(const scenario::RunResult& run) {
-  std::string text;
-  for (const cluster::Fault& fault : run.faults) text += fmt::format("  fault      {}\n", scenario::to_json(fault));
-  if (run.faults.empty()) text = "  fault      none: the scenario fails without any\n";
-  return text + fmt::format("  impact     {}\n", run.measures.summary);
-}
-
-std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure,
-                         const Paint& paint) {
-  std::string text = fmt::format("{}  seed {}  at t={}\n  invariant  {}\n  detail     {}\n", paint.bad("FAIL"),
-                                 failure.seed, line(failure.violated_at), violation_text(failure), failure.detail);
-  if (result.of_file) text += fmt::format("  mode       {}\n", line(failure.coordination));
-  if (const Kept* files = kept(facts, failure.seed)) {
-    text += fmt::format("  scenario   {}\n", files->path);
-    if (files->result) {
-      text += fmt::format("  shrunk     {}\n", shrunk_text(*files->result));
-      if (result.of_file) text += shrunk_faults_text(files->result->run);
-      const std::string program = command_name(facts.engine_program);
-      text += fmt::format("  replay     {} replay {}\n", program, shrunk_operand(facts, *files));
-      text += fmt::format("  explain    {} explain {}\n", program, shrunk_operand(facts, *files));
-      if (!files->page.empty()) text += fmt::format("  report     {}\n", files->page);
+doc::Items failure_items(const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure) {
+  doc::Items items{{"detail", failure.detail}};
+  if (result.of_file) items.push_back({.label = "mode", .text = line(failure.coordination), .rank = doc::kVerbose});
+  const Kept* const files = kept(facts, failure.seed);
+  if (files != nullptr) items.push_back({.label = "scenario", .text = files->path, .rank = files->result ? doc::kVerbose : 0});
+  if (files != nullptr && files->result) {
+    const scenario::RunResult& run = files->result->run;
+    items.push_back({"shrunk", shrunk_text(*files->result)});
+    if (result.of_file) {
+      for (std::size_t shown = 0; const cluster::Fault& fault : run.faults)
+        items.push_back({.label = "fault", .text = scenario::to_json(fault), .rank = ++shown <= 3 ? 0 : doc::kVerbose});
+      if (run.faults.empty()) items.push_back({"fault", "none: the scenario fails without any"});
+      items.push_back({"impact", impact_phrase(run.measures)});
     }
+    for (const char* const verb : {"replay", "explain"})
+      items.push_back(doc::command(verb, fmt::format("{} {} {}", command_name(facts.engine_program), verb, shrunk_operand(facts, *files))));
+    if (!files->page.empty()) items.push_back({"report", files->page});
   }
-  return text + fmt::format("  reproduce  {}\n", reproduce_line(facts, result, failure));
+  items.push_back(doc::command("reproduce", reproduce_line(facts, result, failure)));
+  return items;
 }
 
 /// As the runner of a workflow wants the text of its commands.
@@ -123,68 +116,107 @@ std::string unmet_text(const SwarmResult& result) {
   return names;
 }
 
-std::string met_text(const SwarmResult& result) {
-  Table markers({kLeft, kRight});
-  markers.row({"coverage marker", "runs"});
-  for (std::size_t i = 0; i < check::kMarkers; ++i) {
-    markers.row({std::string(check::marker_names()[i].name), count_text(result.markers[i])});
-  }
-  return markers.text(2);
-}
-
 std::uint64_t violations_of(const SwarmResult& result, const std::string& known_bug) {
   return static_cast<std::uint64_t>(std::ranges::count(result.failures, known_bug, &SwarmFailure::known_bug));
 }
 
-std::string known_bugs_text(const SwarmResult& result) {
-  if (result.known_bugs.empty()) return {};
-  Table bugs({kLeft, kRight, kRight, kRight});
-  bugs.row({"known Kafka bug", "runs", "violations", "first seed"});
-  for (const auto& [name, bug] : result.known_bugs) {
-    bugs.row({name, count_text(bug.runs), count_text(violations_of(result, name)), std::to_string(bug.seed)});
-  }
-  return bugs.text(2) + "\n";
+std::string kind_text(const SwarmFailure& failure) {
+  return failure.expectation.empty() ? violation_text(failure) : failure.expectation;
 }
 
 /// A given cluster tends to fail in the same way with many seeds, so only the first of each kind is shown in full.
-std::string file_failures_text(const SwarmFacts& facts, const SwarmResult& result, const Paint& paint) {
-  if (result.fatal() == 0) return {};
+void add_failures(const SwarmFacts& facts, const SwarmResult& result, doc::Page& page) {
   std::map<decltype(result.failures.front().kind()), std::uint64_t> runs;
   std::vector<const SwarmFailure*> firsts;
+  doc::Items items;
   for (const SwarmFailure* failure : unexplained_first(result)) {
-    if (runs[failure->kind()]++ == 0) firsts.push_back(failure);
+    const bool is_first = runs[failure->kind()]++ == 0;
+    if (is_first) firsts.push_back(failure);
+    if (!is_first && (result.of_file || items.size() >= kMostShown)) continue;
+    items.push_back({.text = fmt::format("seed {} at t={}: {}", failure->seed, line(failure->violated_at), violation_text(*failure)),
+                     .rank = 4 * std::ssize(items),
+                     .details = failure_items(facts, result, *failure)});
   }
-  std::string text;
-  Table kinds({kLeft, kRight, kRight});
-  kinds.row({"failed expectation or invariant", "runs", "first seed"});
-  for (const SwarmFailure* first : firsts) {
-    text += failure_text(facts, result, *first, paint) + "\n";
-    kinds.row({first->expectation.empty() ? violation_text(*first) : first->expectation,
-               count_text(runs[first->kind()]), std::to_string(first->seed)});
+  if (firsts.empty()) return;
+  const Kept* const first = kept(facts, firsts.front()->seed);
+  if (first != nullptr && first->result) {
+    const measure::Measures& measures = first->result->run.measures;
+    if (const measure::Entry* const event = result.of_file ? leading_event(measures) : nullptr)
+      page.lead.push_back({.label = "Cause", .text = fmt::format("Seed {}, shrunk: {}", first->seed, cause_of(measures, *event)), .rank = 0});
   }
-  return text + kinds.text(2) + "\n";
+  doc::Table kinds{"lrr", {"failed expectation or invariant", "runs", "first seed"}};
+  for (const SwarmFailure* each : firsts) kinds.add({kind_text(*each), count_text(runs[each->kind()]), std::to_string(each->seed)}, 1);
+  page.section("Failures", 1).add(std::move(items)).add(std::move(kinds));
 }
 
-std::string file_notes_text(const SwarmFacts& facts, const SwarmResult& result) {
-  std::string text;
-  for (const std::string& note : facts.notes) text += paragraph(note);
-  for (const std::string& caveat : swarm_caveats(result)) text += paragraph(caveat);
-  return text + "\n";
+std::string inputs_text(const std::map<std::string, std::uint64_t>& runs) {
+  if (runs.empty()) return {};
+  std::vector<std::string> unvaried;
+  for (const auto& [name, count] : runs) {
+    if (count == 0) unvaried.push_back(name);
+  }
+  return fmt::format("inputs from Kafka's schemas: {} of {} varied{}{}", runs.size() - unvaried.size(), runs.size(),
+                     unvaried.empty() ? "" : "; not varied by any seed: ", fmt::join(unvaried, ", "));
+}
+
+void add_coverage(const SwarmResult& result, doc::Page& page) {
+  doc::Table bugs{"lrrr", {"known Kafka bug", "runs", "violations", "first seed"}};
+  for (const auto& [name, bug] : result.known_bugs)
+    bugs.add({name, count_text(bug.runs), count_text(violations_of(result, name)), std::to_string(bug.seed)});
+  page.section("Known Kafka bugs", 2).add(std::move(bugs));
+  doc::Items open;
+  for (const auto& [reason, alike] : result.inconclusive)
+    open.push_back({.text = fmt::format("{}: {} (for example, seed {})", count_text(alike.runs, "run", "runs"), reason.text(), alike.seed)});
+  page.section("Inconclusive runs", 2).add(std::move(open));
+  doc::Table faults{"lr", {"fault type", "runs"}};
+  for (const auto& [kind, runs] : result.faults) faults.add({kind, count_text(runs)});
+  doc::Section& section = page.section("Coverage").add(std::move(faults)).add(doc::Paragraph{inputs_text(result.inputs)});
+  if (result.of_file || result.coordination != scenario::Coordination::kKraft) return;
+  doc::Table markers{"lr", {"coverage marker", "runs"}};
+  for (std::size_t i = 0; i < check::kMarkers; ++i) markers.add({std::string(check::marker_names()[i].name), count_text(result.markers[i])});
+  section.add(std::move(markers));
 }
 
 std::string engine_summary(const SwarmFacts& facts, const SwarmResult& result) {
   if (is_native(result) && result.known_bugs.empty()) return {};
-  std::string text = "engine: " + line(result.engine);
+  std::string text = line(result.engine);
   if (!is_native(result)) {
     const external::EngineBuild build{.release = facts.engine_release, .program = facts.engine_program};
     const char* const origin = facts.kafka_home_argument.empty() ? "" : " from --kafka-home";
     const std::string from = fmt::format("{}, upgraded from {}", origin, fmt::join(facts.upgrade_from, ", "));
     text += fmt::format(" ({}{})", builds_text({&build, 1}), facts.upgrade_from.empty() ? "" : from);
   }
-  if (result.violated == 0) return text + "\n";
-  return text + fmt::format("; violations: {} from known Kafka bugs{}, {} unexplained\n",
+  if (result.violated == 0) return text;
+  return text + fmt::format("; violations: {} from known Kafka bugs{}, {} unexplained",
                             count_text(result.violated - result.unexplained()),
                             result.allow_known_bugs ? " (allowed)" : "", count_text(result.unexplained()));
+}
+
+std::string scope_text(const SwarmFacts& facts, const SwarmResult& result) {
+  const std::uint64_t new_runs = result.runs() - std::min(facts.saved_runs, result.runs());
+  const double rate = 1e9 * static_cast<double>(new_runs) / static_cast<double>(std::max<std::int64_t>(facts.wall_ns, 1));
+  const std::string speed = facts.is_merged ? "" : fmt::format("{}, {:.{}f} runs/s, ", duration_text(facts.wall_ns), rate, rate < 10 ? 2 : 0);
+  return fmt::format("{}, {} simulated, {}digest {}", count_text(result.events, "event", "events"),
+                     duration_text(result.simulated.count()), speed, kraft::hex(result.digest));
+}
+
+void add_swarm(const SwarmFacts& facts, const SwarmResult& result, doc::Page& page) {
+  for (const Kept& files : facts.kept) {
+    if (files.result) embed(page, files.shrunk, files.result->document.dump(2) + '\n');
+  }
+  add_failures(facts, result, page);
+  if (std::string engine = engine_summary(facts, result); !engine.empty()) page.lead.push_back({.label = "Engine", .text = std::move(engine), .rank = 0});
+  page.lead.push_back({.label = "Run", .text = scope_text(facts, result), .rank = 0});
+  add_coverage(result, page);
+  page.section("Notes", 3).add(doc::items_of(facts.notes));
+}
+
+std::string swarm_summary(const SwarmFacts& facts, const SwarmResult& result) {
+  const std::vector<const SwarmFailure*> failures = unexplained_first(result);
+  return fmt::format("Seeds {}: {}, {} {}, {} failed, {} inconclusive.{}", line(facts.seeds), count_text(result.runs(), "run", "runs"),
+                     count_text(result.held), passed_text(result), count_text(result.violated),
+                     count_text(result.runs() - result.held - result.violated),
+                     failures.empty() ? "" : fmt::format(" Seed {} fails first: {}.", failures.front()->seed, kind_text(*failures.front())));
 }
 
 /// The key "interrupted" is also set for a merge that lacks seeds.
@@ -230,47 +262,6 @@ std::vector<std::string> swarm_caveats(const SwarmResult& result) {
 std::string shrunk_text(const ShrinkResult& result) {
   return fmt::format("{} -> {}{}; {}", size_text(result.before), size_text(result.after),
                      result.minimal ? ", 1-minimal" : ", stopped early", count_text(result.runs, "run", "runs"));
-}
-
-std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmResult& result,
-                       const TextOptions& options) {
-  const Paint paint(options.colour);
-  std::string text = result.of_file ? file_failures_text(facts, result, paint) : "";
-  const auto failures = result.of_file ? std::vector<const SwarmFailure*>() : unexplained_first(result);
-  for (std::size_t i = 0; i < std::min(kMostShown, failures.size()); ++i) {
-    text += failure_text(facts, result, *failures[i], paint) + "\n";
-  }
-  if (failures.size() > kMostShown) {
-    text += fmt::format("and {} more failing seeds\n\n", failures.size() - kMostShown);
-  }
-  Table faults({kLeft, kRight});
-  faults.row({"fault type", "runs"});
-  for (const auto& [kind, runs] : result.faults) faults.row({kind, count_text(runs)});
-  text += faults.text(2) + "\n";
-  text += schema_inputs_text(result.inputs);
-  if (result.of_file) {
-    text += file_notes_text(facts, result);
-  } else if (result.coordination == scenario::Coordination::kKraft) {
-    text += met_text(result) + "\n";
-  }
-  text += known_bugs_text(result);
-  for (const auto& [reason, alike] : result.inconclusive) {
-    const std::string runs = fmt::format("inconclusive {}: {} (for example, seed {})", count_text(alike.runs),
-                                         reason.text(), alike.seed);
-    text += paragraph(printable_text(runs), 4).substr(2);
-  }
-  text += fmt::format("seeds {}: {}, {} {}, {} failed, {} inconclusive\n", line(facts.seeds),
-                      count_text(result.runs(), "run", "runs"), count_text(result.held), passed_text(result),
-                      count_text(result.violated), count_text(result.runs() - result.held - result.violated));
-  text += conclusion_text(result.conclusion(facts.rule)) + engine_summary(facts, result);
-  const double s = static_cast<double>(facts.wall_ns) / 1e9;
-  const std::uint64_t new_runs = result.runs() - std::min(facts.saved_runs, result.runs());
-  const double rate = static_cast<double>(new_runs) / std::max(s, 1e-9);
-  const std::string speed =
-      facts.is_merged ? "" : fmt::format("{:.1f} s, {:.{}f} runs/s, ", s, rate, rate < 10 ? 2 : 0);
-  text += fmt::format("{}, {} simulated, {}digest {}\n", count_text(result.events, "event", "events"),
-                      duration_text(result.simulated.count()), speed, kraft::hex(result.digest));
-  return text + fmt::format("kraftsim {} ({}, {})\n", build.version, build.commit, build.compiler);
 }
 
 std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
@@ -413,17 +404,16 @@ Layout swarm_layout() {
 Result swarm_result(const SwarmFacts& facts, const SwarmResult& result) {
   scenario::Conclusion conclusion = result.conclusion(facts.rule);
   Heading heading{.command = facts.command.empty() ? "" : facts.command + " --seeds " + line(facts.seeds),
-                  .scenario = only_if(result.of_file, ScenarioIdentity{std::filesystem::path(facts.path).stem()}),
+                  .scenario = only_if(result.of_file, ScenarioIdentity{.name = std::filesystem::path(facts.path).stem(), .files = facts.files}),
                   .seeds = line(facts.seeds),
-                  .summary = fmt::format("Runs: {} passed, {} failed, {} inconclusive.", result.held, result.violated,
-                                         swarm_declaration::inconclusive_runs(result)),
+                  .summary = swarm_summary(facts, result),
                   .caveats = swarm_caveats(result),
                   .interrupted = is_interrupted(facts)};
   heading.conclude(conclusion);
   return {.layout = swarm_layout,
           .heading = std::move(heading),
           .body = body_of(facts, result, std::move(conclusion)),
-          .text = [&](const TextOptions& options) { return swarm_text(this_build(), facts, result, options); },
+          .content = [&](doc::Page& page) { add_swarm(facts, result, page); },
           .own_junit = [&] { return swarm_junit(facts, result); }};
 }
 

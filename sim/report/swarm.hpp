@@ -8,9 +8,7 @@
 #include <vector>
 
 #include "sim/analysis/experiment/summary.hpp"
-#include "sim/support/build.hpp"
 #include "sim/report/data/result.hpp"
-#include "sim/report/text/text.hpp"
 #include "sim/analysis/swarm/shrink.hpp"
 #include "sim/analysis/swarm/swarm.hpp"
 
@@ -39,6 +37,7 @@ struct SwarmFacts {
   std::vector<std::string> upgrade_from{};
   // ---- of `swarm FILE` ----
   std::string path{};
+  scenario::Files files{};
   std::string file_arguments{};  // " cluster.json --overlap 2": all that decides a seed's scenario
   std::vector<std::string> notes{};
 };
@@ -49,8 +48,6 @@ struct SwarmFacts {
 /// Runs that passed but lost data, then behaviour that is not modelled. Only `swarm FILE` measures these.
 [[nodiscard]] std::vector<std::string> swarm_caveats(const scenario::SwarmResult& result);
 
-[[nodiscard]] std::string swarm_text(const Build& build, const SwarmFacts& facts, const scenario::SwarmResult& result,
-                                     const TextOptions& options);
 [[nodiscard]] Layout swarm_layout();
 [[nodiscard]] Result swarm_result(const SwarmFacts& facts, const scenario::SwarmResult& result);
 /// JUnit's XML: one test case for all seeds that held, one for each that did not.

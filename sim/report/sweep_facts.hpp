@@ -21,6 +21,8 @@ struct SweepFacts {
   std::optional<bool> is_precise{};               // whether it reached its target precision, if it had one
   std::vector<const measure::Metric*> metrics{};  // that were asked for; none: the default of each format
   std::string command{};
+  std::string precision_outcome{};      // a sentence, once that is decided
+  std::vector<std::string> run_code{};  // by side, Python's code that shows the run of "{seed}"; none: a shell command
 
   [[nodiscard]] bool shows(const measure::Metric& metric) const {
     return metrics.empty() || std::ranges::count(metrics, &metric) > 0;

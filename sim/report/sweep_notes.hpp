@@ -13,7 +13,7 @@
 namespace kraftsim::report {
 
 inline constexpr std::string_view kLowerBoundNote =
-    "\">\" marks a lower bound: the outage outlasted its run, or the value depends on skipped time or on behaviour "
+    "\">=\" marks a lower bound: the outage outlasted its run, or the value depends on skipped time or on behaviour "
     "that is not modelled. More seeds will not resolve this; a longer duration may.";
 
 /// The same with the values of the side's grid point.

@@ -1,4 +1,4 @@
-// The curve first, then the answer with what it was checked by, then the settings that matter.
+// The answer first, then what it was checked by, the curve, and the settings that matter.
 #include "sim/report/tuning.hpp"
 
 #include <algorithm>
@@ -8,6 +8,7 @@
 
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/engine_notes.hpp"
+#include "sim/report/values.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/layout.hpp"
 
@@ -16,7 +17,6 @@ namespace {
 
 using scenario::Trade;
 using scenario::Tuned;
-using enum Table::Align;
 
 constexpr std::size_t kMostInfluences = 6;
 
@@ -32,45 +32,47 @@ std::string caveat_text(const Tuned& tuned) {
 /// "0.042 an hour", with as many digits as mean something.
 std::string rate_text(double per_hour) { return std::isfinite(per_hour) ? fmt::format("{:.2g}", per_hour) : "-"; }
 
-std::string length_text(kraft::Duration duration) { return kraft::line(duration); }
+std::string length_text(kraft::Duration duration) { return kraft::line(duration); }  // exactly, as a setting
 
-std::string curve_text(const Tuned& tuned) {
-  Table table({kRight, kRight, kRight, kRight, kLeft, kRight, kRight, kLeft, kRight, kRight, kLeft});
-  table.row({"", "false", "simulated", "per hour,", "|", "detection", "", "|", "failover", "", ""});
-  table.row({"timeout", "failovers", "hours", "at most", "|", "p50", "p99", "|", "p50", "p99", ""});
+/// The brief form keeps the rows around the selected timeout.
+doc::Table curve_table(const Tuned& tuned) {
+  doc::Table table{"rrrrrrl", {"timeout", "false failovers", "hours", "per hour, at most", "detection p50, p99", "failover p50, p99", ""}};
+  const auto chosen = std::ranges::find(tuned.curve, tuned.chosen, &Trade::timeout) - tuned.curve.begin();
   for (const Trade& trade : tuned.curve) {
-    const auto quantile = [](const measure::Censored& samples, std::uint32_t millionths) {
-      return sample_text(samples.quantile(millionths), measure::Unit::kNanoseconds);
+    const auto quantiles = [](const measure::Censored& samples) {
+      return sample_text(samples.quantile(500'000), measure::Unit::kNanoseconds) + ", " +
+             sample_text(samples.quantile(990'000), measure::Unit::kNanoseconds);
     };
     const bool none = trade.not_ready == trade.runs;
-    table.row({length_text(trade.timeout), none ? "-" : count_text(trade.failovers), fmt::format("{:.0f}", trade.hours),
-               rate_text(trade.most_per_hour), "|", quantile(trade.noticed, 500'000), quantile(trade.noticed, 990'000),
-               "|", quantile(trade.back, 500'000), quantile(trade.back, 990'000),
+    table.add({length_text(trade.timeout), none ? "-" : count_text(trade.failovers), fmt::format("{:.0f}", trade.hours),
+               rate_text(trade.most_per_hour), quantiles(trade.noticed), quantiles(trade.back),
                none                            ? "the cluster never became ready"
                : tuned.chosen == trade.timeout ? "<- selected"
-                                               : ""});
+                                               : ""},
+              std::abs(std::ssize(table.rows) - chosen));
   }
-  return table.text();
+  return table;
 }
 
-std::string check_text(const Trade& trade, double wanted, const Paint& paint) {
+doc::Item check_item(const Trade& trade, double wanted) {
   const bool below = trade.keeps(wanted);
-  return fmt::format("  {}: {} in {:.0f} hours, at most {} per hour: {}\n", length_text(trade.timeout),
-                     count_text(trade.failovers, "false failover", "false failovers"), trade.hours,
-                     rate_text(trade.most_per_hour),
-                     below ? paint.good("meets the target") : paint.bad("misses the target"));
+  return {.label = length_text(trade.timeout),
+          .text = fmt::format("{} in {:.0f} hours, at most {} per hour: {} the target",
+                              count_text(trade.failovers, "false failover", "false failovers"), trade.hours,
+                              rate_text(trade.most_per_hour), below ? "meets" : "misses"),
+          .tone = below ? doc::Tone::kGood : doc::Tone::kBad};
 }
 
 std::string missing_metric_text(const Tuned& tuned, const measure::Metric& metric) {
   return missing_text(metric, *tuned.metric_missing, "these runs");
 }
 
-std::string influences_text(const Tuned& tuned, const measure::Metric& metric, const Paint& paint) {
-  std::string text = heading(fmt::format("Settings with the largest effect on {}", metric.name), paint);
-  if (tuned.metric_missing) return text + paragraph("Not ranked: " + missing_metric_text(tuned, metric) + ".");
-  Table table({kLeft, kRight, kLeft, kRight});
-  table.row({"", "", "", "false"});
-  table.row({"", "from, to", "mean difference [95 % CI]", "failovers"});
+void add_influences(const Tuned& tuned, const measure::Metric& metric, doc::Section& section) {
+  if (tuned.metric_missing) {
+    section.add(doc::Paragraph{"Not ranked: " + missing_metric_text(tuned, metric) + "."});
+    return;
+  }
+  doc::Table table{"lrlr", {"setting", "from, to", "mean difference [95 % CI]", "false failovers"}};
   std::size_t shown = 0;
   bool marks_a_key = false;
   for (const scenario::Influence& influence : tuned.influences) {
@@ -81,7 +83,7 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
     const auto amount = [&](double value) { return value_text(std::llround(value), metric.unit); };
     const std::string change = (mean < 0 ? "" : "+") + amount(mean);
     marks_a_key = marks_a_key || influence.simulator_only;
-    table.row({influence.setting + (influence.simulator_only ? " *" : ""),
+    table.add({influence.setting + (influence.simulator_only ? " *" : ""),
                fmt::format("{}, {}", influence.usual, influence.tried),
                influence.judged.has_lower_bounds()
                    ? fmt::format("at {} {}", influence.judged.design_open > 0 ? "least" : "most", change)
@@ -91,54 +93,47 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
   const auto undecided = static_cast<std::uint64_t>(std::ranges::count_if(tuned.influences, [](const auto& influence) {
     return influence.judged.has_lower_bounds() && influence.judged.finding == measure::Finding::kOpen;
   }));
-  const std::string open =
-      undecided == 0
-          ? ""
-          : paragraph(fmt::format("The effect of {} is unknown, because {} is only a lower bound in some runs.",
-                                  count_text(undecided, "change", "changes"), metric.name));
-  if (shown == 0) return text + (open.empty() ? "No setting has a significant effect when halved or doubled.\n" : open);
-  const std::string mark = marks_a_key ? "* Only kraftsim has this key; Kafka and ZooKeeper use a constant.\n" : "";
-  return text + table.text() + mark + open +
-         paragraph(fmt::format("Each of {} was halved and doubled separately, using the timeouts selected above. A "
-                               "controller was killed in each run. Only statistically significant effects are listed "
-                               "(Holm 1979). False failovers are counted over {} runs of {}.",
-                               count_text(tuned.influences.size() / 2, "setting", "settings"), tuned.influence_runs,
-                               length_text(tuned.influence_length)));
+  section.add(std::move(table));
+  if (marks_a_key) section.add(doc::Paragraph{"* Only kraftsim has this key; Kafka and ZooKeeper use a constant."});
+  if (undecided > 0) {
+    section.add(doc::Paragraph{fmt::format("The effect of {} is unknown, because {} is only a lower bound in some runs.",
+                                           count_text(undecided, "change", "changes"), metric.name)});
+  } else if (shown == 0) {
+    section.add(doc::Paragraph{"No setting has a significant effect when halved or doubled."});
+  }
+  section.add(doc::Paragraph{fmt::format("Each of {} was halved and doubled separately, using the selected timeouts. A "
+                                         "controller was killed in each run. Only statistically significant effects are listed "
+                                         "(Holm 1979). False failovers are counted over {} runs of {}.",
+                                         count_text(tuned.influences.size() / 2, "setting", "settings"), tuned.influence_runs,
+                                         length_text(tuned.influence_length)),
+                             doc::kVerbose});
+}
+
+std::string tuning_summary(const Tuned& tuned, const scenario::TuneOptions& how) {
+  const std::string wanted = rate_text(how.wanted_per_hour);
+  if (tuned.interrupted) return "Interrupted: the results are partial, and no timeout is recommended.";
+  if (tuned.lacks_evidence || tuned.not_modelled) return "No timeout is recommended.";
+  if (!tuned.chosen) return fmt::format("No timeout of up to 30 s keeps false failovers below {} per hour.", wanted);
+  const std::string chosen = length_text(*tuned.chosen);
+  return tuned.fresh_smaller
+             ? fmt::format("The lowest timeout that keeps false failovers below {} per hour is {}.", wanted, chosen)
+             : fmt::format("{}, the lowest timeout tested, keeps false failovers below {} per hour.", chosen, wanted);
+}
+
+void add_tuning(const scenario::Scenario& scenario, const Tuned& tuned, const scenario::TuneOptions& how, doc::Page& page) {
+  if (!tuned.engine_builds.empty()) page.lead.push_back({"Engine", engine_text(scenario.clusters.front(), tuned.engine_builds)});
+  page.lead.push_back({.label = "Scenario", .text = scenario.description, .rank = doc::kVerbose});
+  page.section("Timeouts", 2).add(curve_table(tuned));
+  if (page.verdict != scenario::Verdict::kHeld) return;
+  for (const std::string& setting : settings_of(tuned.fresh->settings)) page.lead.push_back(doc::command("Change", "--set " + setting, 0));
+  doc::Items checks;
+  if (tuned.fresh_smaller) checks.push_back(check_item(*tuned.fresh_smaller, how.wanted_per_hour));
+  checks.push_back(check_item(*tuned.fresh, how.wanted_per_hour));
+  page.section("Confirmation with new seeds (95 % upper confidence bounds)", 1).add(std::move(checks));
+  add_influences(tuned, *how.metric, page.section(fmt::format("Settings with the largest effect on {}", how.metric->name), 3));
 }
 
 }  // namespace
-
-std::string tuning_text(const scenario::Scenario& scenario, const Tuned& tuned, const scenario::TuneOptions& how,
-                        const TextOptions& options) {
-  const Paint paint(options.colour);
-  std::string text = heading(scenario.name, paint) + paragraph(scenario.description);
-  if (!tuned.engine_builds.empty()) {
-    text += paragraph("Engine: " + engine_text(scenario.clusters.front(), tuned.engine_builds) + ".");
-  }
-  text += '\n' + (tuned.curve.empty() ? "" : curve_text(tuned) + '\n');
-  const std::string wanted = rate_text(how.wanted_per_hour);
-  if (tuned.interrupted) return text + "Interrupted: the results are partial.\n";
-  if (tuned.lacks_evidence || tuned.not_modelled) {
-    return text + paragraph("Inconclusive: no timeout is recommended. " + caveat_text(tuned));
-  }
-  if (!tuned.chosen) {
-    return text + paragraph(fmt::format("No timeout of up to 30 s keeps false failovers below {} per hour.", wanted));
-  }
-  const std::string chosen = length_text(*tuned.chosen);
-  text += paint.bold(tuned.fresh_smaller
-                         ? fmt::format("The lowest timeout that keeps false failovers below {} per hour is {}:",
-                                       wanted, chosen)
-                         : fmt::format("{}, the lowest timeout tested, keeps false failovers below {} per hour:",
-                                       chosen, wanted)) +
-          '\n';
-  for (const scenario::Override& set : tuned.fresh->settings)
-    text += fmt::format("  --set {}={}\n", set.pointer, set.value);
-  if (const std::string caveat = caveat_text(tuned); !caveat.empty()) text += paragraph("Caveat: " + caveat);
-  text += "\nConfirmation with new seeds (95 % upper confidence bounds):\n";
-  if (tuned.fresh_smaller) text += check_text(*tuned.fresh_smaller, how.wanted_per_hour, paint);
-  text += check_text(*tuned.fresh, how.wanted_per_hour, paint);
-  return text + '\n' + influences_text(tuned, *how.metric, paint);
-}
 
 Layout tuning_layout() {
   using measure::Judged;
@@ -210,15 +205,14 @@ Result tuning_result(const scenario::Scenario& scenario, const Tuned& tuned, con
   const bool is_chosen = tuned.chosen && !tuned.interrupted;
   Heading heading{.command = command,
                   .scenario = identity_of(scenario),
-                  .summary = is_chosen ? fmt::format("A timeout of {} meets the target.", length_text(*tuned.chosen))
-                                       : "No timeout is recommended.",
+                  .summary = tuning_summary(tuned, how),
                   .interrupted = tuned.interrupted};
   if (std::string caveat = caveat_text(tuned); !caveat.empty()) heading.caveats.push_back(std::move(caveat));
   heading.conclude(is_chosen ? kHeld : kInconclusive, tuned.interrupted ? "runs_missing" : "no_timeout");
   return {.layout = tuning_layout,
           .heading = std::move(heading),
           .body = body_of(scenario, tuned, how),
-          .text = [&](const TextOptions& options) { return tuning_text(scenario, tuned, how, options); }};
+          .content = [&](doc::Page& page) { add_tuning(scenario, tuned, how, page); }};
 }
 
 }  // namespace kraftsim::report

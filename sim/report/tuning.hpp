@@ -6,12 +6,9 @@
 
 #include "sim/analysis/experiment/tune.hpp"
 #include "sim/report/data/result.hpp"
-#include "sim/report/text/text.hpp"
 
 namespace kraftsim::report {
 
-[[nodiscard]] std::string tuning_text(const scenario::Scenario& scenario, const scenario::Tuned& tuned,
-                                      const scenario::TuneOptions& how, const TextOptions& options);
 [[nodiscard]] Layout tuning_layout();
 [[nodiscard]] Result tuning_result(const scenario::Scenario& scenario, const scenario::Tuned& tuned,
                                    const scenario::TuneOptions& how, const std::string& command);

@@ -97,6 +97,12 @@ void leave_undecided(ExpectationResult& result, ReasonCode why, std::string obse
   result.observed = std::move(observed);
 }
 
+/// Exact if rounding would make it equal to the limit.
+std::string observed_text(const Expectation& expected, Duration observed) {
+  const std::string rounded = measure::about(observed);
+  return rounded == measure::about(expected.within) ? kraft::line(observed) : rounded;
+}
+
 ExpectationResult judge(const Expectation& expected, std::optional<kraft::Duration> recovery, kraft::Duration watched,
                         kraft::Duration every, const RunResult& run) {
   ExpectationResult result;
@@ -284,7 +290,7 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
                                                                        : judged.text + ": " + judged.observed);
     } else if (!*judged.held) {
       const std::string observed = !judged.observed.empty() ? (expected.most ? "observed " : "") + judged.observed
-                                   : judged.observed_ns     ? "observed " + report::duration_text(*judged.observed_ns)
+                                   : judged.observed_ns     ? "observed " + observed_text(expected, Duration(*judged.observed_ns))
                                                             : "never observed";
       result.set_violated("Expectation", "expected " + judged.text + ", " + observed);
     }

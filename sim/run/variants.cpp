@@ -12,7 +12,7 @@ namespace {
 /// The binding names every member, so a new one does not compile until it is classified here.
 auto warm_up_settings(const Scenario& scenario) {
   const auto& [name, description, path, arguments,             // not read by a run
-               hash, value_hash, stated,                       // likewise
+               hash, value_hash, stated, files,                // likewise
                duration,                                       // Run::can_continue_as checks it
                coordination, clusters,                         // compared for one metadata mode
                faults, expect, liveness, sometimes,            // read from the first fault on

@@ -53,7 +53,7 @@ AssumedValues assumptions_of(const Scenario& scenario) {
         cluster::kRequestThreads));
     text += " " + sentences.back();
   }
-  return {std::move(sentences), "Assumed: " + text};
+  return {std::move(sentences), text};
 }
 
 }  // namespace kraftsim::scenario

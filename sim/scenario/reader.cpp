@@ -215,10 +215,14 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   flatten(*root, {}, scenario.stated);
   scenario.arguments = arguments_of(options.overrides, scenario);
   kraft::Digest digest;
+  std::vector<Source> files;
   for (const Source& source : problems.sources()) {
     if (!source.is_file) digest.add(source.path);
     digest.add(source.text);
+    const auto is_its_text = [&](const BuiltIn& profile) { return profile.text == source.text; };
+    if (source.is_file && std::ranges::none_of(built_in_profiles(), is_its_text)) files.push_back(source);
   }
+  scenario.files = std::make_shared<const std::vector<Source>>(std::move(files));
   scenario.hash = digest.value();
   scenario.value_hash = value_hash(*std::move(root), problems.sources(), options.overrides);
   return scenario;

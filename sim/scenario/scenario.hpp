@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,7 @@
 #include "sim/scenario/diagnostic.hpp"
 #include "sim/scenario/failure_rate.hpp"
 #include "sim/scenario/timer_phase.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 
@@ -72,6 +74,9 @@ struct AssumedValues {
   std::string text{};  // one paragraph, which is short if the values are the defaults
 };
 
+/// The scenario's own file, followed by its profile and its checkpoint. Null if they are not known.
+using Files = std::shared_ptr<const std::vector<Source>>;
+
 struct Scenario {
   std::string name;
   std::string description;
@@ -82,6 +87,7 @@ struct Scenario {
   /// however the scenario is formatted, and whether a value is in its file or an override.
   std::uint64_t value_hash = 0;
   std::map<std::string, std::string> stated;  // every single value that was read, by JSON pointer
+  Files files;
   Duration duration{};
   std::vector<Coordination> coordination;
   std::vector<cluster::ClusterSpec> clusters;  // one per entry of `coordination`

@@ -1,5 +1,5 @@
-// Rounding and padding, and nothing else. Numbers are rounded in integers, so that a page is the same text wherever it
-// is printed.
+// Rounding and padding, and nothing else.
+// Durations are rounded in integers, so that a report is the same text wherever it is printed.
 #include "sim/support/layout.hpp"
 
 #include <fmt/format.h>
@@ -12,48 +12,12 @@
 #include "sim/support/text.hpp"
 
 namespace kraftsim::report {
-namespace {
-
-/// `value / unit` with so many decimals, halves rounded up; value is not negative.
-std::string decimal(std::uint64_t value, std::uint64_t unit, unsigned decimals) {
-  std::uint64_t scale = 1;
-  for (unsigned i = 0; i < decimals; ++i) scale *= 10;
-  const std::uint64_t step = unit / scale;
-  const std::uint64_t scaled = (value + step / 2) / step;
-  return decimals == 0 ? fmt::format("{}", scaled)
-                       : fmt::format("{}.{:0{}}", scaled / scale, scaled % scale, decimals);
-}
-
-constexpr std::uint64_t kMicrosecond = 1'000;
-constexpr std::uint64_t kMillisecond = 1'000 * kMicrosecond;
-constexpr std::uint64_t kSecond = 1'000 * kMillisecond;
-
-}  // namespace
 
 std::string Paint::wrap(std::string_view code, std::string_view text) const {
   return colour_ ? fmt::format("\x1b[{}m{}\x1b[0m", code, text) : std::string(text);
 }
 
-std::string duration_text(std::int64_t ns) {
-  const bool negative = ns < 0;
-  const std::uint64_t size = negative ? 0 - static_cast<std::uint64_t>(ns) : static_cast<std::uint64_t>(ns);
-  std::string text;
-  if (size == 0) return "0 s";
-  // The unit is chosen after rounding: 999.96 ms is 1.000 s and not 1000.0 ms.
-  if (size < kMicrosecond) {
-    text = fmt::format("{} ns", size);
-  } else if (size < kMillisecond - kMicrosecond / 20) {
-    text = decimal(size, kMicrosecond, 1) + " us";
-  } else if (size < kSecond - kMillisecond / 20) {
-    text = decimal(size, kMillisecond, 1) + " ms";
-  } else if (size < 1'000 * kSecond) {
-    text = decimal(size, kSecond, 3) + " s";
-  } else {
-    const std::uint64_t minutes = (size + 30 * kSecond) / (60 * kSecond);
-    text = minutes < 60 ? fmt::format("{} min", minutes) : fmt::format("{} h {:02} min", minutes / 60, minutes % 60);
-  }
-  return negative ? "-" + text : text;
-}
+std::string duration_text(std::int64_t ns) { return support::about(std::chrono::nanoseconds(ns)); }
 
 std::string duration_text(const std::optional<std::int64_t>& ns) { return ns ? duration_text(*ns) : "-"; }
 
@@ -68,8 +32,18 @@ std::string count_text(std::uint64_t count, std::string_view one, std::string_vi
   return support::plural(static_cast<std::int64_t>(count), one, many);
 }
 
+std::string percent_text(double fraction) {
+  const double percent = 100 * fraction;
+  const double distance = std::min(std::abs(percent), std::abs(100 - percent));  // from none or all
+  if (distance == 0 || distance >= 9.5) return fmt::format("{:.0f} %", percent);
+  // Two significant digits of that distance down to 1 %, and one below.
+  const int decimals = std::max(1, -static_cast<int>(std::floor(std::log10(distance / 0.95))));
+  const std::string digits = fmt::format("{:.{}f}", percent, decimals);
+  return (digits.ends_with(".0") ? digits.substr(0, digits.size() - 2) : digits) + " %";
+}
+
 std::string share_text(std::uint64_t part, std::uint64_t whole) {
-  return whole == 0 ? "-" : decimal(part * 1000 / whole + (part * 1000 % whole * 2 >= whole ? 1 : 0), 10, 1) + " %";
+  return whole == 0 ? "-" : percent_text(static_cast<double>(part) / static_cast<double>(whole));
 }
 
 std::string paragraph(std::string_view text, std::size_t indent) {

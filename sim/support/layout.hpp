@@ -28,7 +28,7 @@ class Paint {
   bool colour_;
 };
 
-/// "1.984 s", "59.2 ms", "160.0 us", "7 ns", "-3.000 s", "2 h 05 min": rounded, for people.
+/// support::about of a metric's value.
 [[nodiscard]] std::string duration_text(std::int64_t ns);
 /// The same, or "-" for what did not happen.
 [[nodiscard]] std::string duration_text(const std::optional<std::int64_t>& ns);
@@ -38,7 +38,9 @@ class Paint {
 [[nodiscard]] std::string count_text(std::uint64_t count, std::string_view one, std::string_view many);
 /// A mean of counts, as exactly as it means something: "115.2", "0.045", "0.0".
 [[nodiscard]] std::string mean_text(double mean);
-/// "38.5 %" of a whole; "-" of nothing.
+/// The one form of a percentage: "38 %", "2.5 %", "0.02 %", "99.95 %".
+[[nodiscard]] std::string percent_text(double fraction);
+/// The same of a whole; "-" of nothing.
 [[nodiscard]] std::string share_text(std::uint64_t part, std::uint64_t whole);
 
 /// Breaks at spaces; no line is longer than the page unless a single word is. Every line is indented and ends in \n.

@@ -2,6 +2,7 @@
 // without linking the rest of sim/support.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -19,6 +20,33 @@ namespace kraftsim::support {
 /// "1 topic", "1,200 topics".
 [[nodiscard]] inline std::string plural(std::int64_t count, std::string_view one, std::string_view many) {
   return grouped(count) + " " + std::string(count == 1 ? one : many);
+}
+
+/// The one form of a rounded duration: "160 us", "26.2 ms", "250 ms", "3.2 s", "5 min 3 s", "6 h 54 min", "40 days".
+[[nodiscard]] inline std::string about(std::chrono::nanoseconds length) {
+  using namespace std::chrono_literals;
+  if (length < 0ns) return "-" + about(-length);
+  const auto rounded = [&](std::chrono::nanoseconds unit) { return length / unit + (length % unit >= (unit + 1ns) / 2); };
+  const auto tenths = [](std::int64_t count) {
+    return std::to_string(count / 10) + (count % 10 == 0 ? "" : "." + std::to_string(count % 10));
+  };
+  const auto in_sixties = [](std::int64_t count, const char* large, const char* small) {
+    return std::to_string(count / 60) + large + (count % 60 == 0 ? "" : " " + std::to_string(count % 60) + small);
+  };
+  if (length == 0ns) return "0 s";
+  if (length < 1us) return std::to_string(length.count()) + " ns";
+  if (rounded(1us) < 1'000) return std::to_string(rounded(1us)) + " us";
+  if (rounded(100us) < 1'000) return tenths(rounded(100us)) + " ms";
+  if (rounded(100ms) < 10) return std::to_string(rounded(1ms)) + " ms";
+  if (rounded(100ms) < 1'200) return tenths(rounded(100ms)) + " s";
+  if (rounded(1s) < 7'200) return in_sixties(rounded(1s), " min", " s");
+  return length < 48h ? in_sixties(rounded(1min), " h", " min") : tenths(rounded(144min)) + " days";
+}
+
+/// The same text with a capital letter at its start.
+[[nodiscard]] inline std::string capitalised(std::string text) {
+  if (!text.empty() && text.front() >= 'a' && text.front() <= 'z') text.front() = static_cast<char>(text.front() - 'a' + 'A');
+  return text;
 }
 
 /// Converts ASCII letters only, in every locale.

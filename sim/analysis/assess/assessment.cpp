@@ -98,6 +98,7 @@ Assessment assess(const std::string& text, const std::string& path, const scenar
 
   Assessment result{.name = stated.name,
                     .path = path,
+                    .files = stated.files,
                     .is_imported = subjects.front().is_imported(),
                     .seeds = options.seeds,
                     .depth = options.depth,

@@ -338,6 +338,7 @@ struct ModeAssessment {
 struct Assessment {
   std::string name{};  // of the scenario
   std::string path{};
+  scenario::Files files{};
   bool is_imported = false;  // the scenario describes other files, in whose terms changes are worded
   std::vector<std::uint64_t> seeds{};
   int depth = 1;

@@ -41,6 +41,7 @@ measure::Metrics default_metrics(const std::vector<Summary>& sides) {
       shown.push_back(metric);
     }
   }
+  std::ranges::stable_partition(shown, &measure::Metric::is_outage_duration);
   const auto has_samples = [&](const measure::Metric* latency) {
     return std::ranges::any_of(sides, [&](const Summary& side) { return !why_missing(side, *latency); });
   };

@@ -9,7 +9,7 @@
 
 namespace kraftsim::report {
 
-/// In order of severity: each loss, outage and recovery that some run has or cannot rule out, and then the latencies
+/// Each outage, loss and recovery that some run has or cannot rule out, in this order, and then the latencies
 /// if there are metadata writes. An outage is represented by its total, if that is a duration too.
 [[nodiscard]] measure::Metrics default_metrics(const std::vector<Summary>& sides);
 /// The metrics whose value is not the same for some seed that both sides have.

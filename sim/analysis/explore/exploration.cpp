@@ -125,7 +125,7 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
         "single run, so an outage that ends does not fail a placement.");
   }
   if (auto note = scenario::unchecked_limits_note(first.scenario())) notes.push_back(std::move(*note));
-  notes.push_back(scenario::assumptions_of(first.scenario()).text);
+  notes.push_back("Assumed: " + scenario::assumptions_of(first.scenario()).text);
   return notes;
 }
 

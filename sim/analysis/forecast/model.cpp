@@ -327,7 +327,9 @@ Model read_model(const scenario::ScenarioInput& input, scenario::ReadOptions rea
   validate(settings);
   read.checkpoint = input.checkpoint;
   try {
-    return model_reader::Reader(input, std::move(read), settings).read();
+    Model model = model_reader::Reader(input, std::move(read), settings).read();
+    model.input = input;
+    return model;
   } catch (const assess::NotAssessable& error) {
     throw NoForecast(error.what());
   }

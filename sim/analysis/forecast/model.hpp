@@ -46,6 +46,7 @@ struct Model {
   std::vector<Source> sources{};
   Document rates = Document::array();
   std::vector<std::string> assumptions{};
+  scenario::ScenarioInput input{};
 };
 
 /// Throws ScenarioError, OptionError or NoForecast.

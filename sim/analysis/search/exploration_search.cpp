@@ -35,7 +35,9 @@ ExplorationSearch::ExplorationSearch(const Header& header, const explore::Explor
     : ExplorationSearch(header, saved_exploration_plan(header), exploration) {}
 
 ExplorationSearch::ExplorationSearch(Header header, explore::Plan plan, const explore::Exploration* exploration)
-    : PartSearch(explore::Parts(plan)), header_(std::move(header)), plan_(std::move(plan)), exploration_(exploration) {}
+    : PartSearch(explore::Parts(plan)), header_(std::move(header)), plan_(std::move(plan)), exploration_(exploration) {
+  if (exploration != nullptr) header_.files = exploration->scenario().files;
+}
 
 std::string ExplorationSearch::unit() const { return plan_.depth > 1 ? "placements and recoveries" : "placements"; }
 

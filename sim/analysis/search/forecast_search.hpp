@@ -20,6 +20,8 @@ class ForecastSearch final : public Search {
   explicit ForecastSearch(Header header, const forecast::Model* model = nullptr);
 
   [[nodiscard]] const forecast::Plan& plan() const { return plan_; }
+  /// Null if it was saved.
+  [[nodiscard]] const forecast::Model* model() const { return model_; }
   [[nodiscard]] const forecast::Outcomes& outcomes() const { return outcomes_; }
 
   [[nodiscard]] Header header() const override { return header_; }

@@ -36,6 +36,7 @@ struct Header {
   std::string build;      // "0.1.0 b66ebc8e770b"
   std::string simulator;  // report::simulator_id()
   std::string command;    // that repeats the search
+  scenario::Files files{};  // of the given scenario; they are not saved
 
   /// With the keys that every header has, followed by `keys`.
   [[nodiscard]] static Header of_this_build(Kind kind, const std::string& command, const Document& keys);

@@ -89,6 +89,7 @@ SwarmSearch::SwarmSearch(const SwarmSeeds& seeds, const scenario::SwarmOptions& 
                          const std::string& property)
     : SwarmSearch(swarm_header(seeds_of(seeds, options.search != nullptr), options, invocation, property)) {
   options_ = options;
+  if (options.search != nullptr) header_.files = options.search->scenario().files;
   is_open_ended_ = seeds.is_open_ended;
 }
 

@@ -162,7 +162,7 @@ std::vector<std::string> FaultSearch::notes() const {
         "an outage does not fail a seed.");
   }
   if (auto note = unchecked_limits_note(scenario_)) notes.push_back(std::move(*note));
-  notes.push_back(assumptions_of(scenario_).text);
+  notes.push_back("Assumed: " + assumptions_of(scenario_).text);
   return notes;
 }
 

@@ -13,6 +13,7 @@
 #include "sim/ops/log_file.hpp"
 #include "sim/report/assessment/render.hpp"
 #include "sim/report/assessment/request.hpp"
+#include "sim/report/data/run_result.hpp"
 
 namespace kraftsim::cli {
 namespace assess_verb {
@@ -62,7 +63,6 @@ void add_options(Options& options) {
   add("save-scenario", po::value<std::string>()->value_name("FILE"),
       "write the imported scenario to this file, as 'kraftsim import --out' does");
   add("anonymise", po::bool_switch(), "hide the names in imported files; requires --save-scenario");
-  add("verbose,v", po::bool_switch(), "also list every failure, warning and note");
   add_output_options(options);
 }
 
@@ -142,7 +142,7 @@ void print_runs(const report::AssessmentReport& found, const scenario::ReadOptio
       options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
       const scenario::RunResult run = scenario::run(subject, mode.mode, row.seed, options);
       if (interrupted()) return;
-      print("\n" + report::run_text(found.build, subject, {run}, {.colour = text_options(arguments).colour}));
+      print("\n" + page_text(arguments, report::run_result(subject, {run}).page()));
     }
   }
 }

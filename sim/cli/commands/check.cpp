@@ -78,12 +78,10 @@ scenario::Scenario read(const std::string& file, const scenario::ReadOptions& op
 int check_main(const Arguments& arguments) {
   const bool is_text = format(arguments) == Format::kText && !arguments.contains("table");
   std::vector<scenario::Diagnostic> found;
-  std::string text;
   const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
   const auto note = [&](const scenario::Diagnostic& diagnostic) {
     const std::string message = line(found.emplace_back(with_engine_option(diagnostic, arguments))) + "\n";
     if (is_text) print_diagnostic("{}", message);
-    text += message;
   };
   for (const std::string& file : files_of(operands(arguments), note)) {
     try {
@@ -92,12 +90,11 @@ int check_main(const Arguments& arguments) {
       const std::string count = support::plural(std::ssize(warnings), "warning", "warnings");
       const std::string valid = file + ": valid" + (warnings.empty() ? "" : ", with " + count) + "\n";
       if (is_text && !flag(arguments, "quiet")) print(valid);
-      text += valid;
     } catch (const scenario::ScenarioError& error) {
       std::ranges::for_each(error.diagnostics(), note);
     }
   }
-  const report::Result result = report::check_result(found, request_of(arguments).text(), text);
+  const report::Result result = report::check_result(found, request_of(arguments).text());
   const int code = Outputs(arguments, report::check_layout()).write(result, report::only_if(is_text, std::string()));
   return code == kHeld ? kHeld : kBadScenario;
 }

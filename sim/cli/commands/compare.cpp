@@ -44,7 +44,6 @@ void compare_options(Options& options) {
   add_options(options, options_of(defaults));
   add_sweep_options(options, {{1, report::kMostComparedSeeds}}, "1-1000, with early stopping");
   add_search_options(options);
-  add_verbose_option(options);
 }
 
 /// The scenario's messages name every override as --set, also those that only --variant has.

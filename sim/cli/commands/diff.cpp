@@ -1,4 +1,4 @@
-// `diff`: the first event at which two runs differ. sim/report/text/run_diff.hpp finds it;
+// `diff`: the first event at which two runs differ. sim/report/run_diff.hpp finds it;
 // this file chooses the seeds and the exit code.
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include "sim/cli/outputs.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/report/data/file_results.hpp"
-#include "sim/report/text/run_diff.hpp"
+#include "sim/report/run_diff.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {

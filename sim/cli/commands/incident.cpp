@@ -30,7 +30,6 @@ void add_options(Options& options) {
   add("seeds", po::value<Seeds>()->default_value(Seeds{{1, 100}}, "1-100")->value_name("A-B"),
       "seed range or list of the replay");
   add_jobs_option(options);
-  add("verbose,v", po::bool_switch(), "list every fault, error, election round and timeline entry");
   add_output_options(options);
 }
 

@@ -33,18 +33,11 @@ void plan_options(Options& options) {
   }),
                         "number of KRaft controllers")("static-quorum", po::bool_switch(),
                                                        "use a static quorum (controller.quorum.voters)")(
-      "format",
-      po::value<std::string>()->value_name("FORMAT")->default_value("text")->notifier([](const std::string& name) {
-        if (name != "text" && name != "markdown" && name != "json" && name != "csv") {
-          throw UsageError(fmt::format("--format: expected one of text|markdown|json|csv, got '{}'", name));
-        }
-      }),
-      "output format: text, markdown, json or csv")(
       "seeds", po::value<Seeds>()->default_value(Seeds{{1, 20}}, "1-20")->value_name("A-B"),
       "seed range or list of the runs that estimate each step's duration")(
       "no-runs", po::bool_switch(), "skip the simulations; the plan then has no durations");
   add_jobs_option(options);
-  add_output_options(options, 0);
+  add_output_options(options);
   options.add_options()("restart",
                         po::value<std::string>()->value_name("A-B")->default_value("10s-30s")->notifier(
                             [](const std::string& text) { static_cast<void>(pause_of(text)); }),
@@ -88,10 +81,8 @@ int plan_main(const Arguments& arguments) {
     print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
-  const bool is_markdown = arguments["format"].as<std::string>() == "markdown" && !arguments.contains("table");
   const int code =
-      outputs->write(report::migration_result(plan, request_of(arguments).with("seeds", line(seed_list(arguments)))),
-                     report::only_if(is_markdown, report::migration_markdown(plan)));
+      outputs->write(report::migration_result(plan, request_of(arguments).with("seeds", line(seed_list(arguments)))));
   if (interrupted()) {
     print_diagnostic("kraftsim: interrupted after {} of {} runs\n", plan.runs, seed_list(arguments).count());
     return kInterrupted;
@@ -112,9 +103,9 @@ Command plan_command() {
           "CLUSTER is any input that 'kraftsim import' accepts for a ZooKeeper-based cluster, ideally a copy of\n"
           "a ZooKeeper server's dataDir and dataLogDir and every broker's server.properties. It can also be a\n"
           "scenario, with or without these files.\n\n"
-          "The plan lists the prerequisites and marks those that are not met. For each step of the Kafka 3.9\n"
-          "procedure, it gives the settings and commands, the simulated duration and unavailability, how to\n"
-          "verify the step, and how to roll back.\n\n"
+          "Prints a summary: the prerequisites that are not met, and the duration of each phase of the Kafka 3.9\n"
+          "procedure. With --verbose, --format markdown or --html, each phase has its settings and commands, its\n"
+          "unavailability, how to verify it, and how to roll back.\n\n"
           "Exit code 1 means that a prerequisite is not met.\n\n"
           "  kraftsim plan migration /var/lib/zookeeper server-*.properties --format markdown > plan.md\n"
           "  kraftsim plan migration my_cluster.json server-*.properties --controllers 5",

@@ -15,9 +15,10 @@
 #include "sim/cli/outputs.hpp"
 #include "sim/model/kafka_engine/machine/installation.hpp"
 #include "sim/report/data/file_results.hpp"
+#include "sim/report/document/render.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/saved_digest.hpp"
-#include "sim/report/text/run_diff.hpp"
+#include "sim/report/run_diff.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -68,38 +69,31 @@ bool lacks_saved_build(const Arguments& arguments, const Scenario& scenario, con
          !has_custom(run.engine_builds) && !arguments.contains("engine") && !arguments.contains("kafka");
 }
 
-std::string replay_text(const Arguments& arguments, const Scenario& scenario, const RunResult& last, bool needs_python,
-                        bool needs_build) {
-  const std::string& path = scenario.path;
-  std::string text;
-  text += fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
-                      needs_build ? "inconclusive: it passed on other code than it was saved with"
-                                  : report::replay_outcome_text(scenario, last));
+report::doc::Items notes_of(const Arguments& arguments, const Scenario& scenario, const RunResult& last, bool needs_python,
+                            bool needs_build) {
+  const std::string path = scenario::shell_word(scenario.path);
+  report::doc::Items notes;
   const bool has_other_builds = report::has_other_builds(scenario, last);
   if (has_other_builds) {
-    text += fmt::format("  saved with {}\n  ran with   {}\n", build_identities(scenario.replay.builds),
-                        build_identities(last.engine_builds));
+    notes = {{"Saved with", build_identities(scenario.replay.builds)}, {"Ran with", build_identities(last.engine_builds)}};
   }
-  if (needs_build) text += "  select that code again, or pass --engine kafka to test the installed release\n";
+  if (needs_build) notes.push_back({"Change", "select that code again, or pass --engine kafka to test the installed release"});
   if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
     const std::string given = engine_arguments(arguments);
-    text += fmt::format("  {}{}\n", change, given.empty() || has_other_builds ? "" : " or changed by" + given);
+    notes.push_back({"Caveat", change + (given.empty() || has_other_builds ? "" : " or changed by" + given)});
   }
-  if (needs_python) {
-    text += fmt::format("  to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY={}\n",
-                        scenario::shell_word(path));
-  }
+  if (needs_python) notes.push_back({"Change", "to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY=" + path});
   const std::string& saved = scenario.replay.invariant;
   if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved && scenario.replay.builds.empty()) {
-    text += "  the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again\n";
+    notes.push_back({"Caveat", "the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again"});
   }
-  text += report::engine_lines(scenario, last);
+  notes.append_range(report::engine_items(scenario, last));
   if (last.verdict == scenario::Verdict::kViolated) {
-    text += fmt::format("  at t={}: {}\n  trace    {} --trace -\n  explain  kraftsim explain {}{}\n",
-                        line(last.violated_at), last.detail, report::reproduce_line(scenario, last),
-                        scenario::shell_word(path), engine_arguments(arguments));
+    notes.push_back({"Violation", fmt::format("at t={}: {}", line(last.violated_at), last.detail)});
+    notes.push_back(report::doc::command("Trace", report::reproduce_line(scenario, last) + " --trace -"));
+    notes.push_back(report::doc::command("Next", "kraftsim explain " + path + engine_arguments(arguments)));
   }
-  return text;
+  return notes;
 }
 
 int replay_main(const Arguments& arguments) {
@@ -110,7 +104,7 @@ int replay_main(const Arguments& arguments) {
   const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
   std::vector<report::Replayed> files;
   std::optional<Outputs> outputs;  // are reserved once the first file is known as an input
-  std::string text;
+  const bool has_several = operands(arguments).size() > 1;
   for (const std::string& path : operands(arguments)) {
     std::optional<Scenario> read;
     try {
@@ -131,6 +125,7 @@ int replay_main(const Arguments& arguments) {
     if (scenario.replay.shuffle_ties) scenario.arguments += " --shuffle-ties";
     scenario::RunOptions run_options;
     run_options.shuffle_ties = scenario.replay.shuffle_ties;
+    run_options.trace = outputs->has_page() && !has_several;
     run_options.engine_log = kafka_log_level(arguments);
     run_options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
     const std::vector runs{scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, run_options)};
@@ -142,16 +137,20 @@ int replay_main(const Arguments& arguments) {
     report::Replayed& file = files.emplace_back(report::Replayed{.path = path, .scenario = scenario, .run = last});
     if (needs_python) file.untested = "its property is defined in Python";
     if (needs_build) file.untested = "it passed on other code than it was saved with";
+    file.notes = notes_of(arguments, scenario, last, needs_python, needs_build);
     if (file.verdict() == scenario::Verdict::kHeld && flag(arguments, "quiet")) continue;
-    const std::string lines = replay_text(arguments, scenario, last, needs_python, needs_build);
-    if (outputs->prints_text()) print(lines);  // at once, because there can be hundreds of files
-    text += lines;
+    // At once, because there can be hundreds of files.
+    if (has_several && outputs->prints_text()) print(report::doc::as_text(report::doc::Items{file.item()}));
   }
   if (!outputs) outputs.emplace(arguments, report::replay_layout());
-  report::Result result = replay_result(files, request_of(arguments).text(), text);
-  if (const auto& only_one = files.front().scenario; only_one && files.size() == 1)
-    result.own_page = [&] { return replay_page(*only_one, engine_arguments(arguments)); };
-  const int code = outputs->write(result, report::only_if(outputs->prints_text(), std::string()));
+  const report::Result result = replay_result(files, request_of(arguments).text());
+  std::optional<std::string> rest;
+  if (outputs->prints_text() && flag(arguments, "quiet") && result.heading.verdict == scenario::Verdict::kHeld) {
+    rest = "";
+  } else if (outputs->prints_text() && !result.heading.scenario) {
+    rest = has_several ? result.page().label() + "  " + result.heading.summary + "\n" : "";
+  }
+  const int code = outputs->write(result, rest);
   const bool all_read = std::ranges::all_of(files, [](const report::Replayed& file) { return file.error.empty(); });
   return all_read || code == kViolated ? code : kBadScenario;
 }

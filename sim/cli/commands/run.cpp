@@ -18,8 +18,6 @@
 #include "sim/analysis/experiment/caveats.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/data/run_result.hpp"
-#include "sim/report/html/events.hpp"
-#include "sim/report/html/page.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/trace/mermaid.hpp"
 #include "sim/report/trace/openmetrics.hpp"
@@ -43,10 +41,9 @@ void run_options(Options& options) {
       ("events", po::bool_switch(), "include every event and its causal links in the HTML report (12 bytes each)")
       ("log-dirs", po::value<std::string>()->value_name("DIR"),
        "export the final contents of the KRaft nodes' disks as Kafka log directories")
-      ("check-determinism", po::bool_switch(), "run twice and exit with code 5 if the digests differ")
-      ("verbose,v", po::bool_switch(), "also print every timeline entry, the latency tables and coverage markers");
+      ("check-determinism", po::bool_switch(), "run twice and exit with code 5 if the digests differ");
   add_kafka_log_options(options);
-  add_run_options(options, 6);
+  add_run_options(options, 7);
 }
 
 /// Runs each coordination until all are done or Ctrl-C. If the engine fails, `runs` keeps those that finished.
@@ -133,6 +130,7 @@ std::optional<std::string> own_text(const Scenario& scenario, const std::vector<
   if (arguments.contains("table")) return std::nullopt;
   switch (format(arguments)) {
     case Format::kText:
+    case Format::kMarkdown:
     case Format::kJson: break;
     case Format::kCsv: {
       const auto sides = [&] {
@@ -206,15 +204,8 @@ int run_main(const Arguments& arguments) {
   }
   log.write(runs);
   if (prints_trace) write_trace(runs, [](std::string_view text) { print(std::string(text)); });
-  report::Result result = report::run_result(scenario, runs, command);
+  report::Result result = report::run_result(scenario, runs, command, flag(arguments, "events"));
   result.heading.interrupted = interrupted() || engine_error;
-  if (flag(arguments, "events")) {
-    result.own_page = [&] {
-      std::vector<std::string> events;
-      for (const RunResult& run : runs) events.push_back(report::packed_events(run));
-      return report::page(scenario, result.json(), events);
-    };
-  }
   const int code = outputs.write(result, own_text(scenario, runs, arguments));
   if (trace) trace->write([&](const OutputFile::Sink& sink) { write_trace(runs, sink); });
   if (dirs) write_log_dirs(runs, dirs->path());

@@ -55,18 +55,6 @@ std::string words(const Target& target, Naming naming) {
 
 }  // namespace
 
-std::string about(kraft::Duration length) {
-  const auto tenths = (length.count() + 50'000'000) / 100'000'000;
-  if (length < std::chrono::milliseconds(1)) return fmt::format("{} us", length.count() / 1'000);
-  if (tenths < 10) return fmt::format("{} ms", (length.count() + 500'000) / 1'000'000);
-  if (tenths < 1'200) {
-    return tenths % 10 == 0 ? fmt::format("{} s", tenths / 10) : fmt::format("{}.{} s", tenths / 10, tenths % 10);
-  }
-  const auto seconds = (tenths + 5) / 10;
-  if (seconds % 60 == 0) return fmt::format("{} min", seconds / 60);
-  return fmt::format("{} min {} s", seconds / 60, seconds % 60);
-}
-
 std::string about_bytes(std::int64_t bytes) {
   if (bytes < 1000) return fmt::format("{} B", bytes);
   std::int64_t hundredth = 10;  // of the unit

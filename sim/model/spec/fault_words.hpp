@@ -14,8 +14,7 @@
 
 namespace kraftsim::cluster {
 
-/// Rounded for people: "250 ms", "3.2 s", "5 min 3 s".
-[[nodiscard]] std::string about(kraft::Duration length);
+using support::about;
 /// Rounded to three digits, in decimal units: "512 B", "1.25 GB".
 [[nodiscard]] std::string about_bytes(std::int64_t bytes);
 using support::grouped;

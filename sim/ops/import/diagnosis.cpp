@@ -55,7 +55,10 @@ report::Result Diagnosis::result(const std::string& command) const {
     heading.reasons.push_back({.code = "newer_format", .text = "a file has a format that this kraftsim cannot read"});
   }
   return {quorum_layout, std::move(heading), report::body_of(quorum, problems, coverage),
-          [this](const report::TextOptions&) { return description() + findings(); }};
+          [this](report::doc::Page& page) {
+            page.section("Quorum", 0).add(report::doc::Code{.text = description()});
+            page.section("Findings", 0).add(report::doc::Code{.text = findings()});
+          }};
 }
 
 }  // namespace kraftsim::tools

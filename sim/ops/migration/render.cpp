@@ -1,4 +1,4 @@
-// Both texts have the same parts in the same order; a Page knows how each part looks.
+// The brief form is a summary: what is not met, and the timeline. The whole page has each phase.
 #include "sim/ops/migration/render.hpp"
 
 #include <array>
@@ -6,8 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/ops/config/secrets.hpp"
-#include "sim/ops/migration/detail/markdown.hpp"
 #include "sim/ops/migration/detail/migration_lengths.hpp"
 #include "sim/support/layout.hpp"
 
@@ -24,80 +22,17 @@ std::string word(PlanCheck::State state) {
   return kWords.at(static_cast<std::size_t>(state));
 }
 
-class Page {
- public:
-  explicit Page(bool markdown) : markdown_(markdown) {}
-
-  void heading(const std::string& title, int level) {
-    if (!text_.empty() && !text_.ends_with("\n\n")) text_ += '\n';
-    text_ += markdown_ ? fmt::format("{} {}\n\n", std::string(static_cast<std::size_t>(level), '#'), title)
-                       : report::heading(title, Paint(false));
-  }
-  void say(const std::string& text) { text_ += markdown_ ? prose(text) + "\n\n" : paragraph(prose(text)); }
-  void items(const std::vector<std::string>& items, bool numbered = false) {
-    std::size_t number = 0;
-    for (const std::string& item : items) {
-      const std::string mark = numbered ? fmt::format("{}. ", ++number) : "- ";
-      if (markdown_) {
-        text_ += mark + prose(item) + '\n';
-      } else {
-        std::string lines = paragraph(prose(item), mark.size() + 2);
-        text_ += lines.replace(0, mark.size() + 2, "  " + mark);
-      }
-    }
-    if (markdown_) text_ += '\n';
-  }
-  void code(const std::string& title, const std::string& text, const char* language) {
-    if (markdown_) {
-      text_ += fmt::format("{}:\n\n{}\n", title, markdown_code_block(text, language));
-      return;
-    }
-    text_ += title + ":\n";
-    for (std::size_t begin = 0; begin < text.size();) {
-      const std::size_t end = std::min(text.find('\n', begin), text.size());
-      text_ += "    " + text.substr(begin, end - begin) + '\n';
-      begin = end + 1;
-    }
-  }
-  /// The first row is the head.
-  void table(const std::vector<std::vector<std::string>>& rows) {
-    if (!markdown_) {
-      Table table(std::vector<Table::Align>(rows.front().size(), Table::Align::kLeft));
-      for (const auto& row : rows) table.row(row);
-      text_ += table.text(2) + '\n';
-      return;
-    }
-    for (const auto& row : rows) {
-      for (const std::string& cell : row) text_ += "| " + cell + " ";
-      text_ += "|\n";
-      if (&row != &rows.front()) continue;
-      for (std::size_t i = 0; i < row.size(); ++i) text_ += "|---";
-      text_ += "|\n";
-    }
-    text_ += '\n';
-  }
-
-  std::string take() { return std::move(text_); }
-
- private:
-  /// Sentences quote values from the input.
-  [[nodiscard]] std::string prose(const std::string& text) const {
-    const std::string line = tools::without_control_characters(text);
-    return markdown_ ? markdown_text(line) : line;
-  }
-
-  bool markdown_;
-  std::string text_;
-};
-
-void add_checks(Page& page, const PlannedMigration& plan) {
-  page.heading("Prerequisites", 2);
-  std::vector<std::string> items;
+void add_checks(doc::Page& page, const PlannedMigration& plan) {
+  doc::Items all;
   for (const PlanCheck& check : plan.checks) {
     const bool is_unknown = check.state == PlanCheck::State::kUnknown;  // "check" in JSON, whose values are stable
-    items.push_back(fmt::format("[{}] {} {}", is_unknown ? "unknown" : word(check.state), check.what, check.how));
+    const bool is_problem = check.state == PlanCheck::State::kProblem;
+    all.push_back({.label = fmt::format("[{}]", is_unknown ? "unknown" : word(check.state)),
+                   .text = check.what + " " + check.how,
+                   .tone = is_problem ? doc::Tone::kBad : is_unknown ? doc::Tone::kWarning : doc::Tone::kGood});
+    if (is_problem) page.lead.push_back({.label = "Change", .text = all.back().text, .rank = std::ssize(page.lead)});
   }
-  page.items(items);
+  page.section("Prerequisites").add(std::move(all));
 }
 
 /// "20 s", "10 s to 30 s".
@@ -123,91 +58,93 @@ std::string basis(const std::vector<tools::PlanTrials>& trials) {
   return text;
 }
 
-void add_timeline(Page& page, const PlannedMigration& plan) {
-  page.heading("Timeline", 2);
+void add_timeline(doc::Section& section, const PlannedMigration& plan) {
   const char* range = plan.runs >= kRunsForRange ? "90 % of runs" : plan.runs > 1 ? "min to max" : "";
-  std::vector<std::vector<std::string>> rows{{"phase", "", "duration", range, "rollback"}};
+  doc::Table table{"lllll", {"phase", "", "duration", range, "rollback"}};
   for (std::size_t i = 0; i < plan.steps.size(); ++i) {
     const PlanStep& step = plan.steps[i];
     const std::string none = step.is_simulated ? "not simulated" : "-";
-    rows.push_back({std::to_string(i + 1), step.title, step.length ? duration_text(step.length->middle.count()) : none,
+    table.add({std::to_string(i + 1), step.title, step.length ? duration_text(step.length->middle.count()) : none,
                     step.length && plan.runs > 1 ? fmt::format("{} to {}", duration_text(step.length->low.count()),
                                                                duration_text(step.length->high.count()))
                                                  : "",
-                    step.back.empty() ? "no" : "yes"});
+                    step.back.empty() ? "no" : "yes"}, 0);
   }
-  page.table(rows);
+  section.add(std::move(table));
   if (plan.runs == 0) return;
-  page.say(
+  section.add(doc::Paragraph{
       fmt::format("Durations are based on {}, with {} of downtime per node restart (set yours with --restart). They "
                   "exclude waiting between phases and the time that restarted brokers need to catch up, so a rolling "
                   "restart takes longer under heavier write load.",
-                  count_text(plan.runs, "simulated run", "simulated runs"), restart_text(plan.restart)));
-  if (!plan.trials.empty()) page.say(basis(plan.trials));
+                  count_text(plan.runs, "simulated run", "simulated runs"), restart_text(plan.restart)), 1});
+  if (!plan.trials.empty()) section.add(doc::Paragraph{basis(plan.trials), doc::kVerbose});
 }
 
-void add_step(Page& page, const PlanStep& step, std::size_t number) {
-  page.heading(fmt::format("Phase {}: {}", number, step.title), 2);
-  for (const std::string& sentence : step.what) page.say(sentence);
-  for (const PlanStep::File& file : step.files) page.code(file.name, file.text, "properties");
-  if (!step.commands.empty()) {
-    std::string commands;
-    for (const std::string& command : step.commands) commands += command + '\n';
-    page.code("Commands", commands, "sh");
-  }
-  page.say("Availability impact:");
+void add_step(doc::Section& section, const PlanStep& step) {
+  const auto list = [&](std::string title, doc::Items items) {
+    if (!items.empty()) section.add(doc::Paragraph{std::move(title)}).add(std::move(items));
+  };
+  for (const std::string& sentence : step.what) section.add(doc::Paragraph{sentence});
+  for (const PlanStep::File& file : step.files) section.add(doc::Code{file.name, file.text, "properties"});
+  section.add(doc::Code{"Commands", fmt::format("{}", fmt::join(step.commands, "\n")), "sh"});
   std::vector<std::string> unavailable = step.unavailable;
   if (step.no_writes > cluster::Duration{}) {
     unavailable.push_back(fmt::format("in the simulated runs, some partitions were unavailable for writes for up to {}",
                                       duration_text(step.no_writes->count())));
   }
-  page.items(unavailable);
-  if (!step.signs.empty()) {
-    page.say("Verification:");
-    std::vector<std::string> items;
-    for (const PlanSign& sign : step.signs) {
-      items.push_back(sign.is_log ? fmt::format("{} log: {}", sign.where, sign.what)
-                                  : fmt::format("{}: {} is {}", sign.where, sign.what, sign.value));
-    }
-    page.items(items);
+  list("Availability impact:", doc::items_of(unavailable));
+  doc::Items signs;
+  for (const PlanSign& sign : step.signs) {
+    signs.push_back({.text = sign.is_log ? fmt::format("{} log: {}", sign.where, sign.what)
+                                         : fmt::format("{}: {} is {}", sign.where, sign.what, sign.value)});
   }
-  if (!step.if_not.empty()) {
-    page.say("Troubleshooting:");
-    page.items(step.if_not);
-  }
-  if (step.back.empty()) {
-    page.say("Rollback to ZooKeeper is no longer possible.");
-  } else {
-    const cluster::Advice& rollback = step.rollback;
-    page.say(rollback.empty() ? "Rollback:"
-                              : fmt::format("Rollback [{}], only if {}; {}:", rollback.name(), rollback.precondition(),
-                                            rollback.action()));
-    page.items(step.back, step.back.size() > 1);
-  }
+  list("Verification:", std::move(signs));
+  list("Troubleshooting:", doc::items_of(step.if_not));
+  if (step.back.empty()) section.add(doc::Paragraph{"Rollback to ZooKeeper is no longer possible."});
+  doc::Items back = doc::items_of(step.back);
+  for (std::size_t i = 0; i < back.size() && back.size() > 1; ++i) back[i].label = fmt::format("{}.", i + 1);
+  const cluster::Advice& rollback = step.rollback;
+  list(rollback.empty() ? "Rollback:"
+                        : fmt::format("Rollback [{}], only if {}; {}:", rollback.name(), rollback.precondition(), rollback.action()),
+       std::move(back));
 }
 
-std::string page_of(const PlannedMigration& plan, bool markdown) {
-  Page page(markdown);
-  page.heading("ZooKeeper to KRaft migration plan", 1);
+std::string summary_of(const PlannedMigration& plan) {
+  const auto checks = [&](PlanCheck::State state) {
+    return static_cast<std::uint64_t>(std::ranges::count(plan.checks, state, &PlanCheck::state));
+  };
+  cluster::Duration total{};
+  cluster::Duration no_writes{};
+  for (const PlanStep& step : plan.steps) {
+    if (step.length) total += step.length->middle;
+    no_writes = std::max(no_writes, step.no_writes.value_or(no_writes));
+  }
+  std::string text = fmt::format("Of {} prerequisites, {} not met and {} unknown. The migration has {} phases",
+                                 plan.checks.size(), count_text(checks(PlanCheck::State::kProblem), "is", "are"),
+                                 count_text(checks(PlanCheck::State::kUnknown), "is", "are"), plan.steps.size());
+  if (plan.runs == 0) return text + ".";
+  return text + fmt::format(", which take about {}; partitions reject writes for up to {}.", duration_text(total.count()),
+                            duration_text(no_writes.count()));
+}
+
+void add_plan(const PlannedMigration& plan, const std::string& command, doc::Page& page) {
+  page.subject = "ZooKeeper to KRaft";
+  add_checks(page, plan);
   std::vector<std::string> known;
   if (plan.brokers) known.push_back(count_text(*plan.brokers, "broker", "brokers"));
   known.push_back(count_text(plan.servers, "ZooKeeper server", "ZooKeeper servers"));
   if (plan.topics) known.push_back(count_text(*plan.topics, "topic", "topics"));
   if (plan.partitions) known.push_back(count_text(*plan.partitions, "partition", "partitions"));
-  page.say(fmt::format("{}.", fmt::join(known, ", ")));
-  if (!plan.unknown.empty()) page.say(plan.unknown);
-  add_checks(page, plan);
-  page.heading("Controller hardware", 2);
-  page.items(plan.hardware);
-  add_timeline(page, plan);
-  for (std::size_t i = 0; i < plan.steps.size(); ++i) add_step(page, plan.steps[i], i + 1);
-  return page.take();
+  page.lead.push_back({.label = "Cluster", .text = fmt::format("{}.", fmt::join(known, ", ")), .rank = 0});
+  if (!plan.unknown.empty()) page.lead.push_back({.label = "Unknown", .text = plan.unknown, .rank = 0});
+  page.section("Controller hardware", 4).add(doc::items_of(plan.hardware));
+  add_timeline(page.section("Timeline", 1), plan);
+  std::ranges::rotate(page.sections, page.sections.end() - 1);
+  for (std::size_t number = 0; const PlanStep& step : plan.steps) add_step(page.section(fmt::format("Phase {}: {}", ++number, step.title)), step);
+  page.tail.push_back(doc::command("Next", command + " --format markdown > plan.md", 0));
 }
 
 }  // namespace
-
-std::string migration_text(const PlannedMigration& plan) { return page_of(plan, false); }
-std::string migration_markdown(const PlannedMigration& plan) { return page_of(plan, true); }
 
 Layout migration_layout() {
   using Plan = PlannedMigration;
@@ -275,10 +212,9 @@ Result migration_result(const PlannedMigration& plan, const scenario::Request& r
       heading.reasons.push_back({.code = "prerequisite", .text = check.what});
   }
   if (!heading.reasons.empty()) heading.verdict = scenario::Verdict::kViolated;
-  heading.summary =
-      fmt::format("Steps: {}. Prerequisites that are not met: {}.", plan.steps.size(), heading.reasons.size());
+  heading.summary = summary_of(plan);
   return {migration_layout, std::move(heading), body_of(plan),
-          [&](const TextOptions&) { return migration_text(plan); }};
+          [&, command = request.text()](doc::Page& page) { add_plan(plan, command, page); }};
 }
 
 }  // namespace kraftsim::report

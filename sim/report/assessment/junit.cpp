@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/report/detail/assessment/wording.hpp"
+#include "sim/report/document/render.hpp"
 #include "sim/report/junit.hpp"
 
 namespace kraftsim::report {
@@ -16,15 +17,9 @@ using junit::Outcome;
 using junit::suite_xml;
 using junit::TestCase;
 
-std::string plain_details(const std::vector<Detail>& details) {
-  std::string text;
-  for (const Detail& detail : details) text += fmt::format("{}: {}\n", detail.label, detail.text);
-  return text;
-}
-
 TestCase row_case(const AssessmentReport& report, const assess::ModeAssessment& mode, const assess::Row& row) {
   TestCase test{.name = fmt::format("{} [{}]", row.title, row.id),
-                .body = plain_details(row_details(report, mode, row))};
+                .body = as_text(row_details(report, mode, row))};
   switch (status_of(row)) {
     case RowStatus::kPassed: break;
     case RowStatus::kNotCounted: test.body += "This failure does not count towards the verdict.\n"; break;
@@ -61,7 +56,7 @@ std::string mode_output(const AssessmentReport& report, const assess::ModeAssess
   std::string text = scope_text(report.result, mode) + "\n";
   for (const assess::Suggestion& suggestion : mode.suggestions) {
     text += fmt::format("\nSuggestion: {}\n{}", suggestion.title,
-                        plain_details(suggestion_details(report, suggestion, /*in_full=*/true)));
+                        as_text(suggestion_details(report, suggestion)));
   }
   for (const NoteSection& section : note_sections(report)) {
     text += fmt::format("\n{}\n- {}\n", section.title, fmt::join(section.items, "\n- "));

@@ -1,4 +1,4 @@
-// The reports of an assessment: text, JSON, JUnit XML and a self-contained HTML page.
+// The result of an assessment: its page, its JSON and its JUnit XML.
 // The command and the Python function both use these, so they print the same.
 #pragma once
 
@@ -14,7 +14,6 @@ namespace kraftsim::report {
 
 /// An assessment and the request that produced it.
 struct AssessmentReport {
-  Build build{};
   scenario::ScenarioInput input{};
   std::vector<assess::FailureKind> kinds{};  // as assess::Options::kinds
   std::string only{};                        // as assess::Options::only
@@ -24,16 +23,10 @@ struct AssessmentReport {
   assess::Assessment result{};
 };
 
-struct AssessmentTextOptions {
-  bool colour = false;
-  bool all = false;  // also list every failure, warning and note
-};
-
-[[nodiscard]] std::string assessment_text(const AssessmentReport& report, const AssessmentTextOptions& options);
+void add_assessment(const AssessmentReport& report, doc::Page& page);
 [[nodiscard]] Layout assessment_layout();
 [[nodiscard]] Result assessment_result(const AssessmentReport& report);
 /// One test suite per metadata mode, and one test case per failure.
 [[nodiscard]] std::string assessment_junit(const AssessmentReport& report);
-[[nodiscard]] std::string assessment_page(const AssessmentReport& report);
 
 }  // namespace kraftsim::report

@@ -42,8 +42,7 @@ AssessmentReport assess_input(scenario::ScenarioInput input, scenario::ReadOptio
   request.operands = input.operands;  // a saved scenario replaces the files, whose names may be confidential
   scenario::Request of_any_case = request;
   for (const char* flag : {"only", "show", "seeds", "depth", "no-suggestions"}) of_any_case.options.erase(flag);
-  return {.build = this_build(),
-          .input = std::move(input),
+  return {.input = std::move(input),
           .kinds = options.kinds,
           .only = options.only,
           .request = request.text(),

@@ -42,11 +42,6 @@ Fields figures() {
               field("librdkafka_clients", "whether a librdkafka client stalled", &Figures::librdkafka_lasting)})};
 }
 
-scenario::Verdict common_verdict(assess::Verdict verdict) {
-  if (verdict == assess::Verdict::kPass) return scenario::Verdict::kHeld;
-  return verdict == assess::Verdict::kInconclusive ? scenario::Verdict::kInconclusive : scenario::Verdict::kViolated;
-}
-
 Reasons mode_reasons(const ModeAssessment& mode) {
   constexpr std::array kCodes{"", "incomplete_evidence", "not_tolerated", "unhealthy"};  // by assess::Verdict
   Reasons all;
@@ -222,9 +217,9 @@ Result assessment_result(const AssessmentReport& report) {
   seeds.reserve(found.seeds.size());
   for (const std::uint64_t seed : found.seeds) seeds.push_back({seed, seed});
   Heading heading{.command = report.request,
-                  .scenario = ScenarioIdentity{found.name},
+                  .scenario = ScenarioIdentity{.name = found.name, .files = found.files},
                   .seeds = line(scenario::SeedList::of(std::move(seeds))),
-                  .verdict = assessment_declaration::common_verdict(found.verdict),
+                  .verdict = assessment_wording::common_verdict(found.verdict),
                   .summary = assessment_wording::headline(report),
                   .interrupted = found.interrupted};
   for (const assess::ModeAssessment& mode : found.modes) {
@@ -238,8 +233,7 @@ Result assessment_result(const AssessmentReport& report) {
       .layout = assessment_layout,
       .heading = std::move(heading),
       .body = body_of(report, found, found.thresholds),
-      .text = [&](const TextOptions& options) { return assessment_text(report, {options.colour, options.verbose}); },
-      .own_page = [&] { return assessment_page(report); },
+      .content = [&](doc::Page& page) { add_assessment(report, page); },
       .own_junit = [&] { return assessment_junit(report); }};
 }
 

@@ -2,7 +2,7 @@
 #include "sim/report/comparison_notes.hpp"
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/data/sweep_result.hpp"
-#include "sim/report/text/trade_offs.hpp"
+#include "sim/report/sweep/trade_offs.hpp"
 
 namespace kraftsim::report {
 namespace comparison_declaration {

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "sim/report/data/run_result.hpp"
+#include "sim/report/run/page.hpp"
 #include "sim/report/saved_digest.hpp"
 
 namespace kraftsim::report {
@@ -11,6 +12,14 @@ namespace kraftsim::report {
 scenario::Verdict Replayed::verdict() const {
   ENSURE_EQ(run.has_value(), error.empty());
   return run && untested.empty() ? run->verdict : scenario::Verdict::kInconclusive;
+}
+
+doc::Item Replayed::item() const {
+  if (!run || !scenario) return {.text = path + ": " + error};
+  const bool has_own_reason = untested.empty() || !scenario->replay.property.empty();
+  return {.text = fmt::format("{}: seed {}, digest {}: {}", path, run->seed, kraft::hex(run->digest),
+                              has_own_reason ? replay_outcome_text(*scenario, *run) : "inconclusive: " + untested),
+          .details = notes};
 }
 
 Layout replay_layout() {
@@ -37,7 +46,7 @@ Layout replay_layout() {
           .main_table = "files"};
 }
 
-Result replay_result(const std::vector<Replayed>& files, const std::string& command, std::string text) {
+Result replay_result(const std::vector<Replayed>& files, const std::string& command) {
   Heading heading{.command = command};
   for (const Replayed& file : files) {
     heading.verdict = worse_of(heading.verdict, file.verdict());
@@ -48,9 +57,29 @@ Result replay_result(const std::vector<Replayed>& files, const std::string& comm
     heading.scenario = identity_of(*file.scenario);
     heading.seeds = std::to_string(file.run->seed);
   }
-  heading.summary = fmt::format("Files: {} of {} passed.", files.size() - heading.reasons.size(), files.size());
-  return {replay_layout, std::move(heading), body_of(files),
-          [text = std::move(text)](const TextOptions&) { return text; }};
+  if (!heading.scenario) {
+    heading.summary = fmt::format("{} of {} passed.", files.size() - heading.reasons.size(), count_text(files.size(), "file", "files"));
+    return {replay_layout, std::move(heading), body_of(files), [&](doc::Page& page) {
+              doc::Items items;
+              for (const Replayed& file : files) items.push_back(file.item());
+              page.section("Files", 1).add(std::move(items));
+            }};
+  }
+  const Replayed& file = files.front();
+  heading.summary = file.item().text;
+  const auto content = [&file, runs = std::vector{file.run.value()}](doc::Page& page) {
+    page.lead.push_back({.label = "Outcome", .text = run_summary(runs), .rank = 0});
+    add_runs(file.scenario.value(), runs, page);
+    std::erase_if(page.tail, [](const doc::Item& item) { return item.style == doc::Item::Style::kCommand; });
+    for (const doc::Item& note : file.notes) {
+      doc::Items& place = note.style == doc::Item::Style::kCommand ? page.tail : page.lead;
+      if (std::ranges::count(place, note.text, &doc::Item::text) == 0) place.emplace_back(note).rank = 0;
+    }
+  };
+  return {replay_layout, std::move(heading), body_of(files), content, [&file] {
+            const scenario::RunResult& run = file.run.value();
+            return scenario::Document::array({timeline_data(file.scenario.value(), run, /*with_series=*/true, !run.trace.entries().empty())});
+          }};
 }
 
 Layout diff_layout() {
@@ -70,7 +99,7 @@ Result diff_result(const scenario::Scenario& first, std::uint64_t seed, const Ru
                   .seeds = std::to_string(seed),
                   .summary = found.same ? "The runs are identical." : "The runs differ."};
   heading.conclude(found.same ? scenario::Verdict::kHeld : scenario::Verdict::kViolated, "runs_differ");
-  return {diff_layout, std::move(heading), body_of(found), [&](const TextOptions&) { return found.text; }};
+  return {diff_layout, std::move(heading), body_of(found), [&](doc::Page& page) { page.section({}, 0).add(doc::Code{.text = found.text}); }};
 }
 
 Layout check_layout() {
@@ -90,14 +119,17 @@ Layout check_layout() {
           .main_table = "diagnostics"};
 }
 
-Result check_result(const std::vector<scenario::Diagnostic>& diagnostics, const std::string& command,
-                    std::string text) {
+Result check_result(const std::vector<scenario::Diagnostic>& diagnostics, const std::string& command) {
   const auto warnings = std::ranges::count(diagnostics, true, &scenario::Diagnostic::is_warning);
   const auto errors = std::ssize(diagnostics) - warnings;
   Heading heading{.command = command, .summary = fmt::format("Errors: {}. Warnings: {}.", errors, warnings)};
   heading.conclude(errors == 0 ? scenario::Verdict::kHeld : scenario::Verdict::kViolated, "invalid");
   return {check_layout, std::move(heading), body_of(diagnostics),
-          [text = std::move(text)](const TextOptions&) { return text; }};
+          [&](doc::Page& page) {
+            doc::Items items;
+            for (const scenario::Diagnostic& diagnostic : diagnostics) items.push_back({.text = line(diagnostic)});
+            page.section("Diagnostics", 1).add(std::move(items));
+          }};
 }
 
 }  // namespace kraftsim::report

@@ -1,18 +1,73 @@
-// The common heading, and the formats of a result that has none of its own.
+// The common heading, and the parts of a page that follow from it.
 #include "sim/report/data/result.hpp"
 
-#include "sim/report/html/static_page.hpp"
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <set>
+
+#include "sim/report/detail/advice.hpp"
+#include "sim/report/document/render.hpp"
 #include "sim/report/junit.hpp"
-#include "sim/report/markup.hpp"
 #include "sim/scenario/assumptions.hpp"
+#include "sim/scenario/built_in.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report {
+namespace result_frame {
+namespace {
+
+/// Why a result is inconclusive, and what to change.
+doc::Items doubts_of(const Heading& heading) {
+  doc::Items items;
+  std::set<std::string> advised;
+  for (doc::Rank rank = 0; const VerdictReason& reason : heading.reasons) {
+    const std::string advice = advice_for(reason.code);
+    if (advice.empty()) continue;
+    const std::string runs = reason.runs > 1 ? "in " + count_text(reason.runs) + " runs, " : "";
+    if (!heading.summary.contains(reason.text))
+      items.push_back({.label = "Unknown", .text = doc::sentence(runs + reason.text), .rank = rank});
+    if (advised.insert(advice).second) items.push_back({.label = "Change", .text = advice, .rank = rank});
+    rank += 3;
+  }
+  return items;
+}
+
+/// The side files keep their places relative to the scenario.
+void embed_scenario(doc::Page& page, const std::vector<scenario::Source>& files) {
+  const std::filesystem::path folder = std::filesystem::path(files.front().path).parent_path();
+  embed(page, files.front().path, files.front().text);
+  for (const scenario::Source& file : std::span(files).subspan(1))
+    page.files.push_back({std::filesystem::path(file.path).lexically_proximate(folder).string(), file.text});
+}
+
+}  // namespace
+}  // namespace result_frame
+
+void embed(doc::Page& page, const std::string& path, std::string content) {
+  std::string name = std::filesystem::path(path).filename().string();
+  const bool is_built_in = find(scenario::built_in_scenarios(), path) != nullptr;
+  if (!name.contains('.')) name = is_built_in ? name + ".json" : "scenario.json";  // such as standard input
+  if (std::ranges::count(page.files, name, &doc::File::name) > 0) return;
+  if (!is_built_in) page.renames.emplace_back(scenario::shell_word(path), scenario::shell_word(name));
+  page.files.push_back({std::move(name), std::move(content)});
+}
+
+void name_import(doc::Page& page, const scenario::ScenarioInput& input) {
+  if (!input.import || page.files.empty()) return;
+  std::string operands = page.kind;
+  for (const std::string& operand : input.operands) operands += " " + scenario::shell_word(operand);
+  page.renames.emplace(page.renames.begin(), input.import->command + " && kraftsim", "kraftsim");
+  page.renames.emplace_back(operands, page.kind + " " + scenario::shell_word(page.files.front().name));
+}
 
 Fields reason_fields() {
   return {field("code", "a stable name, such as lower_bound or runs_missing", &VerdictReason::code),
           field("subject", "the invariant, expectation, limit or marker that it concerns", &VerdictReason::subject),
           field("runs", "runs with this reason; 0 if it concerns the result as a whole", &VerdictReason::runs),
-          field("text", "the reason as a sentence", &VerdictReason::text)};
+          field("text", "the reason as a sentence", &VerdictReason::text),
+          field("advice", "what to change, if it makes the result inconclusive",
+                [](const VerdictReason& its) { return advice_for(its.code); })};
 }
 
 Field verdict_field(Field verdict) {
@@ -21,7 +76,7 @@ Field verdict_field(Field verdict) {
 }
 
 ScenarioIdentity identity_of(const scenario::Scenario& scenario) {
-  return {scenario.name, scenario.hash, assumptions_of(scenario).sentences};
+  return {scenario.name, scenario.hash, assumptions_of(scenario).sentences, scenario.files};
 }
 
 Fields identity_fields() {
@@ -53,7 +108,7 @@ Fields heading_fields() {
       field("seeds", "the seeds, as --seeds takes them; null if nothing was simulated", &Heading::seeds),
       verdict_field(field("verdict", "the outcome, which the exit code repeats", &Heading::verdict)),
       rows("reasons", "why it did not pass", &Heading::reasons, reason_fields()),
-      field("summary", "the result in one sentence", &Heading::summary),
+      field("summary", "the answer in a sentence or two", &Heading::summary),
       field("caveats", "what the verdict does not cover, such as data loss in a run that passed", &Heading::caveats),
       field("interrupted", "whether work that was asked for is missing", &Heading::interrupted),
       field("wall_ns", "wall-clock time of the command", &Heading::wall_ns)};
@@ -78,32 +133,43 @@ std::string Result::json_text() const {
   return json().dump(2, ' ', false, scenario::Document::error_handler_t::replace) + '\n';
 }
 
-std::string Result::page() const {
-  if (own_page) return own_page();
-  constexpr std::array<std::string_view, 3> kTones{"ok", "bad", "warn"};  // by Verdict
-  const std::string verdict = line(heading.verdict);
-  return static_page::page({.verb = layout().name,
-                            .kind = layout().name,
-                            .subject = heading.scenario ? heading.scenario->name : layout().name,
-                            .command = heading.command,
-                            .tone = kTones.at(static_cast<std::size_t>(heading.verdict)),
-                            .badge = verdict,
-                            .headline = heading.summary,
-                            .style = "<style>pre { overflow-x: auto; }</style>"},
-                           static_page::card("Report", "<pre>" + markup_text(text({})) + "</pre>"), this_build());
+doc::Page Result::page() const {
+  const std::string kind = layout().name;
+  doc::Page page{.kind = kind,
+                 .subject = heading.scenario ? heading.scenario->name : kind,
+                 .verdict = heading.verdict,
+                 .answer = heading.summary};
+  if (heading.verdict == scenario::Verdict::kInconclusive) page.lead = result_frame::doubts_of(heading);
+  for (doc::Rank rank = 1; const std::string& caveat : heading.caveats)
+    page.tail.push_back({.label = "Caveat", .text = caveat, .tone = doc::Tone::kWarning, .rank = rank++});
+  if (heading.scenario && heading.scenario->files) result_frame::embed_scenario(page, *heading.scenario->files);
+  content(page);
+  const auto is_the_command = [&](const doc::Item& item) { return item.text == heading.command; };
+  if (!heading.command.empty() && std::ranges::none_of(page.tail, is_the_command)) page.tail.push_back(doc::command("Repeat", heading.command, doc::kVerbose));
+  const Build build = this_build();
+  page.tail.push_back({.label = "Build",
+                       .text = fmt::format("kraftsim {} ({}, {})", build.version, build.commit, build.compiler),
+                       .rank = doc::kVerbose});
+  return page;
 }
 
-std::string Result::junit() const {
-  if (own_junit) return own_junit();
+std::string Result::html() const {
+  const doc::Page whole = for_recipient(page());
+  return doc::html_file(title_of(whole), as_html(whole), chart_data ? chart_data() : scenario::Document::array());
+}
+
+std::string Result::junit() const { return own_junit ? own_junit() : verdict_junit(heading, page()); }
+
+std::string verdict_junit(const Heading& heading, const doc::Page& page) {
   using enum junit::Outcome;
   constexpr std::array kOutcomes{kPassed, kFailure, kError};  // by Verdict
   const junit::TestCase test{.name = "verdict",
                              .outcome = kOutcomes.at(static_cast<std::size_t>(heading.verdict)),
                              .message = heading.reasons.empty() ? heading.summary : heading.reasons.front().text,
-                             .body = text({})};
+                             .body = as_text(brief(page))};
   std::string caveats;
   for (const std::string& sentence : heading.caveats) caveats += sentence + "\n";
-  const std::string suite = layout().name + (heading.scenario ? "." + heading.scenario->name : "");
+  const std::string suite = page.kind + (heading.scenario ? "." + heading.scenario->name : "");
   return junit::document(junit::suite_xml(suite, {test}, caveats));
 }
 

@@ -1,4 +1,4 @@
-// Result: what any command has found, as both front ends receive it. It is a common heading, and declared tables.
+// Result: what any command has found, as both front ends receive it. It is a common heading, declared tables, and a page.
 // It knows neither options nor files.
 #pragma once
 
@@ -8,10 +8,13 @@
 #include <vector>
 
 #include "sim/report/data/layout.hpp"
-#include "sim/report/text/text.hpp"
+#include "sim/report/document/page.hpp"
 #include "sim/run/pass_rule.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/scenario/scenario_input.hpp"
+#include "sim/support/build.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 
@@ -30,6 +33,7 @@ struct ScenarioIdentity {
   std::string name;
   std::optional<std::uint64_t> hash{};
   std::vector<std::string> assumptions{};
+  scenario::Files files{};
 };
 [[nodiscard]] ScenarioIdentity identity_of(const scenario::Scenario& scenario);
 [[nodiscard]] Fields identity_fields();
@@ -60,15 +64,26 @@ struct Result {
   Layout (*layout)();
   Heading heading;
   std::function<scenario::Document(const Fields&)> body;  // the object with the fields of the layout
-  std::function<std::string(const TextOptions&)> text;
-  std::function<std::string()> own_page{};   // empty: the page has the text
-  std::function<std::string()> own_junit{};  // empty: the verdict is one test
+  /// Adds the lead, the sections and the tail to a page that has the verdict and the summary of the heading.
+  std::function<void(doc::Page&)> content;
+  std::function<scenario::Document()> chart_data{};  // see doc::Viewer; empty: the page has none
+  std::function<std::string()> own_junit{};          // empty: the verdict is one test
 
   [[nodiscard]] scenario::Document json() const;
   [[nodiscard]] std::string json_text() const;
-  [[nodiscard]] std::string page() const;
+  /// The whole document.
+  [[nodiscard]] doc::Page page() const;
+  [[nodiscard]] std::string html() const;
   [[nodiscard]] std::string junit() const;
 };
+
+/// JUnit XML in which the verdict is one test.
+[[nodiscard]] std::string verdict_junit(const Heading& heading, const doc::Page& page);
+/// Embeds a file that the page's commands name by this path.
+void embed(doc::Page& page, const std::string& path, std::string content);
+
+/// The files of a real cluster can have secrets, so the commands name the embedded scenario that was imported from them.
+void name_import(doc::Page& page, const scenario::ScenarioInput& input);
 
 /// Result::body for a scope with these objects. It refers to those that are lvalues, and keeps the others.
 template <class... Object> [[nodiscard]] auto body_of(Object&&... objects) {

@@ -12,7 +12,11 @@
 #include "sim/observe/narrative/availability_effects.hpp"
 #include "sim/observe/narrative/impact.hpp"
 #include "sim/report/data/run_fields.hpp"
-#include "sim/report/html/page.hpp"
+#include "sim/report/html/events.hpp"
+#include <regex>
+#include "sim/report/document/render.hpp"
+#include "sim/report/run/elections.hpp"
+#include "sim/report/run/page.hpp"
 #include "sim/report/sweep_notes.hpp"
 
 namespace kraftsim::report {
@@ -250,17 +254,17 @@ VerdictReason reason_of(const scenario::RunResult& run) {
 }
 
 Result run_result(const scenario::Scenario& scenario, const std::vector<scenario::RunResult>& runs,
-                  const std::string& command) {
+                  const std::string& command, bool with_events) {
   ENSURE(!runs.empty());
   Heading heading{.command = command.empty() ? reproduce_line(scenario, runs.front()) : command,
                   .scenario = identity_of(scenario),
-                  .seeds = std::to_string(runs.front().seed)};
+                  .seeds = std::to_string(runs.front().seed),
+                  .summary = run_summary(runs)};
   std::vector<SideCaveats> caveats;
   for (const scenario::RunResult& run : runs) {
     ENSURE_EQ(run.seed, runs.front().seed);
     heading.verdict = worse_of(heading.verdict, run.verdict);
     if (run.verdict != scenario::Verdict::kHeld) heading.reasons.push_back(reason_of(run));
-    heading.summary += fmt::format("{}{}: {}.", caveats.empty() ? "" : " ", title(run.coordination), line(run.verdict));
     heading.wall_ns += run.wall.count();
     caveats.push_back({.label = line(run.coordination), .runs = 1, .caveats = caveats_of(run.measures, run.seed)});
   }
@@ -269,8 +273,34 @@ Result run_result(const scenario::Scenario& scenario, const std::vector<scenario
   return {.layout = run_layout,
           .heading = std::move(heading),
           .body = body_of(scenario, runs),
-          .text = [&](const TextOptions& options) { return run_text(this_build(), scenario, runs, options); },
-          .own_page = [&, command] { return page(scenario, run_result(scenario, runs, command).json()); }};
+          .content = [&](doc::Page& page) { add_runs(scenario, runs, page); },
+          .chart_data = [&, with_events] {
+            scenario::Document all = scenario::Document::array();
+            for (const scenario::RunResult& run : runs) all.push_back(timeline_data(scenario, run, /*with_series=*/true, with_events));
+            return all;
+          }};
+}
+
+scenario::Document timeline_data(const scenario::Scenario& scenario, const scenario::RunResult& run, bool with_series,
+                                 bool with_events) {
+  return timeline_data(scenario, run.seed, object_of(one_run_fields(), Scope(), scenario, run), with_series,
+                       with_events ? packed_events(run) : "");
+}
+
+scenario::Document live_timeline(const scenario::Scenario& scenario, const scenario::RunResult& run, std::int64_t now_ns) {
+  scenario::Document chart = timeline_data(scenario, run, /*with_series=*/false, /*with_events=*/false);
+  chart["ended_ns"] = now_ns;
+  doc::Viewer viewer = timeline_viewer(run.measures, 0);
+  static const std::regex kOpenEnd("(any more, )?until the end( of the run)?");
+  for (doc::Item& event : viewer.events) event.text = std::regex_replace(event.text, kOpenEnd, "so far");
+  doc::Page page;
+  if (run.verdict == scenario::Verdict::kViolated) page.section("Violation").add(doc::Paragraph{doc::sentence(failure_phrase(run))});
+  doc::Items gaps;
+  for (const measure::NotModelled& gap : run.measures.not_modelled) gaps.push_back({.text = gap.text, .tone = doc::Tone::kWarning});
+  page.section("Not modelled").add(std::move(gaps));
+  page.section(title(run.coordination)).add(std::move(viewer));
+  page.section("Elections").add(election_items(run.measures));
+  return {{"html", as_html(page.sections)}, {"charts", scenario::Document::array({std::move(chart)})}};
 }
 
 }  // namespace kraftsim::report

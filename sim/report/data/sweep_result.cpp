@@ -7,7 +7,7 @@
 #include "sim/analysis/experiment/entries.hpp"
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/engine_notes.hpp"
-#include "sim/report/html/page.hpp"
+#include "sim/report/sweep/page.hpp"
 #include "sim/report/sweep_junit.hpp"
 #include "sim/report/sweep_notes.hpp"
 
@@ -201,21 +201,6 @@ Fields sweep_fields() {
           tolerated_runs_field()};
 }
 
-std::string summary_of(const Summaries& sides) {
-  Verdicts all;
-  for (const Summary& side : sides) {
-    all.held += side.verdicts.held;
-    all.violated += side.verdicts.violated;
-    all.inconclusive += side.verdicts.inconclusive;
-  }
-  std::size_t failed_limits = 0;
-  for (const Summary& side : sides)
-    failed_limits +=
-        static_cast<std::size_t>(std::ranges::count(side.expect, false, &scenario::ExpectationResult::held));
-  return fmt::format("Runs: {} passed, {} failed, {} inconclusive.{}", all.held, all.violated, all.inconclusive,
-                     failed_limits > 0 ? fmt::format(" Failed expectations over all seeds: {}.", failed_limits) : "");
-}
-
 }  // namespace
 }  // namespace sweep_declaration
 
@@ -247,30 +232,25 @@ Result sweep_result(const SweepFacts& facts, const std::vector<Summary>& sides, 
   ENSURE(!sides.empty());
   scenario::Conclusion conclusion = comparison != nullptr ? comparison_conclusion(sides, *comparison, facts.rule)
                                                           : sweep_conclusion(sides, facts.rule);
+  const SweepView view{&facts, &sides, comparison};
   Heading heading{.command = facts.command,
                   .scenario = identity_of(*sides.front().side->scenario),
                   .seeds = line(facts.seeds),
-                  .summary = sweep_declaration::summary_of(sides),
+                  .summary = sweep_summary(view),
                   .caveats = caveat_sentences(sides),
                   .interrupted = lacks_runs(facts.rule.ending)};
   ConfigurationNames labels;
   for (const Summary& summary : sides) labels.names.push_back(summary.side->label);
-  for (const LimitKept& limit : comparison != nullptr ? comparison->limits : std::vector<LimitKept>()) {
-    if (limit.held == false) heading.summary += fmt::format(" {} exceeds {}.", labels.names[limit.side], limit.limit);
-  }
   heading.conclude(conclusion);
   Result result{.layout = sweep_layout,
                 .heading = std::move(heading),
                 .body = body_of(facts, sides, scenario::Conclusion(conclusion)),
-                .text = [&](const TextOptions& options) { return sweep_text(this_build(), facts, sides, options); },
-                .own_page = [&, comparison] { return page(facts, sides, comparison); },
+                .content = [view](doc::Page& page) { add_sweep(view, page); },
+                .chart_data = [view] { return sweep_chart_data(view); },
                 .own_junit = [&, comparison] { return sweep_junit(sides, facts.rule, comparison); }};
   if (comparison == nullptr) return result;
   result.layout = comparison_layout;
   result.body = body_of(facts, sides, *comparison, std::move(conclusion), std::move(labels));
-  result.text = [&, comparison](const TextOptions& options) {
-    return compare_text(this_build(), facts, sides, *comparison, options);
-  };
   return result;
 }
 

@@ -164,14 +164,6 @@ bool is_fix(const Tried& tried, const Effect& effect) {
          !tried.reaches_horizon && (effect.metric == nullptr || !effect.metric->more_is_better);
 }
 
-std::string percent_text(double fraction) {
-  const double percent = 100 * fraction;
-  if (percent == 0 || percent >= 9.5) return fmt::format("{:.0f} %", percent);
-  // Two significant digits down to 1 %, and one below.
-  const int decimals = std::max(1, -static_cast<int>(std::floor(std::log10(percent / 0.95))));
-  return fmt::format("{:.{}f} %", percent, decimals);
-}
-
 std::string instant_text(kraft::Time at) {
   return fmt::format("{:.3f} s", static_cast<double>(kraft::nanos(at)) / 1e9);
 }
@@ -243,8 +235,8 @@ std::string method_text(const Explanation& explanation, const Effect& effect) {
                             percent_text(1 - scenario::kReportError));
 }
 
-Rows fix_rows(const scenario::Scenario& scenario, const Explanation& explanation, const Effect& effect) {
-  Rows rows;
+std::vector<Fix> fixes(const scenario::Scenario& scenario, const Explanation& explanation, const Effect& effect) {
+  std::vector<Fix> rows;
   for (const Tried* tried : candidates(explanation)) {
     if (!is_fix(*tried, effect)) continue;
     std::string result =
@@ -266,7 +258,13 @@ Rows fix_rows(const scenario::Scenario& scenario, const Explanation& explanation
 
 std::string no_fix_text(const Explanation& explanation, const Effect& effect) {
   const std::vector<const Tried*> all = candidates(explanation);
-  if (!effect.limit || std::ranges::any_of(all, [&](const Tried* tried) { return is_fix(*tried, effect); })) return {};
+  if (!effect.limit) {
+    const auto is_open = [](const Tried* tried) {
+      return tried->what == Tried::What::kSetting && (tried->verdict == Tried::Verdict::kUnknown || tried->is_cause());
+    };
+    return std::ranges::any_of(all, is_open) || explanation.interrupted ? "No change of a setting is confirmed to help."
+                                                                       : "No setting that was tried helps.";
+  }
   if (std::ranges::none_of(all, [](const Tried* tried) { return tried->search.has_value(); })) {
     return "No setting was searched for a value that passes.";
   }
@@ -295,11 +293,11 @@ std::vector<std::string> search_notes(const scenario::Scenario& scenario, const 
   return notes;
 }
 
-Rows rerun_rows(const Explanation& explanation, const Effect& effect) {
+doc::Table rerun_table(const Explanation& explanation, const Effect& effect) {
   const auto recurs = [](std::uint64_t still, std::uint64_t runs) { return fmt::format("{} of {}", still, runs); };
   const scenario::Luck& luck = explanation.luck;
-  Rows rows{{"rerun", effect.limit ? "fails" : "recurs", "mean", "difference", "finding"},
-            {"unchanged", recurs(luck.still, luck.runs), amount(effect, luck.mean), "", ""}};
+  doc::Table table{"lrrrl", {"rerun", effect.limit ? "fails" : "recurs", "mean", "difference", "finding"}};
+  table.add({"unchanged", recurs(luck.still, luck.runs), amount(effect, luck.mean)});
   const std::vector<const Tried*> items = numbered(explanation);
   for (const Tried* tried : candidates(explanation)) {
     std::string difference;
@@ -309,11 +307,11 @@ Rows rerun_rows(const Explanation& explanation, const Effect& effect) {
         difference += " to " + high;
     }
     const bool has_runs = tried->runs > 0;
-    rows.push_back({row_name(items, *tried), has_runs ? recurs(tried->still, tried->runs) : "",
+    table.add({row_name(items, *tried), has_runs ? recurs(tried->still, tried->runs) : "",
                     has_runs ? amount(effect, tried->mean) : "", difference,
                     verdict_text(effect, *tried) + (tried->uses_forks && has_runs ? ", in forks" : "")});
   }
-  return rows;
+  return table;
 }
 
 std::vector<std::string> rerun_notes(const Explanation& explanation) {

@@ -1,4 +1,4 @@
-// The sentences and table rows of an explanation, which its text, its JSON and its HTML page share.
+// The sentences and table rows of an explanation, which its page and its JSON share.
 // All of them are plain text.
 #pragma once
 
@@ -6,10 +6,9 @@
 #include <vector>
 
 #include "sim/analysis/explain/explain.hpp"
+#include "sim/report/document/page.hpp"
 
 namespace kraftsim::report::explaining {
-
-using Rows = std::vector<std::vector<std::string>>;
 
 /// Faults, operations and stated settings, followed by the defaults.
 [[nodiscard]] std::vector<const scenario::Tried*> candidates(const scenario::Explanation& explanation);
@@ -22,8 +21,6 @@ using Rows = std::vector<std::vector<std::string>>;
 /// For a failed expectation, the change must also pass in every run.
 [[nodiscard]] bool is_fix(const scenario::Tried& tried, const scenario::Effect& effect);
 
-/// "0.02 %".
-[[nodiscard]] std::string percent_text(double fraction);
 /// "2.896 s": the events of an election are milliseconds apart.
 [[nodiscard]] std::string instant_text(kraft::Time at);
 /// "7 % (4 % to 11 %)".
@@ -36,17 +33,21 @@ using Rows = std::vector<std::vector<std::string>>;
 /// Requires a probability.
 [[nodiscard]] std::string rarity_text(const scenario::Explanation& explanation, const scenario::Effect& effect);
 [[nodiscard]] std::string method_text(const scenario::Explanation& explanation, const scenario::Effect& effect);
-/// For each fix, its `--set` arguments and its result.
-[[nodiscard]] Rows fix_rows(const scenario::Scenario& scenario, const scenario::Explanation& explanation,
-                            const scenario::Effect& effect);
-/// Empty unless the effect is a failed expectation that has no fix.
+/// A change that is_fix confirms.
+struct Fix {
+  std::string arguments;  // "--set A"
+  std::string result;
+};
+[[nodiscard]] std::vector<Fix> fixes(const scenario::Scenario& scenario, const scenario::Explanation& explanation,
+                                     const scenario::Effect& effect);
+/// For an effect that has no fix.
 [[nodiscard]] std::string no_fix_text(const scenario::Explanation& explanation, const scenario::Effect& effect);
 /// What the search found for the settings that are not a fix.
 [[nodiscard]] std::vector<std::string> search_notes(const scenario::Scenario& scenario,
                                                     const scenario::Explanation& explanation,
                                                     const scenario::Effect& effect);
-/// A heading, the unchanged scenario, and one row for each candidate.
-[[nodiscard]] Rows rerun_rows(const scenario::Explanation& explanation, const scenario::Effect& effect);
+/// The unchanged scenario, and one row for each candidate.
+[[nodiscard]] doc::Table rerun_table(const scenario::Explanation& explanation, const scenario::Effect& effect);
 /// The faults and operations that the rows refer to by number, and the reasons for each "unknown".
 [[nodiscard]] std::vector<std::string> rerun_notes(const scenario::Explanation& explanation);
 

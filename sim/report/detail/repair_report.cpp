@@ -12,6 +12,7 @@
 #include "sim/observe/narrative/timeline.hpp"
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/detail/explanation_words.hpp"
+#include "sim/report/document/render.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -22,7 +23,6 @@ namespace {
 using scenario::Repair;
 using scenario::RepairStep;
 
-constexpr std::size_t kIndent = 5;
 constexpr std::size_t kMostPrintedPartitions = 6;
 
 std::string title(const Repair& repair) {
@@ -50,10 +50,11 @@ std::string outcome_text(const Repair& repair) {
   return repair.is_complete() ? text : text + "; still degraded: " + repair.remaining;
 }
 
-std::string step_text(const RepairStep& step) {
-  std::string text =
-      paragraph(fmt::format("[{}], only if {}", step.advice.name(), step.advice.precondition()), kIndent);
-  const auto add = [&](const std::string& command) { text += std::string(kIndent + 2, ' ') + command + '\n'; };
+doc::Item step_item(const RepairStep& step) {
+  doc::Item item{.text = fmt::format("[{}], only if {}", step.advice.name(), step.advice.precondition())};
+  const auto add = [&](const std::string& command) {
+    item.details.push_back({.text = command, .style = doc::Item::Style::kKafkaCommand});
+  };
   if (const Document& plan = step.reassignment; !plan.is_null()) {
     const std::size_t partitions = plan["partitions"].size();
     add(partitions <= kMostPrintedPartitions
@@ -62,46 +63,47 @@ std::string step_text(const RepairStep& step) {
                           scenario::kReassignmentFile, count_text(partitions)));
   }
   std::ranges::for_each(step.commands, add);
-  return text;
+  return item;
 }
 
 }  // namespace
 }  // namespace repair_report
 
-std::string repairs_text(const scenario::Explanation& explanation, const std::string& command) {
+void add_repairs(const scenario::Explanation& explanation, const std::string& command, doc::Page& page) {
   using namespace repair_report;
-  if (!explanation.repairs) return {};
+  if (!explanation.repairs) return;
   const scenario::Repairs& repairs = *explanation.repairs;
   const measure::Measures& measures = explanation.run.measures;
-  std::string text = paragraph(
-      fmt::format("At {} the cluster is {}.", measure::moment(measures.end), measure::final_state_summary(measures)));
-  if (repairs.found.empty()) text += "No repair was found.\n";
+  doc::Items found;
   std::map<std::string, std::size_t> described;  // the number of the repair
   std::map<std::string, std::set<std::size_t>> gaps;
-  for (std::size_t number = 0; const Repair& repair : repairs.found) {
-    text += '\n' + paragraph(title(repair), kIndent).replace(0, kIndent, fmt::format("{:>3}. ", ++number));
-    text += paragraph(outcome_text(repair), kIndent);
-    if (!repair.risks().empty()) text += paragraph("warning: " + cluster::risk_warning(repair.risks()), kIndent);
+  for (const Repair& repair : repairs.found) {
+    const std::size_t number = found.size() + 1;
+    doc::Items details{{.text = outcome_text(repair)}};
+    if (!repair.risks().empty()) details.push_back({.text = "warning: " + cluster::risk_warning(repair.risks())});
     for (const RepairStep& step : repair.steps) {
-      const auto [first, is_new] = described.try_emplace(step_text(step), number);
-      text += is_new ? first->first
-                     : paragraph(fmt::format("[{}] as in repair {}", step.advice.name(), first->second), kIndent);
+      doc::Item item = step_item(step);
+      const auto [first, is_new] = described.try_emplace(doc::as_text(doc::Items{item}), number);
+      if (!is_new) item = {.text = fmt::format("[{}] as in repair {}", step.advice.name(), first->second)};
+      details.push_back(std::move(item));
     }
-    text += fmt::format("{:{}}simulate: {} {}\n", "", kIndent, command,
-                        explaining::set_arguments(explaining::set_values(repair.changes)));
+    details.push_back(doc::command("simulate", command + " " + explaining::set_arguments(explaining::set_values(repair.changes))));
+    found.push_back({.label = fmt::format("{}.", number), .text = title(repair), .rank = 5 * std::ssize(found), .details = std::move(details)});
     for (const measure::NotModelled& gap : repair.gaps)
       gaps[gap.general_text.empty() ? gap.text : gap.general_text].insert(number);
   }
-  if (!gaps.empty()) text += '\n';
+  doc::Section& section = page.section("Repairs", 1);
+  section.add(doc::Paragraph{fmt::format("At {} the cluster is {}.{}", measure::moment(measures.end),
+                                         measure::final_state_summary(measures), found.empty() ? " No repair was found." : "")});
+  section.add(std::move(found));
   for (const auto& [gap, numbers] : gaps) {
-    text += paragraph(fmt::format("Not modelled in {} {}: {}", numbers.size() == 1 ? "repair" : "repairs",
-                                  fmt::join(numbers, ", "), gap));
+    section.add(doc::Paragraph{
+        fmt::format("Not modelled in {} {}: {}", numbers.size() == 1 ? "repair" : "repairs", fmt::join(numbers, ", "), gap), 2});
   }
-  if (!repairs.failed.empty()) text += "\nNot a repair by itself:\n";
-  for (const scenario::FailedRepair& failed : repairs.failed) {
-    text += paragraph(failed.text + ": " + failed.result, 4).replace(0, 4, "  - ");
-  }
-  return repairs.limitation.empty() ? text : text + paragraph("Note: " + repairs.limitation + ".");
+  if (!repairs.limitation.empty()) section.add(doc::Paragraph{"Note: " + repairs.limitation + ".", 2});
+  doc::Items failed;
+  for (const scenario::FailedRepair& each : repairs.failed) failed.push_back({.text = each.text + ": " + each.result});
+  page.section("Not a repair by itself", 9).add(std::move(failed));
 }
 
 Field repairs_field() {

@@ -1,141 +1,144 @@
-// The HTML report of an exploration. Each fault type has a plot of its own on common axes, so no legend is needed.
+// The page and the JUnit XML of an exploration. Failures come first, then the worst instants.
+// Each fault type has a plot of its own, on common axes.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
+#include "core/base/digest.hpp"
+#include "sim/analysis/experiment/summary.hpp"
+#include "sim/report/document/render.hpp"
 #include "sim/report/exploration/report.hpp"
-#include "sim/report/html/static_page.hpp"
-#include "sim/report/markup.hpp"
+#include "sim/report/junit.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report::exploration {
 namespace {
 
-constexpr std::string_view kPlotStyle = R"(<style>
-.plots { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(22rem, 100%), 1fr)); gap: var(--space-3); }
-.plots figure { margin: 0; }
-.plots figcaption { font-size: .85rem; font-weight: 600; }
-.plots svg { width: 100%; height: auto; }
-.plots text { font-size: 10px; fill: var(--faint); }
-.plots line { stroke: var(--rule); }
-.plots circle { fill: var(--series-1); stroke: var(--series-1); }
-.plots circle.open { fill: none; stroke: var(--series-2); }
-.windows { overflow-x: auto; }
-.windows :is(th, td) { text-align: left; }
-</style>)";
+/// Adds nothing if the scenario was not saved.
+void add_command(const Report& report, const char* verb, const std::string& scenario, doc::Items& items) {
+  const std::string file = report.file_of(scenario);
+  if (file.empty()) return;
+  const auto& builds = report.plan.engine_builds;
+  items.push_back(doc::command(verb, fmt::format("{} {} {}{}", command_name(builds.empty() ? "" : builds.front().program), verb,
+                                                 scenario::shell_word(file), report.kafka_home_argument)));
+}
 
-// The area of the points, in the units of the view box.
-constexpr double kPlotLeft = 62;
-constexpr double kPlotWidth = 288;
-constexpr double kPlotTop = 10;
-constexpr double kPlotHeight = 120;
+doc::Items failure_items(const Report& report, const explore::FailureGroup& group) {
+  const scenario::SwarmFailure& failure = group.first;
+  doc::Items items{{"first", run_text(failure.seed, group.first_faults)}};
+  if (!failure.detail.empty()) items.push_back({"detail", failure.detail});
+  add_command(report, "replay", failure.scenario, items);
+  add_command(report, "explain", failure.scenario, items);
+  return items;
+}
 
-std::string plot(const explore::Plan& plan, const std::string& metric, std::int64_t highest,
-                 const std::map<std::int64_t, explore::Point>& points) {
-  const auto x_of = [&](std::int64_t at) {
-    return kPlotLeft +
-           kPlotWidth * static_cast<double>(at - plan.from_ns) / static_cast<double>(plan.to_ns - plan.from_ns);
+doc::Plot plot_of(const explore::Plan& plan, const std::string& metric, std::int64_t highest, const std::string& type,
+                  const std::map<std::int64_t, explore::Point>& points) {
+  const auto share = [](std::int64_t part, std::int64_t whole) {
+    return static_cast<double>(part) / static_cast<double>(std::max<std::int64_t>(whole, 1));
   };
-  const auto y_of = [&](std::int64_t value) {
-    return kPlotTop + kPlotHeight * (1 - static_cast<double>(std::min(value, highest)) / static_cast<double>(highest));
-  };
-  std::string svg;
-  for (const std::int64_t value : {std::int64_t{0}, highest / 2, highest}) {
-    svg += fmt::format(R"(<line x1="{0}" x2="{1}" y1="{2:.1f}" y2="{2:.1f}"/>)"
-                       R"(<text x="{3}" y="{2:.1f}" dy="3" text-anchor="end">{4}</text>)",
-                       kPlotLeft, kPlotLeft + kPlotWidth, y_of(value), kPlotLeft - 6,
-                       value == 0 ? "0" : markup_text(value_text(metric, value, false)));
-  }
-  for (const auto& [at, anchor] :
-       {std::pair(plan.from_ns, "start"), std::pair((plan.from_ns + plan.to_ns) / 2, "middle"),
-        std::pair(plan.to_ns, "end")}) {
-    svg += fmt::format(R"(<text x="{:.1f}" y="{}" text-anchor="{}">{}</text>)", x_of(at), kPlotTop + kPlotHeight + 16,
-                       anchor, at == 0 ? "0 s" : duration_text(at));
+  doc::Plot plot{.title = metric_title(metric) + " after " + type, .x_title = "Time of the fault", .series = {{}}};
+  for (const std::int64_t halves : {0, 1, 2}) {
+    plot.y_ticks.push_back({share(highest * halves / 2, highest), value_text(metric, highest * halves / 2, false)});
+    plot.x_ticks.push_back({share(halves, 2), duration_text(plan.from_ns + (plan.to_ns - plan.from_ns) * halves / 2)});
   }
   for (const auto& [interval, point] : points) {
-    svg += fmt::format(
-        R"(<circle cx="{:.1f}" cy="{:.1f}" r="1.6"{}><title>{} at {}: {}{}</title></circle>)", x_of(point.at_ns),
-        y_of(point.value), point.is_lower_bound || point.lasts ? R"( class="open")" : "", markup_text(point.fault),
-        kraft::line(kraft::Duration(point.at_ns)), markup_text(value_text(metric, point.value, point.is_lower_bound)),
-        point.lasts ? ", until the failure ends" : "");
+    plot.series.front().points.push_back(
+        {.x = share(point.at_ns - plan.from_ns, plan.to_ns - plan.from_ns),
+         .y = share(point.value, highest),
+         .text = fmt::format("{} at {}: {}{}", point.fault, kraft::line(kraft::Duration(point.at_ns)),
+                             value_text(metric, point.value, point.is_lower_bound), point.lasts ? ", until the failure ends" : ""),
+         .is_hollow = point.is_lower_bound || point.lasts});
   }
-  return fmt::format(R"(<svg viewBox="0 0 360 152" role="img" aria-label="{} by the time of the fault">{}</svg>)",
-                     markup_text(metric), svg);
+  return plot;
 }
 
-std::string replay_html(const Report& report, const std::string& scenario) {
-  const std::string file = report.file_of(scenario);
-  if (file.empty()) return {};
-  return fmt::format("<p><code>kraftsim replay {}</code></p>\n",
-                     markup_text(scenario::shell_word(file) + report.kafka_home_argument));
-}
-
-std::string worst_html(const Report& report, const std::string& metric, const explore::Worst& worst) {
+void add_plots(const explore::Plan& plan, const std::string& metric, const explore::Worst& worst, doc::Section& section) {
   std::int64_t highest = 1;
   for (const auto& [type, points] : worst.series) {
     for (const auto& [interval, point] : points) highest = std::max(highest, point.is_lower_bound ? 0 : point.value);
   }
-  std::string html = fmt::format(
-      "<p>The maximum is <b>{}</b>: {}{}.</p>\n{}<div class=\"plots\">\n", markup_text(worst_value_text(metric, worst)),
-      markup_text(run_text(worst.example.seed, worst.example.faults)),
-      worst.lasting > 0 ? "; " + markup_text(lasting_text(worst)) : "", replay_html(report, worst.example.scenario));
-  for (const auto& [type, points] : worst.series) {
-    html += fmt::format("<figure><figcaption>{}</figcaption>{}</figure>\n", markup_text(type),
-                        plot(report.plan, metric, highest, points));
-  }
-  return html + fmt::format(
-                    "</div>\n<p class=\"faint\">The value by the time of a single fault. Each point is the "
-                    "largest in 1/{} of the window. Until the next point, the worst fault would find the same state. A "
-                    "hollow point is a lower bound or lasts until the failure ends, and may lie above the axis.</p>\n",
-                    explore::Worst::kIntervals);
+  for (const auto& [type, points] : worst.series) section.add(plot_of(plan, metric, highest, type, points));
+  if (worst.series.empty()) return;
+  section.add(doc::Paragraph{fmt::format(
+      "Each point is the largest value after a single fault in 1/{} of the window. Until the next point, the worst fault "
+      "would find the same state. A hollow point is a lower bound or lasts until the failure ends, and may lie above the axis.",
+      explore::Worst::kIntervals), doc::kVerbose});
 }
 
-std::string failure_html(const Report& report, const explore::FailureGroup& group) {
-  std::string html = fmt::format("<p>{}</p>\n<p>First: {}.</p>\n{}", markup_text(group.first.detail),
-                                 markup_text(run_text(group.first.seed, group.first_faults)),
-                                 replay_html(report, group.first.scenario));
-  if (group.faults.empty()) return html;
-  html += "<div class=\"windows\"><table>\n";
-  std::string_view cell = "th";
-  for (const std::vector<std::string>& row : window_rows(group)) {
-    html += "<tr>";
-    for (const std::string& text : row) html += fmt::format("<{0}>{1}</{0}>", cell, markup_text(text));
-    html += "</tr>\n";
-    cell = "td";
+doc::Items worst_items(const Report& report, const explore::Worst& worst) {
+  doc::Items items{{"first", run_text(worst.example.seed, worst.example.faults)}};
+  if (worst.lasting > 0) items.push_back({"lasting", lasting_text(worst)});
+  if (worst.lower_bounds > 0) {
+    items.push_back({"bound", fmt::format("in {} of {}, it had not ended when the run did, or was not measured in full",
+                                          count_text(worst.lower_bounds), count_text(worst.runs, "run", "runs"))});
   }
-  return html + "</table></div>\n";
+  add_command(report, "replay", worst.example.scenario, items);
+  return items;
+}
+
+void add_worst(const Report& report, doc::Page& page) {
+  doc::Items all;
+  std::vector<doc::Section> plots;
+  for (const std::string& metric : report.plan.metrics) {
+    for (const std::string& mode : report.plan.modes) {
+      const std::string title = fmt::format("{} ({}{})", metric_title(metric), metric, report.plan.modes.size() > 1 ? ", " + mode : "");
+      const auto of_mode = report.result.worst.find(mode);
+      if (of_mode == report.result.worst.end() || !of_mode->second.contains(metric)) {
+        if (!report.plan.has_default_metrics) all.push_back({.text = title + ": no run has a value"});
+        continue;
+      }
+      const explore::Worst& worst = of_mode->second.at(metric);
+      all.push_back({.text = title + ": " + worst_value_text(metric, worst),
+                     .rank = 2 * std::ssize(all) + (worst.value == 0 ? 20 : 0),
+                     .details = worst.value == 0 ? doc::Items() : worst_items(report, worst)});
+      if (worst.value > 0) add_plots(report.plan, metric, worst, plots.emplace_back(doc::Section{.title = "By the time of the fault: " + title}));
+    }
+  }
+  page.section("Worst instants", 3).add(std::move(all));
+  page.sections.append_range(plots);
 }
 
 }  // namespace
 
-std::string page(const Build& build, const Report& report) {
-  std::string body;
+void add_exploration(const Report& report, doc::Page& page) {
+  for (const auto& [scenario, file] : report.files) embed(page, file, scenario);
+  for (doc::Rank rank = 1; const explore::FailureGroup* group : failures(report.result)) {
+    const bool is_fatal = group->first.is_fatal(report.plan.allow_known_bugs);
+    const std::string cause = cause_text(report.plan, *group);
+    page.lead.push_back({.label = is_fatal ? "Cause" : "Known", .text = cause, .rank = rank - 1});
+    doc::Table windows = window_table(*group);
+    for (doc::Rank position = 3; doc::Row & row : windows.rows) row.rank = position++;
+    page.section("Failure: " + cause, rank).add(failure_items(report, *group)).add(std::move(windows));
+    rank += 4;
+  }
+  add_worst(report, page);
+  page.section("Not decided", 2).add(doc::items_of(doubts(report)));
+  page.section("Coverage", 1).add(doc::items_of(coverage(report)));
+  page.tail.push_back({.label = "Run",
+                       .text = fmt::format("{}, {}digest {}", count_text(report.result.events, "event", "events"),
+                                           report.wall_ns > 0 ? duration_text(report.wall_ns) + ", " : "", kraft::hex(report.result.digest)),
+                       .rank = 0});
+}
+
+std::string junit_xml(const Report& report) {
+  std::vector<junit::TestCase> tests{{.name = count_text(report.result.passed, "placement", "placements") + " passed"}};
   for (const explore::FailureGroup* group : failures(report.result)) {
-    body += static_page::card("Failure: " + cause_text(report.plan, *group), failure_html(report, *group));
+    if (!group->first.is_fatal(report.plan.allow_known_bugs)) continue;
+    tests.push_back({.name = cause_text(report.plan, *group),
+                     .outcome = junit::Outcome::kFailure,
+                     .message = group->first.detail,
+                     .body = as_text(failure_items(report, *group)) + "reproduce: " + report.command});
   }
-  body += static_page::card("Not decided", static_page::list_html(doubts(report)));
-  for (const auto& [mode, metrics] : report.result.worst) {
-    for (const auto& [metric, worst] : metrics) {
-      body += static_page::card(fmt::format("Worst instant: {} ({})", metric, mode), worst_html(report, metric, worst));
-    }
+  if (const std::vector<std::string> open = doubts(report); verdict(report) == scenario::Verdict::kInconclusive) {
+    tests.push_back({.name = "completion",
+                     .outcome = junit::Outcome::kError,
+                     .message = open.front(),
+                     .body = fmt::format("{}", fmt::join(open, "\n"))});
   }
-  body += static_page::card("Coverage", static_page::list_html(coverage(report)));
-  body += static_page::card("Caveats", static_page::list_html(caveats(report)));
-  const bool has_failed = verdict(report) == scenario::Verdict::kViolated;
-  const bool has_passed = verdict(report) == scenario::Verdict::kHeld;
-  return static_page::page({.verb = "explore",
-                            .kind = "Exploration",
-                            .subject = report.plan.name,
-                            .command = report.command,
-                            .tone = has_failed   ? "bad"
-                                    : has_passed ? "ok"
-                                                 : "warn",
-                            .badge = has_failed   ? "FAIL"
-                                     : has_passed ? "PASS"
-                                                  : "INCONCLUSIVE",
-                            .headline = headline(report),
-                            .style = kPlotStyle},
-                           body, build);
+  const std::string output = fmt::format("{}\n{}", fmt::join(coverage(report), "\n"), fmt::join(caveats(report), "\n"));
+  return junit::document(junit::suite_xml("explore " + report.plan.name, tests, output));
 }
 
 }  // namespace kraftsim::report::exploration

@@ -12,6 +12,7 @@
 #include "sim/observe/check/known_bugs.hpp"
 #include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/report/engine_notes.hpp"
+#include "sim/report/values.hpp"
 
 namespace kraftsim::report::exploration {
 namespace {
@@ -71,6 +72,22 @@ void omit_repeated_points(Report& report) {
   }
 }
 
+/// Of the metrics that are durations, the one with the largest value; otherwise the first that has a value.
+std::string worst_sentence(const Report& report) {
+  std::string text;
+  std::int64_t longest = -1;
+  for (const auto& [mode, metrics] : report.result.worst) {
+    for (const auto& [metric, worst] : metrics) {
+      const measure::Metric* const known = measure::find_metric(metric);
+      const std::int64_t length = known != nullptr && known->unit == measure::Unit::kNanoseconds ? worst.value : 0;
+      if (worst.value == 0 || length <= longest) continue;
+      longest = length;
+      text = fmt::format(" Worst {}: {}.", metric_title(metric), worst_value_text(metric, worst));
+    }
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string Report::file_of(const std::string& scenario) const {
@@ -128,7 +145,7 @@ std::string headline(const Report& report) {
                                  count_text(result.placements() - result.passed - result.failed()));
   const auto needs_no_fault = [](const auto& each) { return each.second.first_faults.empty(); };
   if (std::ranges::any_of(result.failures, needs_no_fault)) text += "; the scenario also fails without a placed fault";
-  return text + ".";
+  return text + "." + worst_sentence(report);
 }
 
 std::vector<std::string> coverage(const Report& report) {
@@ -192,24 +209,26 @@ std::vector<const explore::FailureGroup*> failures(const explore::Result& result
   return groups;
 }
 
-std::vector<std::vector<std::string>> window_rows(const explore::FailureGroup& group) {
+doc::Table window_table(const explore::FailureGroup& group) {
   std::vector<std::pair<std::string, explore::FailingFault>> faults(group.faults.begin(), group.faults.end());
   std::ranges::stable_sort(faults, std::greater(), [](const auto& each) { return each.second.width_ns; });
-  std::vector<std::vector<std::string>> rows{{"fault", "placements", "total width", "first window"}};
+  doc::Table table{"lrrl", {"fault", "placements", "total width", "first window"}};
   for (const auto& [label, fault] : faults) {
     const explore::FailingWindow& first = fault.windows.at(0);
-    rows.push_back({(first.after.empty() ? "" : "second: ") + label, count_text(fault.placements),
+    table.add({(first.after.empty() ? "" : "second: ") + label, count_text(fault.placements),
                     fault.width_ns > 0 ? duration_text(fault.width_ns) : "-", window_text(first)});
   }
-  return rows;
+  return table;
+}
+
+std::string metric_title(const std::string& metric) {
+  const measure::Metric* const known = measure::find_metric(metric);
+  return known != nullptr ? std::string(known->title) : metric;
 }
 
 std::string value_text(const std::string& metric, std::int64_t value, bool is_lower_bound) {
   const measure::Metric* const known = measure::find_metric(metric);
-  const bool is_duration = known != nullptr && known->unit == measure::Unit::kNanoseconds;
-  const bool has_unit = known != nullptr && known->unit == measure::Unit::kPartitionNanoseconds;
-  const std::string number = is_duration || has_unit ? duration_text(value) : std::to_string(value);
-  return (is_lower_bound ? "at least " : "") + number + (has_unit ? " summed over partitions" : "");
+  return sample_text(measure::Sample{value, is_lower_bound}, known != nullptr ? known->unit : measure::Unit::kCount);
 }
 
 std::string worst_value_text(const std::string& metric, const explore::Worst& worst) {

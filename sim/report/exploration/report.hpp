@@ -10,8 +10,6 @@
 
 #include "sim/analysis/explore/plan.hpp"
 #include "sim/report/data/result.hpp"
-#include "sim/support/build.hpp"
-#include "sim/support/layout.hpp"
 
 namespace kraftsim::report::exploration {
 
@@ -25,6 +23,7 @@ struct Report {
   std::string command{};              // that repeats the exploration
   std::string kafka_home_argument{};  // " --kafka-home DIR", which a command for a saved scenario needs too
   std::int64_t wall_ns = 0;
+  scenario::Files inputs{};
   std::map<std::string, std::string> files{};  // by the text of a scenario, the path at which it was saved
 
   /// Empty if the scenario was not saved.
@@ -38,7 +37,7 @@ struct Report {
 [[nodiscard]] inline scenario::Verdict verdict(const Report& report) { return conclusion(report).verdict; }
 /// The reasons of the conclusion as sentences, with the first run of each, and the runs that were tolerated.
 [[nodiscard]] std::vector<std::string> doubts(const Report& report);
-/// "25 of 1,203 placements failed, for 1 cause."
+/// The number of placements with each verdict, and the longest outage.
 [[nodiscard]] std::string headline(const Report& report);
 /// What was covered, and what was not.
 [[nodiscard]] std::vector<std::string> coverage(const Report& report);
@@ -47,21 +46,22 @@ struct Report {
 
 /// Those that no known Kafka bug explains come first.
 [[nodiscard]] std::vector<const explore::FailureGroup*> failures(const explore::Result& result);
-/// A header, then a row for each failing fault, with the widest windows first.
-[[nodiscard]] std::vector<std::vector<std::string>> window_rows(const explore::FailureGroup& group);
-/// "at least 3.100 s".
+/// A row for each failing fault, with the widest windows first.
+[[nodiscard]] doc::Table window_table(const explore::FailureGroup& group);
+/// Its name, if it is of another build.
+[[nodiscard]] std::string metric_title(const std::string& metric);
+/// ">= 3.1 s".
 [[nodiscard]] std::string value_text(const std::string& metric, std::int64_t value, bool is_lower_bound);
-/// The same, or "until the failure ends (at least 13.578 s)".
+/// The same, or "until the failure ends (>= 13.6 s)".
 [[nodiscard]] std::string worst_value_text(const std::string& metric, const explore::Worst& worst);
 /// In how many runs the value lasts until the failure ends; empty if in none.
 [[nodiscard]] std::string lasting_text(const explore::Worst& worst);
 /// Every scenario that the report refers to, with the name of a file for it. The name depends only on the content.
 [[nodiscard]] std::vector<std::pair<std::string, const std::string*>> scenarios(const explore::Result& result);
 
-[[nodiscard]] std::string text(const Build& build, const Report& report, const Paint& paint);
 [[nodiscard]] Layout layout();
 [[nodiscard]] Result result_of(const Report& report);
-[[nodiscard]] std::string page(const Build& build, const Report& report);
+void add_exploration(const Report& report, doc::Page& page);
 [[nodiscard]] std::string junit_xml(const Report& report);
 
 }  // namespace kraftsim::report::exploration

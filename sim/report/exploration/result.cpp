@@ -161,7 +161,7 @@ Layout layout() {
 
 Result result_of(const Report& report) {
   Heading heading{.command = report.command,
-                  .scenario = ScenarioIdentity{report.plan.name},
+                  .scenario = ScenarioIdentity{.name = report.plan.name, .files = report.inputs},
                   .seeds = report.plan.seeds,
                   .summary = headline(report),
                   .caveats = caveats(report),
@@ -170,8 +170,7 @@ Result result_of(const Report& report) {
   return {.layout = layout,
           .heading = std::move(heading),
           .body = body_of(report, report.plan, report.result, conclusion(report)),
-          .text = [&](const TextOptions& options) { return text(this_build(), report, Paint(options.colour)); },
-          .own_page = [&] { return page(this_build(), report); },
+          .content = [&](doc::Page& page) { add_exploration(report, page); },
           .own_junit = [&] { return junit_xml(report); }};
 }
 

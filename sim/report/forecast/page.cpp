@@ -1,79 +1,117 @@
-// A forecast as an HTML page without scripts. Each quantity has a bar for each configuration, with its interval.
+// The page and the JUnit XML of a forecast. The estimates of all configurations come first.
+// The times are drawn on one scale, so that their bars can be compared.
 #include <fmt/format.h>
 
 #include "sim/report/detail/forecast/wording.hpp"
-#include "sim/report/html/static_page.hpp"
-#include "sim/report/markup.hpp"
+#include "sim/report/document/render.hpp"
+#include "sim/report/junit.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report::year {
 namespace {
 
-constexpr std::string_view kForecastStyle =
-    "<style>.year td,.year th{text-align:left;white-space:normal}.year svg{width:100%;min-width:8em;height:16px}"
-    ".year rect{fill:#4e79a7}.year line{stroke:currentColor;stroke-width:2}</style>";
+using enum forecast::Quantity;
 
-std::string rows_html(const Rows& rows) {
-  std::string html = R"(<table class="year">)";
-  for (const std::vector<std::string>& row : rows) {
-    html += "<tr>";
-    for (const std::string& cell : row)
-      html += fmt::format("<{0}>{1}</{0}>", &row == rows.data() ? "th" : "td", markup_text(cell));
-    html += "</tr>";
-  }
-  return html + "</table>";
-}
-
-std::string bars_html(const Report& report) {
-  const std::vector<forecast::Year>& years = report.result.years;
-  std::string html = R"(<p>A shorter bar is better. The line is the interval.</p><table class="year">)";
-  for (std::size_t quantity = 0; quantity < forecast::kQuantities.size(); ++quantity) {
-    double largest = std::numeric_limits<double>::min();
-    for (const forecast::Year& year : years) largest = std::max(largest, year.estimates[quantity].interval.high);
-    const auto add_bar = [&](const std::string& title, const std::string& label,
-                             const forecast::YearlyEstimate& estimate) {
-      const auto [mean, low, high] = estimate.interval;
-      html += fmt::format(R"(<tr><th>{}</th><td>{}</td><td><svg aria-hidden="true"><rect width="{:.1f}%" height="16"/>)"
-                          R"(<line x1="{:.1f}%" x2="{:.1f}%" y1="8" y2="8"/></svg></td><td>{}</td></tr>)",
-                          title, markup_text(label), 100 * mean / largest, 100 * low / largest, 100 * high / largest,
-                          estimate_text(quantity, estimate));
-    };
-    for (std::size_t i = 0; i < years.size(); ++i) {
-      const std::string label = report.plan->configurations[i].label();
-      add_bar(i == 0 ? title_of(quantity, report.plan->settings) : "", label, years[i].estimates[quantity]);
-      for (const Detail& detail : details_of(report, quantity)) {
-        if (detail.estimates[i] != nullptr) add_bar("", label + ": " + detail.title, *detail.estimates[i]);
-      }
+/// Two configurations fit side by side.
+doc::Table estimates_table(const Report& report, std::size_t first) {
+  const std::size_t end = std::min(first + 2, report.result.years.size());
+  doc::Table table{std::string(1 + end - first, 'l'), {""}};
+  for (std::size_t i = first; i < end; ++i) table.header.push_back(label_of(report, i));
+  for (const auto& [quantity, rank] : {std::pair<forecast::Quantity, doc::Rank>{kController, 0}, {kAcksAll, 0}, {kWriting, 1},
+                                       {kLeaderless, doc::kVerbose}, {kLateWrites, 1}, {kLongOutages, 2}, {kLoss, 0},
+                                       {kPartitionsWithLoss, doc::kVerbose}}) {
+    std::vector<doc::Cell> cells{title_of(quantity, report.plan->settings)};
+    for (std::size_t i = first; i < end; ++i) cells.emplace_back(estimate_text(quantity, report.result.years[i].estimates[quantity]));
+    table.add(std::move(cells), rank);
+    for (const Detail& detail : details_of(report, quantity)) {
+      cells = {"  " + detail.title};
+      for (std::size_t i = first; i < end; ++i)
+        cells.emplace_back(detail.estimates[i] != nullptr ? estimate_text(quantity, *detail.estimates[i]) : "-");
+      table.add(std::move(cells), doc::kVerbose);
     }
   }
-  return html + "</table>";
+  return table;
+}
+
+doc::Bars downtime_bars(const Report& report) {
+  doc::Bars chart{.title = "Downtime per year"};
+  for (const forecast::Quantity quantity : {kController, kAcksAll, kWriting}) {
+    for (std::size_t i = 0; const forecast::Year& year : report.result.years) {
+      const auto [mean, low, high] = year.estimates[quantity].interval;
+      chart.bars.push_back({title_of(quantity, report.plan->settings) + ", " + label_of(report, i++), mean,
+                            estimate_text(quantity, year.estimates[quantity]), std::pair(low, high)});
+    }
+  }
+  return chart;
+}
+
+/// The weakness of the configuration, and the largest cause of its downtime.
+void add_lead(const Report& report, std::size_t configuration, doc::Page& page) {
+  const std::string prefix = report.result.years.size() > 1 ? label_of(report, configuration) + ": " : "";
+  const forecast::YearlyEstimates& estimates = report.result.years[configuration].estimates;
+  const forecast::Quantity quantity = estimates[kAcksAll].causes.empty() ? kController : kAcksAll;
+  if (estimates[quantity].causes.empty()) return;
+  const forecast::Cause& cause = estimates[quantity].causes.front();
+  page.lead.push_back({.label = "Cause",
+                       .text = fmt::format("{}{} of '{}' is due to {}.", prefix, percent_text(cause.share),
+                                           title_of(quantity, report.plan->settings), cause.name),
+                       .rank = 2 * static_cast<doc::Rank>(configuration)});
+  const auto example = report.examples.find({configuration, cause.example});
+  if (configuration == 0 && !report.folder.empty() && example != report.examples.end())
+    page.tail.push_back(doc::command("Next", "kraftsim explain " + scenario::shell_word(example->second.file), 0));
 }
 
 }  // namespace
 
-std::string page(const Build& build, const Report& report) {
-  using static_page::card;
-  using static_page::list_html;
-  std::vector<std::string> limits = report.result.conclusion.sentences();
-  for (const forecast::LimitResult& limit : report.result.limits) limits.push_back(limit_text(report, limit));
-  std::string body = card("Per year", bars_html(report)) + card("Limits", list_html(limits));
-  for (std::size_t i = 0; i < report.result.years.size(); ++i) {
-    body += card("Causes", "<h3>" + markup_text(report.plan->configurations[i].label()) + "</h3>" +
-                               rows_html(cause_rows(report, i)) + list_html(remarks(report, i)));
+void add_forecast(const Report& report, doc::Page& page) {
+  if (report.model != nullptr) name_import(page, report.model->input);
+  for (const auto& [key, example] : report.examples) embed(page, example.file, example.scenario.dump(2) + '\n');
+  if (report.result.limits.empty()) {
+    page.checked = "no limits";
+    page.finding = "FORECAST";
+    page.finding_tone = doc::Tone::kPlain;
   }
-  body += card("Assumed rates", rows_html(rate_rows(report)) + list_html(assumptions(report)));
-  std::pair<std::string_view, std::string_view> badge{"neutral", "forecast"};
-  if (!report.result.limits.empty()) badge = {"ok", "passed"};
-  if (report.result.conclusion.verdict == scenario::Verdict::kViolated) badge = {"bad", "failed"};
-  if (report.result.conclusion.verdict == scenario::Verdict::kInconclusive) badge = {"warn", "inconclusive"};
-  return static_page::page({.verb = "forecast",
-                            .kind = "Forecast",
-                            .subject = report.plan->subject,
-                            .command = report.command,
-                            .tone = badge.first,
-                            .badge = badge.second,
-                            .headline = headline(report),
-                            .style = kForecastStyle},
-                           body, build);
+  for (doc::Rank rank = 2; const std::string& assumption : assumptions(report))
+    page.tail.push_back({.label = "Assumed", .text = assumption, .rank = std::exchange(rank, rank + 5)});
+  const std::size_t count = report.result.years.size();
+  for (std::size_t i = 0; i < count; ++i) add_lead(report, i, page);
+  page.lead.push_back({.label = "Run", .text = scope_text(report), .rank = 0});
+  if (report.outcomes->size() < report.plan->episodes.size()) {
+    page.lead.push_back({.label = "Caveat",
+                         .text = "This is a part of the forecast. Limits are checked only when it is complete or merged.",
+                         .rank = 0});
+  }
+  doc::Items limits;
+  for (const forecast::LimitResult& limit : report.result.limits) {
+    limits.push_back({.label = doc::verdict_word(limit.verdict),
+                      .text = limit_text(report, limit),
+                      .tone = doc::tone_of(limit.verdict),
+                      .rank = std::ssize(limits) / 2 + (limit.verdict == scenario::Verdict::kHeld ? 3 : 0)});
+  }
+  page.section("Limits", 1).add(std::move(limits));
+  for (std::size_t first = 0; first < count; first += 2)
+    page.section("Per year, with 95 % confidence intervals", 1 + static_cast<doc::Rank>(first)).add(estimates_table(report, first));
+  if (count > 0) page.sections.back().add(downtime_bars(report));
+  for (std::size_t i = 0; i < count; ++i) {
+    page.section("Notes: " + label_of(report, i), 4).add(doc::items_of(remarks(report, i)));
+    page.section("Causes: " + label_of(report, i), 8).add(cause_table(report, i));
+    if (!report.folder.empty()) page.sections.back().add(doc::Paragraph{"The examples are in " + report.folder + ".", doc::kVerbose});
+  }
+  page.section("Assumed rates").add(rate_table(report));
+}
+
+std::string junit_xml(const Report& report) {
+  std::vector<junit::TestCase> cases;
+  for (const forecast::LimitResult& limit : report.result.limits) {
+    junit::Outcome outcome =
+        limit.verdict == scenario::Verdict::kHeld ? junit::Outcome::kPassed : junit::Outcome::kError;
+    if (limit.verdict == scenario::Verdict::kViolated) outcome = junit::Outcome::kFailure;
+    cases.push_back({.name = limit_subject(report, limit) + ": " + limit.text,
+                     .outcome = outcome,
+                     .message = limit_text(report, limit)});
+  }
+  cases.push_back(junit::completion_case(report.result.conclusion).value_or(junit::TestCase{.name = "episodes"}));
+  return junit::document(junit::suite_xml("kraftsim forecast", cases, as_text(result_of(report).page())));
 }
 
 }  // namespace kraftsim::report::year

@@ -1,11 +1,10 @@
-// The report of a forecast, as text, JSON, JUnit XML and HTML.
+// The report of a forecast, as a page, JSON and JUnit XML.
 // wording.hpp has what these forms share.
 #pragma once
 
 #include "sim/analysis/forecast/estimates.hpp"
+#include "sim/analysis/forecast/model.hpp"
 #include "sim/report/data/result.hpp"
-#include "sim/support/build.hpp"
-#include "sim/support/layout.hpp"
 
 namespace kraftsim::report::year {
 
@@ -15,10 +14,11 @@ struct Example {
   scenario::Document scenario;
 };
 
-/// The plan and the outcomes must outlive it.
+/// The plan, the outcomes and the model must outlive it.
 struct Report {
   const forecast::Plan* plan = nullptr;
   const forecast::Outcomes* outcomes = nullptr;
+  const forecast::Model* model = nullptr;  // null if the forecast was merged
   forecast::Forecast result{};
   scenario::PassRule rule{};
   std::string command{};
@@ -30,10 +30,9 @@ struct Report {
 [[nodiscard]] Report report_of(const forecast::Plan& plan, const forecast::Outcomes& outcomes,
                                forecast::Forecast result);
 
-[[nodiscard]] std::string text(const Report& report, const Paint& paint);
 [[nodiscard]] Layout layout();
 [[nodiscard]] Result result_of(const Report& report);
 [[nodiscard]] std::string junit_xml(const Report& report);
-[[nodiscard]] std::string page(const Build& build, const Report& report);
+void add_forecast(const Report& report, doc::Page& page);
 
 }  // namespace kraftsim::report::year

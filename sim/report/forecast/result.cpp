@@ -177,7 +177,8 @@ Layout layout() {
 
 Result result_of(const Report& report) {
   Heading heading{.command = report.command,
-                  .scenario = ScenarioIdentity{report.plan->subject},
+                  .scenario = ScenarioIdentity{.name = report.plan->subject,
+ .files = report.model != nullptr ? report.model->configurations.front().scenario.files : nullptr},
                   .seeds = std::to_string(report.plan->settings.seed),
                   .summary = headline(report),
                   .interrupted = lacks_runs(report.rule.ending)};
@@ -185,8 +186,7 @@ Result result_of(const Report& report) {
   return {.layout = layout,
           .heading = std::move(heading),
           .body = body_of(report, *report.plan, report.plan->settings, report.result.conclusion),
-          .text = [&](const TextOptions& options) { return text(report, Paint(options.colour)); },
-          .own_page = [&] { return page(this_build(), report); },
+          .content = [&](doc::Page& page) { add_forecast(report, page); },
           .own_junit = [&] { return junit_xml(report); }};
 }
 

@@ -112,6 +112,7 @@ class EventLayer {
   constructor(events, picture) {
     this.events = events;
     this.picture = picture;
+    this.view = picture.view;
     this.chosen = -1;
     // What a disk has done, and when it was asked for it.
     this.waits = [...events.at.keys()].filter((i) => events.forms[events.form[i]].kind === "disk" && events.cause[i] >= 0);
@@ -129,15 +130,10 @@ class EventLayer {
     this.words.addEventListener("keydown", (event) => {
       if (event.key === "Enter") this.find(event.shiftKey ? -1 : 1);
     });
-    const button = (text, act) => {
-      const made = element("button", {type: "button"}, text);
-      made.addEventListener("click", act);
-      return made;
-    };
     this.element = element("div", {className: "events"}, element("div", {className: "finder"},
         element("span", {className: "faint"}, `${events.count.toLocaleString("en")} events` +
             (this.waits.length ? "; bars below a lane show disk waits" : "")), this.node, this.kind,
-        this.words, button("Previous", () => this.find(-1)), button("Next", () => this.find(1))), this.chain);
+        this.words, buttonOf("Previous", () => this.find(-1)), buttonOf("Next", () => this.find(1))), this.chain);
   }
   filter() {
     const node = this.events.nodes.indexOf(this.node.value), kind = this.kind.value;
@@ -146,7 +142,7 @@ class EventLayer {
     this.picture.draw();
   }
   find(step) {
-    const start = this.chosen >= 0 ? this.chosen : this.events.from(Math.max(0, view[0])) - (step > 0 ? 1 : 0);
+    const start = this.chosen >= 0 ? this.chosen : this.events.from(Math.max(0, this.view.from)) - (step > 0 ? 1 : 0);
     const found = this.events.find(this.words.value, start, step);
     if (found >= 0) return this.choose(found, true);
     this.picture.said.textContent = step > 0 ? "No later event matches." : "No earlier event matches.";
@@ -158,7 +154,7 @@ class EventLayer {
   }
   draw(pen) {
     const {events, picture} = this, rows = this.rows(), {width} = picture;
-    const from = events.from(view[0]), to = events.from(view[1]);
+    const from = events.from(this.view.from), to = events.from(this.view.to);
     this.inSight = to - from <= MOST_ARROWS ? [from, to] : null;
     if (this.inSight) {
       pen.globalAlpha = to - from < 200 ? 0.9 : 0.5;
@@ -166,13 +162,13 @@ class EventLayer {
       pen.globalAlpha = 1;
     } else {
       // Below each lane, how many fell into each two pixels: the logarithm, since a few must be seen beside thousands.
-      const step = 2 * (view[1] - view[0]) / width;
+      const step = 2 * this.view.length / width;
       pen.fillStyle = ink["--ink"];
       events.ofNode.forEach((list, node) => {
         if (rows[node] < 0) return;
-        let before = events.from(view[0], list);
+        let before = events.from(this.view.from, list);
         for (let x = 0; x < width; x += 2) {
-          const after = events.from(view[0] + (x / 2 + 1) * step, list);
+          const after = events.from(this.view.from + (x / 2 + 1) * step, list);
           if (after > before) {
             pen.globalAlpha = Math.min(1, 0.25 + 0.1 * Math.log2(after - before));
             pen.fillRect(x, (rows[node] + 1) * LANE - 2, 2, 3);
@@ -243,7 +239,7 @@ class EventLayer {
     if (best >= 0 || this.inSight) return best;
     const list = events.ofNode[rows.indexOf(Math.floor(y / LANE))];
     if (!list?.length) return -1;
-    const at = view[0] + x / picture.width * (view[1] - view[0]), next = events.from(at, list);
+    const at = this.view.from + x / picture.width * this.view.length, next = events.from(at, list);
     return [list[next - 1], list[next]].filter((i) => i !== undefined && Math.abs(picture.x(events.at[i]) - x) < 4)
         .sort((a, b) => Math.abs(events.at[a] - at) - Math.abs(events.at[b] - at))[0] ?? -1;
   }
@@ -261,7 +257,7 @@ class EventLayer {
     else {
       const item = (k) => {
         const {what, did} = events.words(k);
-        const button = element("button", {type: "button"}, element("time", {}, clock(events.at[k], 1e5)),
+        const button = element("button", {type: "button"}, element("time", {}, this.view.clock(events.at[k], 1e5)),
             element("span", {}, what, ...did ? [element("br"), element("span", {className: "faint"}, did)] : []));
         button.addEventListener("click", () => this.choose(k, true));
         if (k === i) button.setAttribute("aria-current", "true");
@@ -277,9 +273,9 @@ class EventLayer {
       const current = this.chain.querySelector("[aria-current]");
       this.chain.scrollTop += current.getBoundingClientRect().bottom - this.chain.getBoundingClientRect().bottom + 120;
     }
-    const at = events.at[i], length = view[1] - view[0];
-    const isInSight = at > view[0] + 0.02 * length && at < view[1] - 0.02 * length;
-    if (move && i >= 0 && !isInSight) show([at - length / 2, at + length / 2]);
+    const at = events.at[i], length = this.view.length;
+    const isInSight = at > this.view.from + 0.02 * length && at < this.view.to - 0.02 * length;
+    if (move && i >= 0 && !isInSight) this.view.show([at - length / 2, at + length / 2]);
     else this.picture.draw();
   }
 }

@@ -2,8 +2,8 @@
 // The timeline of a run: a lane for the faults, for each node and for each kind of outage, drawn on a canvas.
 
 const LANE = 24;  // pixels, as in the style sheet
-const MISSED = {controller: "no controller", metadata_writes: "metadata writes", partitions: "offline partitions",
-                acks_all: "acks=all writes", produce: "producers", consume: "consumers"};
+const MISSED = {controller: "no active controller", metadata_writes: "no metadata writes", partitions: "partition outage",
+                acks_all: "acks=all outage", produce: "produce outage", consume: "consume outage"};
 // Every look has a pattern or a tone of its own: colour alone says nothing.
 const LOOKS = {
   active: {fill: "--active", ink: "--on-active", says: "active controller"},
@@ -13,6 +13,7 @@ const LOOKS = {
   waiting: {fill: "--waiting", ink: "--faint", says: "follower or running"},
   down: {fill: "--down", lines: "x", says: "down"},
   paused: {fill: "--paused", lines: "|", says: "paused"},
+  unresponsive: {fill: "--paused", lines: "|", says: "paused or isolated"},
   fenced: {fill: "--fenced", lines: "\\", says: "fenced or deregistered", strip: true},
   missing: {fill: "--missing", ink: "--on-missing", says: "outage"},
 };
@@ -22,7 +23,7 @@ const LOOKS = {
 const [ROLES, TERMS, PROCESSES, FENCINGS] = [0, 1, 2, 3];  // the layers of a node
 
 function lanesOf(run) {
-  const tables = run.tables, end = run.end ?? 0;
+  const tables = run.tables, end = run.ended_ns;
   const lanes = new Map();
   const add = (name, layer, bar) => {
     if (!lanes.has(name)) lanes.set(name, [[], [], [], []]);
@@ -51,7 +52,7 @@ function lanesOf(run) {
   for (const row of tables.processes) {
     over(row.node, PROCESSES, {from: row.from_ns, to: row.to_ns, look: row.state, text: row.state, brief: row.state});
   }
-  for (const name of run.traced?.nodes ?? []) if (!lanes.has(name)) lanes.set(name, [[], [], [], []]);
+  for (const name of run.nodes ?? run.events?.nodes ?? []) if (!lanes.has(name)) lanes.set(name, [[], [], [], []]);
   const rank = (name) => /^(controller|ZooKeeper)/.test(name) ? 0 : name.startsWith("broker") ? 1 : 2;
   const nodes = [...lanes].sort(([a], [b]) => rank(a) - rank(b) || a.localeCompare(b, "en", {numeric: true}));
   const missed = new Map();
@@ -68,7 +69,7 @@ function lanesOf(run) {
     }
   }
   for (const bar of [...missed.values()].flat(2)) {
-    bar.brief = (bar.open ? "at least " : "") + duration(bar.to - bar.from);
+    bar.brief = (bar.open ? ">= " : "") + duration(bar.to - bar.from);
     bar.text = bar.partitions > 1 ? `${bar.brief}, up to ${count(bar.partitions)} partitions` : bar.brief;
   }
   const order = Object.values(MISSED);
@@ -87,6 +88,7 @@ function firstAfter(bars, ns, low = 0) {
 // ---- pictures ----
 
 let ink = {};
+const repaint = new Set();  // the charts to draw again when the colours change
 function readInk() {
   const style = getComputedStyle(document.documentElement);
   ink = Object.fromEntries(["--paper", "--ink", "--faint", "--rule", "--marked", "--bad", "--bad-soft", "--accent",
@@ -94,6 +96,7 @@ function readInk() {
       ...Object.values(LOOKS).flatMap((look) => [look.fill, look.ink])].filter(Boolean)
       .map((name) => [name, style.getPropertyValue(name).trim()]));
   for (const look of Object.values(LOOKS)) look.pattern = null;
+  for (const chart of repaint) chart.draw();
 }
 
 function patternOf(context, look) {
@@ -114,11 +117,13 @@ function patternOf(context, look) {
   return look.pattern = context.createPattern(tile, "repeat");
 }
 
-function ticks(from, to, width) {
-  const rough = (to - from) / Math.max(2, width / 110), power = 10 ** Math.floor(Math.log10(rough));
-  const step = [1, 2, 5, 10].map((n) => n * power).find((candidate) => candidate >= rough);
+/// Round values between `from` and `to`, and their distance. `shift` is the value on which they are aligned.
+function ticks(from, to, width, shift = 0) {
+  const rough = (to - from) / Math.max(4, width / 110), power = 10 ** Math.floor(Math.log10(rough));
+  const ofClock = [15, 30, 60, 120, 300, 600, 1800, 3600, 10800, 43200].map((seconds) => seconds * 1e9);
+  const step = [...shift && rough > 10e9 ? ofClock : [], ...[1, 2, 5, 10].map((n) => n * power)].find((one) => one >= rough);
   const found = [];
-  for (let at = Math.ceil(Math.max(0, from) / step) * step; at <= to; at += step) found.push(at);
+  for (let at = Math.ceil((Math.max(0, from) + shift) / step) * step - shift; at <= to; at += step) found.push(at);
   return [found, step];
 }
 
@@ -134,18 +139,22 @@ function penOf(canvas, width, height) {
 }
 
 class Picture {
-  /// `series`: see series.hpp; none: there are no charts.
-  constructor(run, said, series = null) {
+  /// `run`: as report::timeline_data writes it.
+  constructor(run, view) {
     const {faults, nodes, missed} = lanesOf(run);
     this.lanes = [["faults", [faults]], ...nodes, ...missed].map(([name, layers]) => ({name, layers}));
     this.firstMissed = 1 + nodes.length;
-    this.said = said;
+    this.looks = new Set(this.lanes.flatMap(({layers}) => layers.flat().map((bar) => LOOKS[bar.look])).filter(Boolean));
+    this.view = view;
+    view.pictures.push(this);
+    repaint.add(this);
+    this.said = element("p", {className: "said faint", "aria-live": "polite"}, "Point at a bar or select an event.");
     this.marked = null;
-    this.layer = run.traced ? new EventLayer(run.traced, this) : null;
+    this.layer = run.events ? new EventLayer(new Events(run.events), this) : null;
     this.canvas = element("canvas", {tabIndex: 0, height: 1});
     this.canvas.setAttribute("role", "img");
     this.canvas.setAttribute("aria-label", `Timeline with ${this.lanes.length - 1} lanes, described by the event list`);
-    this.charts = series ? chartsOf(run, series, this) : [];
+    this.charts = run.series ? chartsOf(run, run.series, this) : [];
     this.cursor = element("div", {className: "cursor", hidden: true}, element("span"));
     this.element = element("div", {className: "lanes"},
         element("div", {className: "names"}, ...this.lanes.map((lane) => element("div", {}, lane.name))),
@@ -154,35 +163,37 @@ class Picture {
     for (const {canvas} of [this, ...this.charts]) if (canvas) this.navigate(canvas);
   }
 
-  x(ns) { return (ns - view[0]) / (view[1] - view[0]) * this.width; }
-  time(event) { return view[0] + event.offsetX / this.width * (view[1] - view[0]); }
+  x(ns) { return (ns - this.view.from) / this.view.length * this.width; }
+  time(event) { return this.view.from + event.offsetX / this.width * this.view.length; }
 
   /// Vertical grid lines down to `bottom`, optionally with their times below.
   drawAxis(pen, bottom, labelled) {
-    const [found, step] = ticks(...view, this.width);
+    const [found, step] = ticks(this.view.from, this.view.to, this.width, this.view.originMs % 86400e3 * 1e6);
     for (const at of found) {
       pen.fillStyle = ink["--rule"];
       pen.fillRect(Math.round(this.x(at)), 0, 1, bottom + (labelled ? 4 : 0));
       if (!labelled) continue;
       pen.fillStyle = ink["--faint"];
-      const text = clock(at, step), long = pen.measureText(text).width;
+      const text = this.view.clock(at, step), long = pen.measureText(text).width;
       pen.fillText(text, Math.min(Math.max(2, this.x(at) - long / 2), this.width - long), bottom + 14);
     }
   }
 
   drawCursor() {
-    const x = cursor === null ? -1 : this.x(cursor), isShown = x >= 0 && x <= this.width;
+    const x = this.view.cursor === null ? -1 : this.x(this.view.cursor), isShown = x >= 0 && x <= this.width;
     this.cursor.hidden = !isShown;
-    for (const chart of this.charts) chart.read(isShown ? cursor : null);
+    for (const chart of this.charts) chart.read(isShown ? this.view.cursor : null);
     if (!isShown) return;
     this.cursor.style.left = `${x}px`;
     this.cursor.classList.toggle("flipped", x > this.width - 80);
-    this.cursor.firstChild.textContent = clock(cursor, (view[1] - view[0]) / 200);
+    this.cursor.firstChild.textContent = this.view.clock(this.view.cursor, this.view.length / 200);
   }
 
   draw() {
+    if (!this.element.isConnected) return void repaint.delete(this);
     const height = LANE * (this.lanes.length + 1);
     this.width = this.canvas.parentElement.clientWidth;
+    if (this.width === 0) return;
     const pen = penOf(this.canvas, this.width, height);
     this.drawAxis(pen, height - LANE, true);
     if (this.marked) {
@@ -205,10 +216,10 @@ class Picture {
     const top = row * LANE + 4, tall = LANE - 7;
     const texts = [], drawn = [];
     for (const bars of layers) {
-      for (let i = firstAfter(bars, view[0]); i < bars.length && this.x(bars[i].from) < this.width;) {
+      for (let i = firstAfter(bars, this.view.from); i < bars.length && this.x(bars[i].from) < this.width;) {
         const bar = bars[i], look = LOOKS[bar.look];
         const from = Math.max(-2, this.x(bar.from)), to = Math.min(this.width + 2, this.x(bar.to));
-        const wide = Math.max(1.5, to - from), nextPixel = view[0] + (from + 1) / this.width * (view[1] - view[0]);
+        const wide = Math.max(1.5, to - from), nextPixel = this.view.from + (from + 1) / this.width * this.view.length;
         const next = to - from < 1 ? firstAfter(bars, nextPixel, i + 1) : i + 1;
         // Short bars are as dark as the part of the pixel that they fill; but each can be seen.
         const filled = bars.slice(i, Math.min(next, i + 50))
@@ -243,7 +254,7 @@ class Picture {
 
   drawFaults(pen, faults) {
     faults.forEach((fault, index) => {
-      const x = this.x(fault.from), to = this.x(fault.to ?? whole[1]);
+      const x = this.x(fault.from), to = this.x(fault.to ?? this.view.end);
       if (to < 0 || x > this.width) return;
       pen.fillStyle = ink["--ink"];
       pen.beginPath();
@@ -259,23 +270,25 @@ class Picture {
   /// The bar that is seen at this place: the last that was painted there.
   at(event) {
     const lane = this.lanes[Math.floor(event.offsetY / LANE)], time = this.time(event);
-    const near = 4 * (view[1] - view[0]) / this.width;
+    const near = 4 * this.view.length / this.width;
     const bar = lane?.layers.map((bars) => bars[firstAfter(bars, time - near)])
         .findLast((one) => one && one.from <= time + near);
     return bar && {lane, bar};
   }
   tell(found) {
     if (!found) return;
-    const {lane, bar} = found, to = bar.to ?? whole[1];
-    this.said.textContent = `${lane.name}: ${bar.text}, from ${clock(bar.from, 1e6)}` +
+    const {lane, bar} = found, to = bar.to ?? this.view.end;
+    this.said.textContent = `${lane.name}: ${bar.text}, from ${this.view.clock(bar.from, 1e6)}` +
         (to > bar.from ? `, for ${bar.open ? "at least " : ""}${duration(to - bar.from)}` : "");
   }
 
   /// To the next line of the story, or the previous one.
   step(by) {
-    const lines = [...this.element.closest(".run").querySelectorAll(":scope > .story button")];
-    const now = lines.findIndex((line) => line.parentElement.classList.contains("now"));
-    lines[Math.min(Math.max(now + by, 0), lines.length - 1)]?.click();
+    const lines = [...this.element.closest(".run").querySelectorAll(":scope > .items > li")];
+    const now = lines.findIndex((line) => line.classList.contains("now"));
+    const next = lines[Math.min(Math.max(now + by, 0), lines.length - 1)];
+    next?.click();
+    next?.parentElement.scrollTo({top: next.offsetTop - next.parentElement.clientHeight / 2});
   }
 
   /// Dragging, zooming and the cursor, which the lanes and the charts share.
@@ -284,12 +297,11 @@ class Picture {
     canvas.addEventListener("pointerdown", (event) => {
       grip = {time: this.time(event), x: event.offsetX};
       canvas.setPointerCapture(event.pointerId);
-      moveCursor(grip.time);
+      this.view.moveCursor(grip.time);
     });
     canvas.addEventListener("pointermove", (event) => {
-      if (!grip) return moveCursor(this.time(event));
-      const shift = grip.time - this.time(event);
-      show([view[0] + shift, view[1] + shift]);
+      if (!grip) return this.view.moveCursor(this.time(event));
+      this.view.pan(grip.time - this.time(event));
     });
     canvas.addEventListener("pointerup", (event) => {
       if (canvas === this.canvas && grip && Math.abs(event.offsetX - grip.x) < 4) {
@@ -299,20 +311,20 @@ class Picture {
       grip = null;
     });
     canvas.addEventListener("pointercancel", () => grip = null);
-    canvas.addEventListener("pointerleave", (event) => { if (event.pointerType === "mouse") moveCursor(null); });
-    canvas.addEventListener("dblclick", (event) => zoom(0.4, this.time(event)));
+    canvas.addEventListener("pointerleave", (event) => { if (event.pointerType === "mouse") this.view.moveCursor(null); });
+    canvas.addEventListener("dblclick", (event) => this.view.zoom(0.4, this.time(event)));
     canvas.addEventListener("wheel", (event) => {
       if (!event.ctrlKey && !event.metaKey) return;
       event.preventDefault();
-      zoom(1.002 ** event.deltaY, this.time(event));
+      this.view.zoom(1.002 ** event.deltaY, this.time(event));
     }, {passive: false});
   }
 
   stepCursor(by) {
-    const next = cursor === null ? (view[0] + view[1]) / 2 : cursor + by * (view[1] - view[0]) / 50;
-    moveCursor(Math.min(Math.max(next, view[0], 0), view[1]));
-    const values = this.charts.filter(({canvas}) => canvas).map((chart) => `${chart.title}: ${chart.valueAt(cursor)}`);
-    this.said.textContent = [clock(cursor, (view[1] - view[0]) / 200), ...values].join(" · ");
+    const next = this.view.cursor === null ? (this.view.from + this.view.to) / 2 : this.view.cursor + by * this.view.length / 50;
+    this.view.moveCursor(Math.min(Math.max(next, this.view.from, 0), this.view.to));
+    const values = this.charts.filter(({canvas}) => canvas).map((chart) => `${chart.title}: ${chart.valueAt(this.view.cursor)}`);
+    this.said.textContent = [this.view.clock(this.view.cursor, this.view.length / 200), ...values].join(" · ");
   }
 
   listen() {
@@ -321,23 +333,18 @@ class Picture {
       const under = this.layer?.under(event.offsetX, event.offsetY) ?? -1;
       if (under < 0) return this.tell(this.at(event));
       const {events} = this.layer;
-      this.said.textContent = `${clock(events.at[under], 1e4)}: ${events.words(under).what}`;
+      this.said.textContent = `${this.view.clock(events.at[under], 1e4)}: ${events.words(under).what}`;
     });
-    this.canvas.addEventListener("keydown", (event) => {
-      const step = 0.2 * (view[1] - view[0]);
-      const act = {ArrowLeft: () => show([view[0] - step, view[1] - step]), "+": () => zoom(0.5), "=": () => zoom(0.5),
-                   ArrowRight: () => show([view[0] + step, view[1] + step]), "-": () => zoom(2),
-                   Home: () => show(whole), n: () => this.step(1), p: () => this.step(-1),
-                   ",": () => this.stepCursor(-1), ".": () => this.stepCursor(1)}[event.key];
-      if (!act) return;
-      event.preventDefault();
-      act();
-    });
+    const {view} = this;
+    onKeys(this.canvas, {ArrowLeft: () => view.pan(-0.2 * view.length), ArrowRight: () => view.pan(0.2 * view.length),
+                         "+": () => view.zoom(0.5), "=": () => view.zoom(0.5), "-": () => view.zoom(2),
+                         Home: () => view.show([0, view.end]), n: () => this.step(1), p: () => this.step(-1),
+                         ",": () => this.stepCursor(-1), ".": () => this.stepCursor(1)});
   }
 }
 
-function keyOf() {
-  return element("div", {className: "key"}, ...Object.values(LOOKS).map((look) => {
+function keyOf(looks) {
+  return element("div", {className: "key"}, ...Object.values(LOOKS).filter((look) => looks.has(look)).map((look) => {
     const sample = element("canvas", {width: 56, height: 28}), pen = sample.getContext("2d");
     sample.setAttribute("aria-hidden", "true");
     pen.scale(2, 2);

@@ -11,6 +11,7 @@ report::SwarmFacts facts_of(const SwarmSearch& swarm, const scenario::PassRule& 
   report::SwarmFacts facts;
   facts.seeds = swarm.parts().seeds();
   facts.command = header.command;
+  facts.files = header.files;
   facts.path = header.scenario_path().value_or("");
   header.with_json([&](const Document& json) {
     const Document& plan = json.at("plan");
@@ -34,6 +35,7 @@ report::exploration::Report report_of(const ExplorationSearch& search, const sce
   report::exploration::Report summed = report::exploration::report_of(search.plan(), std::move(result), rule);
   const Header header = search.header();
   summed.command = header.command;
+  summed.inputs = header.files;
   header.with_json([&](const Document& json) { json.at("kafka_home_argument").get_to(summed.kafka_home_argument); });
   return summed;
 }
@@ -48,6 +50,7 @@ report::year::Report report_of(const ForecastSearch& search, const scenario::Pas
   });
   summed.command = header.command;
   summed.rule = rule;
+  summed.model = search.model();
   return summed;
 }
 

@@ -55,18 +55,13 @@ SweepReport::SweepReport(const SweepSearch& sweep, report::SweepFacts facts)
   if (facts_.metrics.empty()) facts_.metrics = sweep.named_metrics();
   facts_.recorded_by = header.other_build();
   facts_.command = header.command;
-  if (sweep.precision()) facts_.is_precise = sweep.precision()->is_reached();
+  if (const auto& precision = sweep.precision()) {
+    facts_.is_precise = precision->is_reached();
+    if (precision->has_ended()) facts_.precision_outcome = precision->outcome();
+  }
 }
 
-report::Result SweepReport::result() const {
-  report::Result result = sweep_result(facts_, summaries_, comparison());
-  const auto& precision = sweep_->precision();
-  if (!precision || !precision->has_ended()) return result;
-  result.text = [text = std::move(result.text), outcome = precision->outcome()](const report::TextOptions& options) {
-    return text(options) + report::paragraph(outcome);
-  };
-  return result;
-}
+report::Result SweepReport::result() const { return sweep_result(facts_, summaries_, comparison()); }
 
 report::Frame SweepReport::table(const measure::TableCard& card) const {
   std::vector<std::pair<const scenario::RunResult*, std::size_t>> runs;  // with their sides

@@ -114,10 +114,7 @@ std::deque<Symptom> find_symptoms(const Logs& logs, const History& history, cons
   return symptoms;
 }
 
-std::string length_text(Millis length) {
-  if (length >= 2 * kHour) return fmt::format("{} h {} min", length / kHour, length / kMinute % 60);
-  return length == 0 ? "0 ms" : cluster::about(std::chrono::milliseconds(length));
-}
+std::string length_text(Millis length) { return cluster::about(std::chrono::milliseconds(length)); }
 
 std::string symptom_text(const Logs& logs, const Symptom& symptom) {
   const Event& event = *symptom.event;

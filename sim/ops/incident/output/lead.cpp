@@ -168,7 +168,7 @@ Lead lead_of_verdict(const IncidentReport& report) {
     }
     case Verdict::kInconclusive: {
       const std::string errors = unexplained_text(incident);
-      return {fmt::format("Inconclusive: no fault can be inferred, but {}{}",
+      return {fmt::format("No fault can be inferred, but {}{}",
                           errors.empty() ? "the logs are incomplete. " : errors,
                           errors.empty() ? logs.gaps.front() : "")};
     }

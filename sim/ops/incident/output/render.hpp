@@ -1,8 +1,7 @@
-// The reports of an incident as text, JSON and HTML.
+// The reports of an incident as a page and as JSON.
 // They share their wording, so that they cannot disagree.
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,12 +20,12 @@ struct IncidentReport {
   std::string scenario_path{};  // empty: the scenario was not saved
 };
 
-/// Unless `complete`, long lists keep only their first and last items.
-[[nodiscard]] std::string incident_text(const IncidentReport& report, bool complete, bool colour);
 [[nodiscard]] report::Layout incident_layout();
 /// It passes if the logs have an answer, whether or not that is an incident.
 [[nodiscard]] report::Result incident_result(const IncidentReport& found, const std::string& command);
-[[nodiscard]] std::string incident_page(const IncidentReport& report);
+void add_incident(const IncidentReport& report, report::doc::Page& page);
+/// The data of its chart, as report::timeline_data has them. "origin" is the local time at 0 ns.
+[[nodiscard]] scenario::Document incident_timeline(const IncidentReport& report);
 
 namespace wording {
 
@@ -65,12 +64,8 @@ struct NextStep {
 [[nodiscard]] std::string explanation_text(const Logs& logs, const InferredFault& fault, const Explanation& each);
 /// The simulated stalls of clients; empty without a run.
 [[nodiscard]] std::string replay_impact(const Replay& replay);
-[[nodiscard]] std::string elections(const IncidentReport& report, bool complete);
 [[nodiscard]] std::string replay_verdict(const Replay& replay);
-inline constexpr std::array<const char*, 5> kReplayColumns{"after the fault", "observed", "simulated (p5, p50, p95)",
-                                                           "in runs", ""};
-[[nodiscard]] std::vector<std::string> replay_cells(const IncidentReport& report, const Replay& replay,
-                                                    const Compared& compared);
+[[nodiscard]] report::doc::Table replay_table(const IncidentReport& report, const Replay& replay);
 
 }  // namespace wording
 }  // namespace kraftsim::incident

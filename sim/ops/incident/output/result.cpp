@@ -243,8 +243,8 @@ report::Result incident_result(const IncidentReport& found, const std::string& c
   return {.layout = incident_layout,
           .heading = std::move(heading),
           .body = report::body_of(found, incident, incident.logs, incident.observed, incident.observed.measures),
-          .text = [&](const report::TextOptions& style) { return incident_text(found, style.verbose, style.colour); },
-          .own_page = [&] { return incident_page(found); }};
+          .content = [&](report::doc::Page& page) { add_incident(found, page); },
+          .chart_data = [&] { return scenario::Document::array({incident_timeline(found)}); }};
 }
 
 }  // namespace kraftsim::incident

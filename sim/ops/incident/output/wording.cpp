@@ -1,11 +1,10 @@
-// Sentences of the text and HTML reports. File names come from the user, so they are made printable.
+// Sentences of the page. File names come from the user, so they are made printable.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "sim/ops/incident/detail/symptoms.hpp"
 #include "sim/ops/incident/output/render.hpp"
 #include "sim/report/markup.hpp"
-#include "sim/report/text/elections_text.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::incident::wording {
@@ -147,12 +146,6 @@ std::string replay_impact(const Replay& replay) {
       range(replay.write_stall_ns), range(replay.read_stall_ns));
 }
 
-std::string elections(const IncidentReport& report, bool complete) {
-  const Observed& observed = report.incident.observed;
-  const auto clock = [&](kraft::Time at) { return time_text(report, observed.wall(at)); };
-  return report::elections_text(observed.measures, {.complete = complete, .time_text = clock, .from_logs = true});
-}
-
 std::string replay_verdict(const Replay& replay) {
   const auto differing = std::ranges::count(replay.compared, false, &Compared::agrees);
   switch (replay.verdict) {
@@ -170,17 +163,21 @@ std::string replay_verdict(const Replay& replay) {
   return {};
 }
 
-std::vector<std::string> replay_cells(const IncidentReport& report, const Replay& replay, const Compared& compared) {
-  const measure::Sorted& simulated = compared.simulated_ns;
-  const auto at = [&](std::uint32_t quantile) {
-    return length_text(simulated.quantile(quantile).value_or(0) / 1'000'000);
-  };
-  return {
-      fmt::format("{} {}", time_text(report, report.incident.faults[compared.fault].at),
-                  kConsequences.at(static_cast<std::size_t>(compared.quantity))),
-      compared.observed_ns ? length_text(*compared.observed_ns / 1'000'000) : "never",
-      simulated.count() == 0 ? "never" : fmt::format("{}, {}, {}", at(kLowQuantile), at(500'000), at(kHighQuantile)),
-      fmt::format("{} of {}", simulated.count(), replay.runs), compared.agrees ? "agrees" : "DIFFERS"};
+report::doc::Table replay_table(const IncidentReport& report, const Replay& replay) {
+  report::doc::Table table{"lrrrl", {"after the fault", "observed", "simulated (p5, p50, p95)", "in runs", ""}};
+  for (const Compared& compared : replay.compared) {
+    const measure::Sorted& simulated = compared.simulated_ns;
+    const auto at = [&](std::uint32_t quantile) {
+      return length_text(simulated.quantile(quantile).value_or(0) / 1'000'000);
+    };
+    table.add({fmt::format("{} {}", time_text(report, report.incident.faults[compared.fault].at),
+                           kConsequences.at(static_cast<std::size_t>(compared.quantity))),
+               compared.observed_ns ? length_text(*compared.observed_ns / 1'000'000) : "never",
+               simulated.count() == 0 ? "never" : fmt::format("{}, {}, {}", at(kLowQuantile), at(500'000), at(kHighQuantile)),
+               fmt::format("{} of {}", simulated.count(), replay.runs), compared.agrees ? "agrees" : "DIFFERS"},
+              compared.agrees ? 3 + std::ssize(table.rows) : 0);
+  }
+  return table;
 }
 
 }  // namespace kraftsim::incident::wording

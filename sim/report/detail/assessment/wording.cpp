@@ -129,15 +129,17 @@ std::string topics_text(const Row& row) {
   return joined(topics, ", ") + (row.has_more_topics && topics.size() == row.topics.size() ? " and others" : "");
 }
 
-void add_effects(std::string_view label, const std::vector<assess::Effect>& effects, std::vector<Detail>& details) {
+void add_effects(const std::string& label, const std::vector<assess::Effect>& effects, doc::Items& details) {
   constexpr std::size_t kMostEffects = 3;
   for (const assess::Effect& effect : std::span(effects).first(std::min(kMostEffects, effects.size()))) {
-    details.push_back({label, effect.title});
-    details.push_back({"  before", outcome_text(effect.severity_before, effect.before)});
-    details.push_back({"  after", outcome_text(effect.severity_after, effect.after)});
+    details.push_back({.label = label,
+                       .text = effect.title,
+                       .rank = doc::kVerbose,
+                       .details = {{"before", outcome_text(effect.severity_before, effect.before)},
+                                   {"after", outcome_text(effect.severity_after, effect.after)}}});
   }
   if (effects.size() > kMostEffects) {
-    details.push_back({label, count_text(effects.size() - kMostEffects, "more failure", "more failures")});
+    details.push_back({.label = label, .text = count_text(effects.size() - kMostEffects, "more failure", "more failures"), .rank = doc::kVerbose});
   }
 }
 
@@ -185,28 +187,13 @@ RowStatus status_of(const Row& row) {
   return row.gates ? RowStatus::kPassed : RowStatus::kNotCounted;
 }
 
-std::string_view status_mark(RowStatus status) {
-  switch (status) {
-    case RowStatus::kPassed: return "ok";
-    case RowStatus::kFailed: return "FAIL";
-    case RowStatus::kInconclusive: return "?";
-    case RowStatus::kNotCounted: return "-";
-  }
-  return {};
+scenario::Verdict common_verdict(assess::Verdict verdict) {
+  if (verdict == assess::Verdict::kPass) return scenario::Verdict::kHeld;
+  return verdict == assess::Verdict::kInconclusive ? scenario::Verdict::kInconclusive : scenario::Verdict::kViolated;
 }
 
 std::string subject_name(const AssessmentReport& report) {
   return report.input.import ? shortened(report.input.operands, 1) : report.result.name;
-}
-
-std::string_view verdict_word(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::kPass: return "PASS";
-    case Verdict::kInconclusive: return "INCONCLUSIVE";
-    case Verdict::kFail: return "FAIL";
-    case Verdict::kUnhealthy: return "UNHEALTHY";
-  }
-  return {};
 }
 
 std::vector<Finding> findings(const assess::ModeAssessment& mode) {
@@ -326,9 +313,9 @@ std::array<std::string, kFigureColumns.size()> figure_cells(const Row& row) {
           outage_cell(worst.clients_lasting(), worst.client_outage)};
 }
 
-std::vector<Detail> row_details(const AssessmentReport& report, const assess::ModeAssessment& mode, const Row& row) {
+doc::Items row_details(const AssessmentReport& report, const assess::ModeAssessment& mode, const Row& row) {
   constexpr std::size_t kMostCases = 8;
-  std::vector<Detail> details;
+  doc::Items details;
   if (!row.breaches.empty()) details.push_back({"fails", joined(row.breaches, "; ")});
   if (!row.problem.empty() || !row.doubt.empty())
     details.push_back({"problem", row.problem.empty() ? row.doubt : row.problem});
@@ -339,15 +326,14 @@ std::vector<Detail> row_details(const AssessmentReport& report, const assess::Mo
   if (!row.topics.empty() && row.severity > Severity::kTransient) details.push_back({"topics", topics_text(row)});
   if (row.covers.size() > 1) details.push_back({"covers", shortened(row.covers, kMostCases)});
   for (const std::string& note : row.notes) details.push_back({"note", note});
-  details.push_back(
-      {"reproduce", report.only.empty() ? reproduce_command(report, mode, row) : runnable(report, row.command), true});
+  details.push_back(doc::command("reproduce", report.only.empty() ? reproduce_command(report, mode, row) : runnable(report, row.command)));
   return details;
 }
 
-std::vector<Detail> finding_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
+doc::Items finding_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
                                     const Finding& finding) {
   const Row& worst = *finding.rows.front();
-  std::vector<Detail> details{
+  doc::Items details{
       {"worst", worst.title + (worst.breaches.empty() ? "" : ": " + joined(worst.breaches, "; "))}};
   std::vector<std::string> kinds;
   for (const Row* const row : std::span(finding.rows).subspan(1)) {
@@ -358,21 +344,20 @@ std::vector<Detail> finding_details(const AssessmentReport& report, const assess
         {"also", fmt::format("{}: {}", count_text(finding.rows.size() - 1, "more failure", "more failures"),
                              joined(kinds, ", "))});
   }
-  details.push_back({"reproduce", reproduce_command(report, mode, worst), true});
+  details.push_back(doc::command("reproduce", reproduce_command(report, mode, worst)));
   return details;
 }
 
-std::vector<Detail> suggestion_details(const AssessmentReport& report, const assess::Suggestion& suggestion,
-                                       bool in_full) {
-  std::vector<Detail> details;
+doc::Items suggestion_details(const AssessmentReport& report, const assess::Suggestion& suggestion) {
+  doc::Items details;
   for (const assess::Change& change : suggestion.changes) {
     if (report.result.is_imported) details.push_back({"change", change.text});
   }
-  if (in_full || !report.result.is_imported) details.push_back({"try", suggestion.arguments, true});
+  details.push_back(doc::command("try", suggestion.arguments, report.result.is_imported ? doc::kVerbose : 0));
   details.push_back(
       {"verdict", std::string(verdict_with_change(suggestion.verdict)) + provided_that(suggestion.conditions)});
-  if (in_full) add_effects("improves", suggestion.improved, details);
-  if (in_full) add_effects("worsens", suggestion.worsened, details);
+  add_effects("improves", suggestion.improved, details);
+  add_effects("worsens", suggestion.worsened, details);
   details.push_back({"trade-off", suggestion.trade_off});
   return details;
 }

@@ -1,5 +1,5 @@
-// The sentences and table cells that the text, JUnit and HTML reports of an assessment share.
-// They are not escaped; each report does that for its own format.
+// The sentences and table cells that the page and the JUnit XML of an assessment share.
+// They are plain text.
 #pragma once
 
 #include <array>
@@ -13,16 +13,13 @@
 
 namespace kraftsim::report::assessment_wording {
 
+[[nodiscard]] scenario::Verdict common_verdict(assess::Verdict verdict);
 /// How a row bears on the verdict.
 enum class RowStatus : std::uint8_t { kPassed, kFailed, kInconclusive, kNotCounted };
 [[nodiscard]] RowStatus status_of(const assess::Row& row);
-/// "ok", "FAIL", "?" and "-".
-[[nodiscard]] std::string_view status_mark(RowStatus status);
 
 /// The scenario's name, or the first of the imported files.
 [[nodiscard]] std::string subject_name(const AssessmentReport& report);
-/// "PASS", "FAIL", "INCONCLUSIVE" or "UNHEALTHY".
-[[nodiscard]] std::string_view verdict_word(assess::Verdict verdict);
 /// The failing rows of a mode that share a cause.
 struct Finding {
   std::string cause{};                     // as the worst of them states it
@@ -45,23 +42,16 @@ inline constexpr std::array<std::string_view, 5> kFigureColumns{"outcome", "part
 inline constexpr std::string_view kTableLegend =
     "Values are the worst over all seeds. partitions: the most that were offline or rejected acks=all writes at one "
     "time, or for a lasting outage those that stayed so. unavailable: the longest such time of one partition. "
-    "controller: the longest time without an active controller. clients: the longest stall of a client. "
-    "A failure marked - does not count towards the verdict.";
+    "controller: the longest time without an active controller. clients: the longest stall of a client.";
 [[nodiscard]] std::array<std::string, kFigureColumns.size()> figure_cells(const assess::Row& row);
 
-/// One labelled line of the description of a row or a suggestion.
-struct Detail {
-  std::string_view label{};
-  std::string text{};
-  bool is_command = false;
-};
-[[nodiscard]] std::vector<Detail> row_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
+[[nodiscard]] doc::Items row_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
                                               const assess::Row& row);
-[[nodiscard]] std::vector<Detail> finding_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
+[[nodiscard]] doc::Items finding_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
                                                   const Finding& finding);
-/// The changes, the verdict with them and their trade-off. `in_full` adds their effects on single rows.
-[[nodiscard]] std::vector<Detail> suggestion_details(const AssessmentReport& report,
-                                                     const assess::Suggestion& suggestion, bool in_full);
+/// The changes, the verdict with them, their effects on single rows, and their trade-off.
+[[nodiscard]] doc::Items suggestion_details(const AssessmentReport& report,
+                                                     const assess::Suggestion& suggestion);
 /// A row with the worst figures of those that count towards the verdict and begin with `kind`, if it is given. Its
 /// title is empty if there are none.
 [[nodiscard]] assess::Row worst_counted(const assess::ModeAssessment& mode, std::optional<assess::FailureKind> kind);

@@ -8,6 +8,8 @@
 #include <cmath>
 #include <set>
 
+#include "sim/analysis/swarm/saved_part.hpp"
+
 namespace kraftsim::report::year {
 namespace {
 
@@ -27,12 +29,10 @@ std::string number_text(double number) {
   return std::abs(number) >= 10 ? fmt::format("{:.0f}", number) : fmt::format("{:.2g}", number);
 }
 
+/// A time beyond the range of Duration is about 292 years.
 std::string time_text(double nanoseconds) {
-  const double seconds = nanoseconds / 1e9;
-  for (const auto& [length, unit] : {std::pair{86'400.0, " days"}, {3600.0, " h"}, {60.0, " min"}}) {
-    if (std::abs(seconds) >= 2 * length) return number_text(seconds / length) + unit;
-  }
-  return number_text(seconds) + " s";
+  constexpr double kLongest = 9e18;
+  return nanoseconds < kLongest ? duration_text(std::llround(nanoseconds)) : number_text(nanoseconds / 86'400e9) + " days";
 }
 
 std::string time_text(kraft::Duration length) { return time_text(static_cast<double>(length.count())); }
@@ -41,9 +41,9 @@ std::string amount_text(Scale scale, double amount) {
   switch (scale) {
     case Scale::kNanoseconds: return time_text(amount);
     case Scale::kPartsPerMillion:
-      return fmt::format("{:.{}f}%", 100 - std::max(amount, kLeastPpm) / 1e4,
+      return fmt::format("{:.{}f} %", 100 - std::max(amount, kLeastPpm) / 1e4,
                          std::clamp(5 - static_cast<int>(std::floor(std::log10(amount + 1e-6))), 1, 9));
-    case Scale::kProbability: return amount >= 0.0001 ? number_text(100 * amount) + "%" : fmt::format("{:.1e}", amount);
+    case Scale::kProbability: return amount >= 0.0001 ? percent_text(amount) : fmt::format("{:.1e}", amount);
     case Scale::kCount: break;
   }
   return number_text(amount);
@@ -154,8 +154,6 @@ std::string limit_subject(const Report& report, const forecast::LimitResult& lim
 }
 
 std::string limit_text(const Report& report, const forecast::LimitResult& limit) {
-  const char* verdict = limit.verdict == scenario::Verdict::kHeld ? "passed" : "undecided";
-  if (limit.verdict == scenario::Verdict::kViolated) verdict = "FAILED";
   std::string value = estimate_text(limit.limit.quantity, limit.estimate);
   if (kQuantities[limit.limit.quantity].scale == Scale::kPartsPerMillion) {  // in the unit of the limit
     const auto [mean, low, high] = limit.estimate.interval;
@@ -166,13 +164,34 @@ std::string limit_text(const Report& report, const forecast::LimitResult& limit)
   } else if (limit.verdict == scenario::Verdict::kViolated && is_vague(limit.estimate.interval)) {
     value = "at least " + amount_text(kQuantities[limit.limit.quantity].scale, limit.estimate.interval.low);
   }
-  return fmt::format("Limit {} ({}): {} with {}", limit.text, limit_subject(report, limit), verdict, value);
+  return fmt::format("{} ({}); estimated: {}", limit.text, limit_subject(report, limit), value);
+}
+
+std::string label_of(const Report& report, std::size_t configuration) {
+  const forecast::ConfigurationSummary& its = report.plan->configurations[configuration];
+  return title(scenario::mode_named(its.coordination)) + (its.variant.empty() ? "" : ", " + its.variant);
 }
 
 std::string headline(const Report& report) {
+  if (report.result.years.empty())
+    return fmt::format("{} of {} episodes are too few for estimates.", report.outcomes->size(), report.plan->episodes.size());
+  const auto failed = std::ranges::find(report.result.limits, scenario::Verdict::kViolated, &forecast::LimitResult::verdict);
+  if (failed != report.result.limits.end()) return "A limit is exceeded: " + limit_text(report, *failed) + ".";
+  const auto figure = [&](forecast::Quantity quantity) {
+    const forecast::YearlyEstimate& estimate = report.result.years.front().estimates[quantity];
+    const bool is_bound = !estimate.is_observed || is_vague(estimate.interval);
+    return (is_bound ? "less than " : "") + amount_text(kQuantities[quantity].scale, is_bound ? estimate.interval.high : estimate.interval.mean) +
+           (estimate.gap.empty() ? "" : " *");
+  };
+  return fmt::format(
+      "In an average year with {}, a partition rejects writes for {}, there is no active controller for {}, and the "
+      "probability of a loss is {}.",
+      label_of(report, 0), figure(forecast::kAcksAll), figure(forecast::kController), figure(forecast::kLoss));
+}
+
+std::string scope_text(const Report& report) {
   const std::size_t planned = report.plan->episodes.size();
   const std::size_t done = report.outcomes->size();
-  if (report.result.years.empty()) return fmt::format("{} of {} episodes are too few for estimates.", done, planned);
   double covered = 0;
   double skipped = 0;
   for (const auto& [episode, outcomes] : *report.outcomes) {
@@ -182,40 +201,38 @@ std::string headline(const Report& report) {
     }
   }
   return fmt::format(
-      "An average year, with 95% confidence intervals, from {}{} episodes (seed {}). Of their {}, {} were skipped as "
-      "settled.",
+      "{}, {}{} episodes, seed {}; {} simulated, {} of it skipped as settled", report.plan->subject,
       done, done < planned ? fmt::format(" of {}", planned) : "", report.plan->settings.seed, time_text(1e9 * covered),
       time_text(1e9 * skipped));
 }
 
-Rows cause_rows(const Report& report, std::size_t configuration) {
-  Rows rows{{"of", "share", "cause", "example"}};
+doc::Table cause_table(const Report& report, std::size_t configuration) {
+  doc::Table table{"lrll", {"of", "share", "cause", "example"}};
   for (const auto& [quantity, name] :
        {std::pair{forecast::kController, "controller"}, {forecast::kAcksAll, "writes"}, {forecast::kLoss, "loss"}}) {
     const forecast::Year& year = report.result.years[configuration];
     std::optional<forecast::Part> last;
     for (const forecast::Cause& cause : main_causes(quantity, year.estimates[quantity])) {
       const std::string label = year.parts.empty() ? name : fmt::format("{}, {}", name, part_title(cause.part));
-      rows.push_back({std::exchange(last, cause.part) == cause.part ? "" : label,
-                      fmt::format("{:.0f}%", 100 * cause.share), cause.name,
-                      example_name(report, configuration, cause.example)});
+      table.add({std::exchange(last, cause.part) == cause.part ? "" : label, percent_text(cause.share), cause.name,
+                 example_name(report, configuration, cause.example)});
     }
   }
-  return rows;
+  return table;
 }
 
-Rows rate_rows(const Report& report) {
-  Rows rows{{"failure", "per year", "each of", "length", "source"}};
+doc::Table rate_table(const Report& report) {
+  doc::Table table{"lrlll", {"failure", "per year", "each of", "length", "source"}};
   for (const scenario::Document& rate : report.plan->rates) {
     const auto shortest = rate.at("shortest_ns").get<double>();
     const auto longest = rate.at("longest_ns").get<double>();
     const std::string length = time_text(shortest) + (longest > shortest ? " to " + time_text(longest) : "");
     const scenario::Document racks = rate.value("racks", scenario::Document());
-    rows.push_back({rate.at("name").get<std::string>(), fmt::format("{:.6g}", rate.at("per_year").get<double>()),
+    table.add({rate.at("name").get<std::string>(), fmt::format("{:.6g}", rate.at("per_year").get<double>()),
                     rate.at("each").get<std::string>() + (racks.is_null() ? "" : ", " + racks.dump() + " racks"),
                     longest > 0 ? length : "-", rate.at("source").get<std::string>()});
   }
-  return rows;
+  return table;
 }
 
 std::vector<std::string> remarks(const Report& report, std::size_t configuration) {
@@ -225,7 +242,7 @@ std::vector<std::string> remarks(const Report& report, std::size_t configuration
   std::vector<std::string> texts;
   if (const forecast::YearlyEstimate& downtime = writes.is_observed ? writes : controller;
       downtime.elasticity >= kLeastElasticity) {
-    texts.push_back(fmt::format("The time without {} depends most on the rate of {}: 10% more adds {:.0f}%.",
+    texts.push_back(fmt::format("The time without {} depends most on the rate of {}: 10 % more adds {:.0f} %.",
                                 writes.is_observed ? "writes" : "a controller", downtime.main_rate,
                                 10 * downtime.elasticity));
   }
@@ -236,7 +253,7 @@ std::vector<std::string> remarks(const Report& report, std::size_t configuration
     };
     texts.push_back(fmt::format(
         "Compared with {} on the same episodes, the time without a controller is {}, and that without writes is {}.",
-        report.plan->configurations.front().label(), change(*controller.difference), change(*writes.difference)));
+        label_of(report, 0), change(*controller.difference), change(*writes.difference)));
   }
   if (const std::optional<std::uint64_t> episode = year.unrecovered_example) {
     texts.push_back(fmt::format("{} episodes per year do not recover without an operator, such as {}, where {}.{}",

@@ -1,12 +1,10 @@
 // The sentences and tables of a forecast's report, as plain text.
-// The first row of a table is its heading.
+// Its page and its JSON share them.
 #pragma once
 
 #include "sim/report/forecast/report.hpp"
 
 namespace kraftsim::report::year {
-
-using Rows = std::vector<std::vector<std::string>>;
 
 /// A row below a total: a part of the year, or a clients entry.
 struct Detail {
@@ -22,8 +20,12 @@ struct Detail {
 [[nodiscard]] std::string limit_subject(const Report& report, const forecast::LimitResult& limit);
 [[nodiscard]] std::string limit_text(const Report& report, const forecast::LimitResult& limit);
 [[nodiscard]] std::string headline(const Report& report);
-[[nodiscard]] Rows cause_rows(const Report& report, std::size_t configuration);
-[[nodiscard]] Rows rate_rows(const Report& report);
+/// The input, and the episodes that the estimates come from.
+[[nodiscard]] std::string scope_text(const Report& report);
+/// "KRaft", followed by the name of a variant.
+[[nodiscard]] std::string label_of(const Report& report, std::size_t configuration);
+[[nodiscard]] doc::Table cause_table(const Report& report, std::size_t configuration);
+[[nodiscard]] doc::Table rate_table(const Report& report);
 /// What the estimates of a configuration depend on, differ by and lack.
 [[nodiscard]] std::vector<std::string> remarks(const Report& report, std::size_t configuration);
 [[nodiscard]] std::vector<std::string> assumptions(const Report& report);

@@ -208,7 +208,7 @@ Document time_series(const scenario::Scenario& scenario, std::uint64_t seed, con
   // After Ctrl-C the user is waiting for the command to exit.
   const bool cut_short = run.at("verdict") == line(scenario::Verdict::kInconclusive) &&
                          run.at("ended_ns").get<std::int64_t>() < scenario.duration.count();
-  if (run.contains("now_ns") || cut_short) return nullptr;
+  if (cut_short) return nullptr;
   // A result does not record whether ties were shuffled; its digest decides.
   for (const bool shuffle_ties : {scenario.replay.shuffle_ties, !scenario.replay.shuffle_ties}) {
     if (Document series = repeat_for_series(scenario, seed, shuffle_ties, run); !series.is_null()) return series;

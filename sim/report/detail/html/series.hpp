@@ -23,7 +23,7 @@ struct Step {
 /// Keeps the peak and the last step of each of `buckets` equal intervals, if there are more steps than that would give.
 [[nodiscard]] std::vector<Step> downsample(std::vector<Step> steps, std::int64_t buckets);
 
-/// `run`: one of the "runs" of run_json. Returns null if the run is in progress, was cut short without a violation, or
+/// `run`: one of the "runs" of run_json. Returns null if the run was cut short without a violation, or
 /// cannot be reproduced. Otherwise an object with these members, each null if the scenario does not simulate it:
 ///   "commit_latency":   {"bucket_ns", "points": [[at_ns, median_ns, max_ns, batches]]}
 ///   "produce_latency", "end_to_end_latency":

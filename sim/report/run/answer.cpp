@@ -1,0 +1,186 @@
+// Durations are those of the metrics, so that the first line agrees with every table.
+// An outage is left out if another one that is stated already implies it.
+#include "sim/report/run/answer.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "sim/observe/measure/catalogue/queries.hpp"
+#include "sim/observe/measure/watched_faults.hpp"
+#include "sim/observe/measure/waves.hpp"
+#include "sim/observe/narrative/impact.hpp"
+#include "sim/observe/narrative/reason_text.hpp"
+#include "sim/observe/narrative/timeline.hpp"
+#include "sim/report/engine_notes.hpp"
+#include "sim/run/expect.hpp"
+
+namespace kraftsim::report {
+namespace run_answer {
+namespace {
+
+using measure::Entry;
+using measure::Kind;
+using measure::Measures;
+
+/// The longest outage of one kind. It lasted at least measure::kNoticed.
+struct Outage {
+  Kind kind{};
+  measure::Sample length;
+  const Entry* event = nullptr;  // null in some results of earlier releases
+};
+
+std::optional<Outage> outage_of(const Measures& measures, Kind kind) {
+  const Entry* const event = tally(measures.events, kind).longest;
+  std::optional<measure::Sample> length;
+  if (kind == Kind::kClientsSlow) {
+    if (event != nullptr) length = {event->duration.value_or(kraft::Duration{}).count(), event->open};
+  } else {
+    length = measure::metric_of(kind)->sample(measures, 0);
+  }
+  if (!length || length->value < measure::kNoticed.count()) return std::nullopt;
+  return Outage{kind, *length, event};
+}
+
+/// The longest first.
+std::vector<Outage> outages_of(const Measures& measures) {
+  using enum Kind;
+  std::vector<Outage> all;
+  const auto is_implied = [&](const Outage& outage, Kind by) {
+    const auto other = std::ranges::find(all, by, &Outage::kind);
+    return other != all.end() && outage.length.value <= other->length.value + other->length.value / 5;
+  };
+  for (const Kind kind : {kControllerLost, kWritingStood, kPartitionsUnserved, kAcksAllUnavailable, kReadingStood,
+                          kChangesStood, kClientsSlow}) {
+    const std::optional<Outage> outage = outage_of(measures, kind);
+    if (!outage || (kind == kChangesStood && is_implied(*outage, kControllerLost))) continue;
+    if (kind == kAcksAllUnavailable && (is_implied(*outage, kWritingStood) || is_implied(*outage, kPartitionsUnserved)))
+      continue;
+    all.push_back(*outage);
+  }
+  std::ranges::stable_sort(all, std::greater(), [](const Outage& outage) { return outage.length.value; });
+  return all;
+}
+
+std::string outage_phrase(const Measures& measures, const Outage& outage) {
+  const Entry* const event = outage.event;
+  const std::string length =
+      (outage.length.open ? "for at least " : "for ") + measure::about(kraft::Duration(outage.length.value));
+  const std::string partitions = event != nullptr && event->count && event->total
+                                     ? measure::grouped(*event->count) + " of " + support::plural(*event->total, "partition", "partitions")
+                                     : "partitions";
+  switch (outage.kind) {
+    case Kind::kControllerLost: return "no active controller " + length;
+    case Kind::kChangesStood: return "no metadata writes " + length;
+    case Kind::kPartitionsUnserved: return partitions + " had no leader " + length;
+    case Kind::kAcksAllUnavailable: return partitions + " could not acknowledge acks=all writes " + length;
+    case Kind::kWritingStood: return "producers stalled " + length;
+    case Kind::kReadingStood: return "consumers stalled " + length;
+    default: break;
+  }
+  const bool reads = measures.data.clients.at(static_cast<std::size_t>(event->client.value_or(0))).reads;
+  return (reads ? "consumers were slow " : "producers were slow ") + length;
+}
+
+const Entry* loss_event(const Measures& measures) {
+  using enum Kind;
+  if (!measure::data_loss(measures)) return nullptr;
+  for (const Kind kind : {kMetadataLost, kTopicsDeleted, kUncleanElection, kRecordsLost}) {
+    if (const measure::Tally losses = tally(measures.events, kind)) return losses.largest;
+  }
+  return nullptr;
+}
+
+/// "At 10.0 s, broker 1 is paused for 12 s."
+std::string fault_sentence(const Measures& measures, std::size_t fault) {
+  constexpr std::string_view kPrefix = "fault: ";
+  const auto is_its_entry = [&](const Entry& entry) {
+    return entry.kind == Kind::kFault && !entry.faults.empty() && entry.faults.front() == fault;
+  };
+  const auto entry = std::ranges::find_if(measures.events, is_its_entry);
+  std::string_view text = entry == measures.events.end() ? measures.faults.at(fault).fault : entry->text;
+  if (text.starts_with(kPrefix)) text.remove_prefix(kPrefix.size());
+  return fmt::format("At {}, {}.", measure::moment(measures.faults.at(fault).at), text);
+}
+
+}  // namespace
+}  // namespace run_answer
+
+std::string impact_phrase(const measure::Measures& measures) {
+  constexpr std::size_t kMostOutages = 3;
+  const std::vector<run_answer::Outage> outages = run_answer::outages_of(measures);
+  // The summary words everything but outages with care, such as losses, unfinished operations and what is unknown.
+  const bool has_more = measure::data_loss(measures) || !measures.migration.empty() || measures.admin_changes_failed > 0 ||
+                        rolls_incomplete(measures, 0) > 0;
+  std::vector<std::string> parts;
+  if (outages.empty() || has_more) parts.push_back(outages.empty() ? measures.summary : measures.summary.substr(0, measures.summary.find("; ")));
+  for (const run_answer::Outage& outage : outages) {
+    if (parts.size() < kMostOutages) parts.push_back(outage_phrase(measures, outage));
+  }
+  if (measures.data.failed > 0 && !outages.empty())
+    parts.push_back(support::plural(measures.data.failed, "record", "records") + " failed");
+  if (measures.ends_degraded()) parts.emplace_back("the cluster ends degraded");
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+std::string failure_phrase(const scenario::RunResult& run) {
+  const bool is_of_invariant = run.verdict == scenario::Verdict::kViolated && run.invariant != "Expectation";
+  if (!is_of_invariant) return run.detail;
+  return fmt::format("{} is violated at {}: {}", invariant_text(run), measure::moment(run.violated_at), run.detail);
+}
+
+Harm harm_of(const measure::Measures& measures) {
+  if (const auto loss = measure::data_loss(measures))
+    return loss == measure::DataLoss::kObserved ? Harm::kLoss : Harm::kPossibleLoss;
+  if (measures.ends_degraded()) return Harm::kDegraded;
+  return run_answer::outages_of(measures).empty() ? Harm::kNone : Harm::kOutage;
+}
+
+std::string finding_of(Harm harm) {
+  return std::array{"", "OUTAGE", "DEGRADED", "POSSIBLE DATA LOSS", "DATA LOSS"}.at(static_cast<std::size_t>(harm));
+}
+
+const measure::Entry* leading_event(const measure::Measures& measures, const measure::Metric* metric) {
+  if (metric != nullptr && metric->event) {
+    if (const measure::Tally its = tally(measures.events, *metric->event)) return its.longest;
+  }
+  if (const measure::Entry* const loss = run_answer::loss_event(measures)) return loss;
+  for (const run_answer::Outage& outage : run_answer::outages_of(measures)) {
+    if (outage.event != nullptr) return outage.event;
+  }
+  return tally(measures.events, measure::Kind::kDegradedEnd).longest;
+}
+
+const measure::Entry* leading_event(const scenario::Scenario& scenario, const scenario::RunResult& run) {
+  const auto failed = std::ranges::find(run.expect, false, &scenario::ExpectationResult::held);
+  const auto expected = failed == run.expect.end()
+                            ? scenario.expect.end()
+                            : std::ranges::find(scenario.expect, failed->text, scenario::expectation_text);
+  return leading_event(run.measures, expected == scenario.expect.end() ? nullptr : measure::find_metric(expected->metric));
+}
+
+std::string cause_of(const measure::Measures& measures, const measure::Entry& event) {
+  const std::set<std::size_t> faults(event.faults.begin(), event.faults.end());  // in order of time
+  std::vector<std::string> sentences;
+  if (!faults.empty()) sentences.push_back(run_answer::fault_sentence(measures, *faults.begin()));
+  if (faults.size() > 2) sentences.push_back(fmt::format("{} more faults contribute.", faults.size() - 2));
+  if (faults.size() > 1) sentences.push_back(run_answer::fault_sentence(measures, *faults.rbegin()));
+  const std::string reasons = measure::because(event.reasons, measures.naming());
+  sentences.push_back(doc::sentence(reasons.empty() ? event.text : reasons.substr(2)));
+  return fmt::format("{}", fmt::join(sentences, " "));
+}
+
+std::string timeouts_of(const measure::Entry& event) {
+  std::set<std::string> keys;
+  for (const cluster::Reason& reason : event.reasons) {
+    if (!reason.key.empty() && reason.timeout) keys.insert(reason.key);
+  }
+  if (keys.empty() || event.open) return {};
+  return fmt::format("{} {} this duration; 'kraftsim explain' tests other values.", fmt::join(keys, " and "),
+                     keys.size() == 1 ? "determines" : "determine");
+}
+
+}  // namespace kraftsim::report
