@@ -51,8 +51,8 @@ std::vector<std::string> files_of(const std::vector<std::string>& operands,
 }
 
 /// A profile has latencies or service times, and nothing that a scenario must have.
-void refuse_profile(const std::string& file) {
-  const auto json = nlohmann::json::parse(scenario::scenario_text(file), nullptr, false, true);
+void refuse_profile(const std::string& text, const std::string& file) {
+  const auto json = nlohmann::json::parse(text, nullptr, false, true);
   const auto has = [&](const char* key) { return json.is_object() && json.contains(key); };
   if (has("duration") || has("cluster") || (!has("network") && !has("disk") && !has("service"))) return;
   constexpr const char* kWhere =
@@ -67,8 +67,9 @@ scenario::Scenario read(const std::string& file, const scenario::ReadOptions& op
   const fs::path folder = path.parent_path();
   std::error_code none;
   if (folder.filename() != "profiles" || !fs::exists(path, none)) {
-    refuse_profile(file);
-    return scenario::read_file(file, options);
+    const std::string text = scenario::scenario_text(file);  // a pipe can be read only once
+    refuse_profile(text, file);
+    return scenario::read_text(text, file, options);
   }
   const nlohmann::json around{
       {"version", 1}, {"description", "Anything."}, {"duration", "1s"}, {"profile", path.stem().string()}};

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import re
+import subprocess
 
 import pytest
-from cli_process import FAILING, GOOD, SMALL, kraftsim
+from cli_process import BIN, FAILING, GOOD, ROOT, SMALL, kraftsim
 
 
 def test_a_profile_in_the_wrong_place_is_called_one(tmp_path):
@@ -98,3 +99,8 @@ def test_set_is_checked_too():
     assert done.returncode == 3
     assert done.stderr.startswith("--set /cluster/controllers/count=0: error: /cluster/controllers/count: ")
     assert "from 1 to 99, got 0" in done.stderr
+
+
+def test_a_pipe_is_read_once():
+    done = subprocess.run(["bash", "-c", '"$0" check <(cat "$1")', BIN, ROOT / SMALL], capture_output=True, check=False)
+    assert done.returncode == 0, done.stderr
