@@ -154,14 +154,13 @@ int perform(const std::vector<std::string>& arguments) {
 const std::vector<CommandGroup>& command_groups() {
   // tidy: allow(static) because it is constant and of a type that cannot be constexpr
   static const std::vector<CommandGroup> kGroups{
-      {"Simulate", {run_command(), sweep_command(), merge_command(), check_command(), engine_command()}},
-      {"Analyse",
-       {assess_command(), forecast_command(), compare_command(), tune_command(), explain_command(), diff_command()}},
-      {"Test",
-       {init_command(), swarm_command(), explore_command(), shrink_command(), replay_command(), materialise_command()}},
+      {"Main commands",
+       {run_command(), sweep_command(), compare_command(), explain_command(), assess_command(), forecast_command(),
+        swarm_command(), incident_command(), import_command(), check_command(), init_command()}},
+      {"Searches", {explore_command(), tune_command(), shrink_command(), merge_command()}},
+      {"Single runs", {replay_command(), materialise_command(), diff_command(), engine_command()}},
       {"Real clusters",
-       {import_command(), incident_command(), calibrate_command(), plan_command(), quorum_command(), metadata_command(),
-        log_command(), storage_command()}},
+       {plan_command(), calibrate_command(), quorum_command(), metadata_command(), log_command(), storage_command()}},
       {"Reference",
        {list_command(), show_command(), schema_command(), completion_command(), version_command(), help_command()}}};
   return kGroups;

@@ -88,8 +88,8 @@ std::optional<scenario::Coordination> only(const Arguments& arguments) {
       choice("coordination", arguments["coordination"].as<std::string>(), kCoordinations));
 }
 
-void add_coordination_option(Options& options, const char* what) {
-  options.add_options()("coordination", one_of("coordination", kCoordinations), what);
+void add_coordination_option(Options& options, const char* what, std::size_t modes) {
+  options.add_options()("coordination", one_of("coordination", Words(kCoordinations).first(modes)), what);
 }
 
 void add_format_option(Options& options, std::size_t formats) {

@@ -25,7 +25,8 @@ void add_run_options(Options& options, std::size_t formats = 4);
 /// --format, --quiet, --color.
 void add_result_options(Options& options, std::size_t formats = 2);
 void add_format_option(Options& options, std::size_t formats = 2);
-void add_coordination_option(Options& options, const char* what);
+/// `modes`: how many of kraft, zookeeper and migration the command accepts.
+void add_coordination_option(Options& options, const char* what, std::size_t modes = 3);
 /// --jobs, which jobs() of many.hpp reads.
 void add_jobs_option(Options& options);
 /// --set. `prefix` begins its help.

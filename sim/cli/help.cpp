@@ -2,11 +2,13 @@
 // Names, value names and defaults still come from its option descriptions, so help always matches the parser.
 #include "sim/cli/help.hpp"
 
+#include <ranges>
 #include <span>
 #include <string_view>
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "sim/cli/exit_code.hpp"
@@ -120,9 +122,13 @@ std::string overview_help() {
       "kraftsim is a deterministic discrete-event simulator of Kafka's control plane (KRaft or ZooKeeper).\n"
       "Clock, network, disk and CPU are simulated, so the same scenario and seed give the same run.\n\n"
       "usage: kraftsim <command> [operands] [options]\n";
-  for (const CommandGroup& group : command_groups()) {
-    text += fmt::format("\n{}:\n", group.title);
-    for (const Command& command : group.commands) text += fmt::format("  {:<12} {}\n", command.name, command.summary);
+  const CommandGroup& first = command_groups().front();
+  text += fmt::format("\n{}:\n", first.title);
+  for (const Command& command : first.commands) text += fmt::format("  {:<9} {}\n", command.name, command.summary);
+  text += "\nOther commands (see 'kraftsim help COMMAND'):\n";
+  for (const CommandGroup& group : std::span(command_groups()).subspan(1)) {
+    const auto names = group.commands | std::views::transform(&Command::name);
+    text += fmt::format("  {:<15} {}\n", fmt::format("{}:", group.title), fmt::join(names, ", "));
   }
   text +=
       "\nGetting started:\n"

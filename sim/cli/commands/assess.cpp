@@ -58,7 +58,7 @@ void add_options(Options& options) {
   add("fail-on-stalls", po::bool_switch(),
       "count GC pauses, disk stalls, slow brokers and lossy links towards the verdict");
   add("fail-on-pairs", po::bool_switch(), "count pairs of failures towards the verdict; requires --depth 2");
-  add_coordination_option(options, "assess only this metadata mode");
+  add_coordination_option(options, "assess only this metadata mode", /*modes=*/2);
   add_set_option(options);
   add("save-scenario", po::value<std::string>()->value_name("FILE"),
       "write the imported scenario to this file, as 'kraftsim import --out' does");

@@ -31,7 +31,7 @@ void add_all_options(Options& options) {
       "out", boost::program_options::value<std::string>()->default_value("build/forecast")->value_name("DIR"),
       "directory for an example of each main cause");
   add_search_options(options);
-  add_coordination_option(options, "metadata mode (default: each mode of FILE)");
+  add_coordination_option(options, "metadata mode (default: each mode of FILE)", /*modes=*/2);
   add_set_option(options);
   add_output_options(options);
 }

@@ -29,7 +29,7 @@ void tune_options(Options& options) {
       ("metric", po::value<std::string>()->value_name("NAME")->default_value("controller_failover"),
        "rank settings by their effect on this metric (see 'kraftsim list metrics')");
   add_jobs_option(options);
-  add_coordination_option(options, "metadata mode to tune (default: the scenario's first)");
+  add_coordination_option(options, "metadata mode to tune (default: the scenario's first)", /*modes=*/2);
   add_set_option(options);
   add_engine_options(options);
   add_output_options(options);

@@ -25,11 +25,22 @@ def examples(name: str) -> list[list[str]]:
 
 
 def test_every_command_is_in_exactly_one_group() -> None:
-    assert [group["title"] for group in HELP["groups"]] == ["Simulate", "Analyse", "Test", "Real clusters", "Reference"]
     grouped = [command["name"] for group in HELP["groups"] for command in group["commands"]]
     declared = re.findall(r"Command (\w+)_command\(\);", (ROOT / "sim/cli/command.hpp").read_text())
     assert sorted(grouped) == sorted([*declared, "help"])
-    assert re.findall(r"^  ([a-z]+)  ", kraftsim("help").stdout, re.MULTILINE) == grouped
+
+
+def test_the_overview_describes_the_main_commands_and_names_the_others() -> None:
+    text = kraftsim("help").stdout
+    main = "run sweep compare explain assess forecast swarm incident import check init"
+    assert " ".join(name for name, command in COMMANDS.items() if command["summary"] in text) == main
+    assert main.split() + ", ".join(re.findall(r"^  [\w ]+:  +(.+)", text, re.MULTILINE)).split(", ") == list(COMMANDS)
+
+
+@pytest.mark.parametrize("name", ["assess", "forecast", "tune"])
+def test_a_command_that_refuses_migrations_does_not_offer_them(name: str) -> None:
+    (option,) = [option for option in COMMANDS[name]["options"] if option["name"] == "--coordination"]
+    assert option["value"] == "kraft|zookeeper"
 
 
 def test_every_exit_code_is_described() -> None:
