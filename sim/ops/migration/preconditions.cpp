@@ -1,5 +1,5 @@
-// The preconditions of a migration, one function each. A precondition holds only if the input covers everything that
-// it is about; otherwise it is reported as unknown, with a way to check it.
+// The preconditions of a migration, one function each. A precondition holds only if the input decides it for every
+// broker that the input shows; otherwise it is reported as unknown, with a way to check it.
 #include "sim/ops/migration/detail/plan_context.hpp"
 
 #include <algorithm>
@@ -68,8 +68,12 @@ class Preconditions : PlanContext {
  private:
   using PlanContext::cluster_id;
 
-  [[nodiscard]] bool has_all_broker_ids() const {
-    return cluster_.counts_all_brokers && cluster_.brokers.size() == broker_count();
+  [[nodiscard]] bool has_all_broker_ids() const { return cluster_.brokers.size() == broker_count(); }
+  /// A precondition that is met by every broker of the input, which need not be every broker of the cluster.
+  [[nodiscard]] PlanCheck holds_for_brokers(const std::string& what, const std::string& how) const {
+    const std::string given = support::plural(std::ssize(cluster_.brokers), "broker", "brokers");
+    return {CheckState::kHolds, what,
+            cluster_.counts_all_brokers ? how : fmt::format("It holds for the {} given. {}", given, how)};
   }
   [[nodiscard]] bool has_all_configurations() const {
     return has_all_broker_ids() && !cluster_.settings.empty() && std::ranges::all_of(cluster_.brokers, [&](NodeId id) {
@@ -147,7 +151,7 @@ class Preconditions : PlanContext {
                                    has_comment ? ": a comment must be on its own line, or Kafka does not start" : "",
                                    has_comment ? fix(Remedy::kCorrectConfig) : see(KafkaDocs::kUpgrade))});
     } else if (known == cluster_.settings.size() && has_all_configurations()) {
-      found.push_back({CheckState::kHolds, what, "Verified in every broker's configuration."});
+      found.push_back(holds_for_brokers(what, "Verified in each broker's configuration."));
     } else {
       found.push_back({CheckState::kUnknown, what,
                        "Check each server.properties. If it is not set, it defaults to the broker's release."});
@@ -184,9 +188,9 @@ class Preconditions : PlanContext {
     }
     const std::string what = "Controller ids differ from broker ids, because KRaft uses one id space for both.";
     if (has_all_broker_ids()) {
-      found.push_back({CheckState::kHolds, what,
-                       fmt::format("The broker ids are {}, and the plan assigns {} to the controllers.",
-                                   line(cluster_.brokers), line(controllers_))});
+      found.push_back(
+          holds_for_brokers(what, fmt::format("The broker ids are {}, and the plan assigns {} to the controllers.",
+                                              line(cluster_.brokers), line(controllers_))));
     } else {
       found.push_back(
           {CheckState::kUnknown, what,
@@ -349,13 +353,14 @@ class Preconditions : PlanContext {
   }
 
   void configurations(std::vector<PlanCheck>& found) const {
-    if (!has_all_configurations()) {
+    const bool lists_brokers = cluster_.counts_all_brokers || !cluster_.topic_descriptions.empty();
+    if (!has_all_configurations() || !lists_brokers) {
       found.push_back(
           {CheckState::kUnknown, "Every broker has an explicit broker.id and the settings that this plan uses.",
            lacks_a_configuration() ? "The input does not include every broker's configuration. Provide each "
                                      "server.properties, and ZooKeeper's data, which lists the brokers."
                                    : "The input does not confirm that these configurations are those of all brokers. "
-                                     "Provide ZooKeeper's data, which lists the brokers."});
+                                     "Provide ZooKeeper's data or the output of kafka-topics --describe."});
     }
     for (const Deployment::Node& node : cluster_.settings) {
       if (!node.settings.hidden_key.empty()) {
@@ -380,9 +385,9 @@ class Preconditions : PlanContext {
     for (const auto& [key, value] : settings_) {
       if (!is_printable_key(key, value)) continue;
       if (has_placeholder(value)) unresolved.push_back(key);
-      const bool is_replaced = key == "broker.id" || key == "log.dir" || key == "inter.broker.protocol.version" ||
-                               key == "security.inter.broker.protocol";
-      if (!is_replaced && !controller.contains("\n" + property_line(key, ""))) omitted.push_back(key);
+      const bool is_for_brokers = key == "broker.id" || key == "broker.rack" || key == "log.dir" ||
+                                  key == "inter.broker.protocol.version" || key == "security.inter.broker.protocol";
+      if (!is_for_brokers && !controller.contains("\n" + property_line(key, ""))) omitted.push_back(key);
     }
     if (!unresolved.empty() || settings_.contains("config.providers")) {
       found.push_back(
@@ -518,9 +523,9 @@ class Preconditions : PlanContext {
                                    "user. Making it one gives every unauthenticated client full access. {}",
                                    why, kAnonymous, see(KafkaDocs::kAuthorization))});
     } else if (!security_.principal.empty() && share_principal) {
-      found.push_back({CheckState::kHolds, what,
-                       fmt::format("They authenticate as {}, which controller.properties lists in super.users.",
-                                   security_.principal)});
+      found.push_back(holds_for_brokers(
+          what, fmt::format("They authenticate as {}, which controller.properties lists in super.users.",
+                            security_.principal)));
     } else {
       found.push_back({CheckState::kUnknown, what,
                        fmt::format("{} Add both principals to super.users in controller.properties. Before restarting "
@@ -537,10 +542,11 @@ class Preconditions : PlanContext {
           has_all_configurations() && std::ranges::all_of(cluster_.settings, [&](const Deployment::Node& node) {
             return node.settings.value("authorizer.class.name") == set;
           });
-      found.push_back({on_all ? CheckState::kHolds : CheckState::kUnknown, what,
-                       "StandardAuthorizer replaces AclAuthorizer, which requires ZooKeeper: on the controllers from "
-                       "the start, and on each broker when it restarts in KRaft mode. Existing ACLs are migrated. "
-                       "Every broker must currently use AclAuthorizer."});
+      const std::string how =
+          "StandardAuthorizer replaces AclAuthorizer, which requires ZooKeeper: on the controllers from the start, and "
+          "on each broker when it restarts in KRaft mode. Existing ACLs are migrated. Every broker must currently use "
+          "AclAuthorizer.";
+      found.push_back(on_all ? holds_for_brokers(what, how) : PlanCheck{CheckState::kUnknown, what, how});
     } else if (set == kSimpleAclAuthorizer) {
       found.push_back({CheckState::kProblem, what,
                        fmt::format("SimpleAclAuthorizer was removed in Kafka 3.0. Replace it with {}, which reads the "

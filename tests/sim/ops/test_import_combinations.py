@@ -177,4 +177,4 @@ def test_a_plan_takes_the_isr_from_the_topics(cli, write, topics, partition, sta
     plan = cli("plan", "migration", *files, topics("1,2,3", **partition), "--no-runs", "--format", "json").stdout
     check = next(check for check in json.loads(plan)["checks"] if check["description"] == "Every replica is in sync.")
     assert check["state"] == state and "According to topics.txt" in check["how"]
-    assert "does not include every broker" not in plan and "does not confirm" in plan
+    assert "does not include every broker" not in plan and "does not confirm" not in plan

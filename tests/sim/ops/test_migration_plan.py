@@ -101,14 +101,30 @@ def test_a_gap_in_the_transaction_logs_is_no_evidence(plan, data):
     assert plan(data).check(LEFT_BEHIND)["state"] == "check"
 
 
-def test_a_sample_of_the_brokers_proves_nothing_about_all(plan, data):
-    settings = AUTHORIZER + "inter.broker.protocol.version=3.9\nsuper.users=User:ANONYMOUS\n"
-    about_all = ("inter.broker.protocol.version", "The authorizer", "The controller and broker principals are super")
-    sample = plan(settings=settings, brokers=(101, 102, 103))
-    assert {sample.check(what)["state"] for what in (*about_all, DISTINCT_IDS, "Every partition has at")} == {"check"}
-    for brokers, state in (((101, 101, 102), "check"), ((101, 102, 103), "holds")):
-        result = plan(data, settings=settings, brokers=brokers)
-        assert {result.check(what)["state"] for what in about_all} == {state}
+DECIDING = AUTHORIZER + "inter.broker.protocol.version=3.9\nsuper.users=User:ANONYMOUS\nbroker.rack=a\n"
+ABOUT_ALL = ("inter.broker.protocol.version", "The authorizer", "The controller and broker principals are super")
+
+
+@pytest.fixture
+def topics(write):
+    partition = "\tTopic: t\tPartition: 0\tLeader: 101\tReplicas: 101,102,103\tIsr: 101,102,103\n"
+    return write("topics.txt", f"Topic: t\tPartitionCount: 1\tReplicationFactor: 3\tConfigs:\n{partition}")
+
+
+def test_a_sample_of_the_brokers_proves_nothing_about_all(plan, data, topics):
+    for listing, brokers in (([], (101,)), ([data], (101, 101, 102)), ([topics], (101, 102))):
+        result = plan(*listing, settings=DECIDING, brokers=brokers)
+        assert {result.check(what)["state"] for what in ABOUT_ALL} == {"check"}
+
+
+def test_a_prerequisite_that_every_given_file_decides_holds_for_those_brokers(plan, data, topics):
+    for listing in ([], [topics], [data]):
+        result = plan(*listing, settings=DECIDING, brokers=(101, 102, 103))
+        for check in map(result.check, (*ABOUT_ALL, DISTINCT_IDS)):
+            assert check["state"] == "holds"
+            assert ("holds for the 3 brokers given" in check["how"]) == (listing != [data])
+        unknown = " ".join(check["how"] for check in result["checks"] if check["state"] == "check")
+        assert ("those of all brokers" in unknown) == (not listing) and "Not copied" not in unknown
 
 
 @pytest.mark.parametrize("path", ["/brokers/ids/102", "/brokers/topics/probe/partitions/0/state"])
@@ -122,7 +138,8 @@ def test_the_data_of_a_stopped_cluster_proves_no_health(plan, data):
         commit(data, DELETE, f"/brokers/ids/{broker}")
     result = plan(data, brokers=())
     assert result["brokers"] == 3
-    assert result.check(IN_SYNC)["state"] == result.check(DISTINCT_IDS)["state"] == "check"
+    assert result.check(IN_SYNC)["state"] == "check"
+    assert "holds for the 3 brokers given" in result.check(DISTINCT_IDS)["how"]
 
 
 def test_a_controller_does_not_take_the_id_of_a_stopped_broker(plan, data):
