@@ -183,7 +183,8 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) { return Value(static_cast<std::int64_t>(m.failovers.size())); }},
     Metric{"commit_latency", "commit latency", kLatency, kLatencies, kNoEvent,
            Unit::kNanoseconds, "batch",
-           "time from append to commit, per batch (Kafka's metric divides by the number of records)",
+           "time from append to commit, per batch (Kafka's metric divides by the number of records); it excludes the "
+           "wait for an active controller, which operation_latency includes",
            "kafka.server:type=raft-metrics commit-latency-avg, commit-latency-max",
            [](const Measures& m, std::size_t i) { return Value(m.commit.total_ns[i]); }}
         .open_if(in_tail<&CommitStages::total_tail>),
@@ -237,7 +238,7 @@ constexpr std::array kMetrics{
            Unit::kNanoseconds, "run",
            "median commit_latency after the faults", "", commit_median<When::kAfter>},
     Metric{"unavailable_controller",
-           "controller unavailability",
+           "no active controller",
            kOutage,
            kController,
            Kind::kControllerLost,
@@ -254,7 +255,7 @@ constexpr std::array kMetrics{
            "longest interval without an active controller that can commit", "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.controller_longest.count()); }}
         .open_if(so_far::controller),
-    Metric{"unavailable_changes", "metadata write unavailability", kOutage, kOperations, Kind::kChangesStood,
+    Metric{"unavailable_changes", "no metadata writes", kOutage, kOperations, Kind::kChangesStood,
            Unit::kNanoseconds, "run",
            "total time with metadata operations pending and none succeeding; an interval counts if it lasts 200 ms, or "
            "four times the median latency before the first fault if that is longer; no value without operations",

@@ -32,6 +32,39 @@ std::size_t rows(const Measures& measures) {
   return (measures.*kRows).size();
 }
 
+/// The rows of one list of every failover, such as its rounds.
+template <auto kList> std::size_t rows_of_failovers(const Measures& measures) {
+  std::size_t count = 0;
+  for (const Failover& failover : measures.failovers) count += (failover.*kList).size();
+  return count;
+}
+
+/// The index of that row's failover, and the row.
+template <auto kList> auto row_of_failovers(const Measures& measures, std::size_t row) {
+  std::size_t failover = 0;
+  while (row >= (measures.failovers.at(failover).*kList).size()) row -= (measures.failovers[failover++].*kList).size();
+  return std::pair(failover, &(measures.failovers[failover].*kList)[row]);
+}
+
+template <auto kList> ColumnCard failover_column() {
+  return {"failover", Unit::kNone, "zero-based row of its failover within the run",
+          +[](const Measures& m, std::size_t i) {
+            return Number(static_cast<std::int64_t>(row_of_failovers<kList>(m, i).first));
+          }};
+}
+
+const ElectionRound& round_at(const Measures& measures, std::size_t row) {
+  return *row_of_failovers<&Failover::rounds>(measures, row).second;
+}
+
+std::string votes_at(const Measures& measures, std::size_t row) {
+  std::string text;
+  for (const RoundVote& vote : round_at(measures, row).votes) {
+    text += (text.empty() ? "" : ", ") + (vote.voter ? who(measures, *vote.voter) + ": " : "") + line(vote.result);
+  }
+  return text;
+}
+
 // ---- columns that several tables have ----
 
 constexpr std::string_view kFrom = "start time";
@@ -146,21 +179,31 @@ std::vector<TableCard> make_tables() {
                     }},
                    {"epoch", Unit::kNone, "the epoch of the new controller",
                     +[](const Measures& m, std::size_t i) { return m.failovers[i].epoch; }}}},
+      {.name = "rounds",
+       .per = "round",
+       .what = "the election rounds of each failover: one node's attempt to be elected",
+       .rows = rows_of_failovers<&Failover::rounds>,
+       .columns = {failover_column<&Failover::rounds>(),
+                   {"at_ns", Unit::kNanoseconds, kFrom,
+                    +[](const Measures& m, std::size_t i) { return time(round_at(m, i).at); }},
+                   {"type", Unit::kNone, "pre_vote, vote or znode (creating /controller)",
+                    +[](const Measures& m, std::size_t i) { return line(round_at(m, i).type); }},
+                   {"candidate", Unit::kNone, "the node that tried to be elected",
+                    +[](const Measures& m, std::size_t i) { return who(m, round_at(m, i).candidate); }},
+                   {"epoch", Unit::kNone, "the epoch of the request",
+                    +[](const Measures& m, std::size_t i) { return Number(round_at(m, i).epoch); }},
+                   {"trigger", Unit::kNone, "the event that started it, such as a fetch timeout",
+                    +[](const Measures& m, std::size_t i) { return round_at(m, i).trigger; }},
+                   {"won", Unit::kNone, "1 if it gained a majority or created the znode, else 0",
+                    +[](const Measures& m, std::size_t i) { return Number(round_at(m, i).won ? 1 : 0); }},
+                   {"votes", Unit::kNone, "the response of each other voter, or of ZooKeeper", &votes_at}}},
       {.name = "brokers",
        .per = "broker",
        .what = "time from the fault until each broker discovers the new controller, per failover (KRaft)",
-       .rows =
-           +[](const Measures& m) {
-             std::size_t count = 0;
-             for (const Failover& failover : m.failovers) count += failover.brokers.size();
-             return count;
-           },
+       .rows = rows_of_failovers<&Failover::brokers>,
        .columns = {{"broker", Unit::kNone, "the broker",
                     +[](const Measures& m, std::size_t i) { return who(m, turned_at(m, i).second->broker); }},
-                   {"failover", Unit::kNone, "zero-based row of its failover within the run",
-                    +[](const Measures& m, std::size_t i) {
-                      return Number(static_cast<std::int64_t>(turned_at(m, i).first));
-                    }}}},
+                   failover_column<&Failover::brokers>()}},
       {.name = "fencings",
        .per = "fencing",
        .what = "intervals in which a broker could not lead partitions because it was fenced or had shut down",
@@ -284,9 +327,7 @@ std::vector<ColumnCard> columns_of(const TableCard& table) {
 }
 
 std::pair<std::size_t, const Turned*> turned_at(const Measures& measures, std::size_t row) {
-  std::size_t failover = 0;
-  while (row >= measures.failovers.at(failover).brokers.size()) row -= measures.failovers[failover++].brokers.size();
-  return {failover, &measures.failovers[failover].brokers[row]};
+  return row_of_failovers<&Failover::brokers>(measures, row);
 }
 
 }  // namespace kraftsim::measure
