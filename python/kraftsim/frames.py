@@ -25,13 +25,21 @@ def _number(label: Any) -> float | None:
     return None
 
 
+def sizes_of(labels: Iterable[Any]) -> tuple[list[float], str] | None:
+    """The values of a grid parameter as numbers with their unit, if all are numbers or all are durations."""
+    labels = list(labels)
+    for size, scale, unit in ((_number, 1, ""), (_duration_ns, 1e9, "s")):
+        sizes = [value / scale for value in map(size, labels) if value is not None]
+        if len(sizes) == len(labels):
+            return sizes, unit
+    return None
+
+
 def sorted_labels[Label](labels: Iterable[Label]) -> list[Label]:
     """The distinct values of a grid parameter: ascending if all are durations or numbers, otherwise as they come."""
     distinct = list(dict.fromkeys(labels))
-    for size in (_duration_ns, _number):
-        sizes = [size(label) for label in distinct]
-        if None not in sizes:
-            return sorted(distinct, key=lambda label: size(label) or 0)
+    if found := sizes_of(distinct):
+        return sorted(distinct, key=dict(zip(distinct, found[0], strict=True)).__getitem__)
     return distinct
 
 
@@ -73,7 +81,7 @@ def _values(column: Column, durations: Durations) -> Any:
 
 def data_frame(columns: Iterable[Column], durations: Durations) -> Any:
     """See `Table.to_pandas`."""
-    import pandas
+    from .data_frame import DataFrame
 
     if durations not in _SUFFIXES:
         raise ValueError(f"durations: expected one of {', '.join(get_args(Durations))}, got {durations!r}")
@@ -90,6 +98,6 @@ def data_frame(columns: Iterable[Column], durations: Durations) -> Any:
         if column.unit.endswith("ns"):
             unit = "seconds" if column.unit != "ns" and durations == "timedelta" else durations
             units[name] = column.unit.removesuffix("ns") + unit
-    converted = pandas.DataFrame(frame)
+    converted = DataFrame(frame)
     converted.attrs["units"] = units
     return converted

@@ -29,7 +29,8 @@ class Table(Mapping[str, Column]):
     Times are nanoseconds since the scenario's time 0. If an outage had not ended when its run did, the metric is only a
     lower bound. The column `NAME_at_least` holds that bound, and is missing in all other rows.
 
-    The tables of a sweep start with a column `param_NAME` for each grid parameter.
+    The tables of a sweep start with a column `param_NAME` for each grid parameter. A column without any value is not
+    displayed, also in the frame of `to_pandas`, but can still be selected.
     """
 
     def __init__(self, name: str, description: str, columns: Iterable[Column]) -> None:
@@ -100,8 +101,13 @@ class Table(Mapping[str, Column]):
     def __arrow_c_stream__(self, requested_schema: object = None) -> object:
         return _core.arrow_stream(list(self.values()))
 
+    def _shown_columns(self) -> dict[str, Column]:
+        """Those with a value or a lower bound; all, if there are no rows."""
+        filled = {name for name, column in self.items() if any(value not in (None, "") for value in column)}
+        return {name: column for name, column in self.items() if not self.rows or {name, at_least_name(name)} & filled}
+
     def __repr__(self) -> str:
-        return f"<table {self.name}[{self.rows}]: {' '.join(self)}>"
+        return f"<table {self.name}[{self.rows}]: {' '.join(self._shown_columns())}>"
 
     def _cell(self, column: Column, row: int) -> str:
         is_parameter = column.name.startswith(_core.parameter_column(""))
@@ -111,10 +117,11 @@ class Table(Mapping[str, Column]):
         return _shown(column[row], column.unit)
 
     def _repr_html_(self, most: int = 20) -> str:
+        shown = self._shown_columns()
         head = "".join(f'<th title="{html.escape(column.description)}">{html.escape(name)}</th>'
-                       for name, column in self.items())
+                       for name, column in shown.items())
         body = "".join(
-            "<tr>" + "".join(f"<td>{html.escape(self._cell(column, row))}</td>" for column in self.values())
+            "<tr>" + "".join(f"<td>{html.escape(self._cell(column, row))}</td>" for column in shown.values())
             + "</tr>" for row in range(min(self.rows, most)))
         more = f"<p>{self.rows - most:,} more rows</p>" if self.rows > most else ""
         return f"<p><b>{self.name}</b>: {html.escape(self.description)}</p><table><tr>{head}</tr>{body}</table>{more}"
@@ -133,6 +140,7 @@ class Tables(Mapping[str, Table]):
     roles: Table
     controllers: Table
     failovers: Table
+    rounds: Table
     brokers: Table
     fencings: Table
     unavailable: Table

@@ -121,3 +121,24 @@ def test_seeds_can_be_listed_but_not_counted():
     assert list(kraftsim.sweep(paused(1000, "1s"), "9,1,4-5,5").runs["seed"]) == [1, 4, 5, 9]
     with pytest.raises(TypeError, match='"1-10"'):
         kraftsim.sweep("demo", 10)
+
+
+def test_empty_columns_are_not_displayed_and_can_be_selected(sweep):
+    frame, empty = sweep.runs.to_pandas("seconds"), "unavailable_changes"
+    for shown in (repr(sweep.runs), sweep.runs._repr_html_(), frame._repr_html_(), repr(frame[["seed", empty]].head())):
+        assert "seed" in shown and empty not in shown and "engine_release" not in shown
+    assert frame[empty].isna().all() and frame.groupby("coordination")[empty].count().sum() == 0
+    assert set(sweep.runs[empty]) == {None}
+    assert empty in repr(frame[[empty]])
+
+
+def test_the_rounds_of_a_sweep_are_those_of_its_runs():
+    run = kraftsim.run("election_split_vote_r5", seed=2, coordination="kraft")
+    rows = kraftsim.sweep(run.scenario, "1-2", coordination="kraft").tables.rounds.to_dicts()
+    rounds = [each | {"failover": row} for row, failover in enumerate(run.failovers) for each in failover["rounds"]]
+    for each in rounds:
+        each["votes"] = ", ".join(f"{vote['voter']}: {vote['result']}" for vote in each["votes"])
+        del each["text"]
+    assert len(rounds) > 2
+    for table in (run.tables.rounds.to_dicts(), [row for row in rows if row["seed"] == 2]):
+        assert [{name: row[name] for name in rounds[0]} for row in table] == rounds
