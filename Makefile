@@ -10,7 +10,7 @@ help: ## list these targets
 demo: ## build the CLI and compare KRaft with ZooKeeper over 200 seeds
 	@tools/setup build
 	@tools/build release kraftsim
-	@tools/demo
+	@bash -c 'source tools/environment.sh && tools/demo'
 
 venv: ## install the command, the Python package, pytest and JupyterLab into .venv
 	@tools/venv
