@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core
 from .interface import TITLES
+from .plot_labels import axis_of, title_of, unit_of
 from .plots import TEXT, duration, pyplot, text_width
 from .status import warn
-from .tables import known_metric
 
 if TYPE_CHECKING:
     import numpy
@@ -62,16 +62,6 @@ def plot_sweep(sweep: ManyRuns, metric: str, axes: Any, where: Mapping[str, Any]
     return plot_lines(*lines_of(sweep, metric, where), metric, axes, fewer)
 
 
-def unit_of(metric: str) -> tuple[str, str]:
-    """The unit, and what has one value of the metric. Raises KeyError."""
-    return {name: (unit, per) for name, unit, per, *_ in _core.metrics()}[known_metric(metric)]
-
-
-def title_of(metric: str) -> str:
-    """What reports call the metric."""
-    return _core.metric_meaning(metric)[0]
-
-
 def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, fewer: str) -> Any:
     """`fewer`: a call that draws fewer lines."""
     import numpy
@@ -97,11 +87,9 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
             axes.set_xlim(0, 1.05 * most or 1)
         if in_ms:
             axes.xaxis.set_major_formatter(lambda value, _: f"{1000 * value:g}")
-        shown_unit = {"ns": " (ms)" if in_ms else " (s)", "partition ns": " (partition s)"}.get(unit, "")
-        axes.set(ylim=(0, 1.02), xlabel=title_of(metric) + shown_unit,
+        axes.set(ylim=(0, 1.02), xlabel=axis_of(metric, in_ms)[1],
                  ylabel=f"fraction of {'batche' if per == 'batch' else per}s{runs}")
-        if varied:
-            axes.set_title(f"by {', '.join(varied)}", loc="left", fontsize=TEXT)
+        axes.set_title(title_of(metric) + f"\nby {', '.join(varied)}" * bool(varied), loc="left")
         axes.spines[["top", "right"]].set_visible(False)
         for number, (line, (colour, dashes)) in enumerate(zip(lines, styles_of(lines))):
             draw_line(axes, line, colour, dashes)
@@ -122,7 +110,7 @@ def lines_of(sweep: ManyRuns, metric: str, where: Mapping[str, Any]) -> tuple[li
     """One per configuration, and the grid parameters in which these differ. Those without a single value are left out:
     ZooKeeper has no pre-votes."""
     import numpy
-    scale = 1e9 if unit_of(metric)[0].endswith("ns") else 1
+    scale = axis_of(metric)[0]
     (chosen, entry), table = sweep._select(metric, where), sweep.tables.table_of(metric)
     rows: dict[tuple[Any, ...], list[int]] = {}  # their seeds; a row without a sample never reached the measured state
     if "entry" not in table:

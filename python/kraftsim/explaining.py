@@ -60,7 +60,8 @@ class Explanation(Result):
         axes.vlines(range(len(points)), [max(low, floor) for low in lows], highs, color="C0")
         axes.plot([mean or float("nan") for mean in means], "o", color="C0")
         axes.set_xticks(range(len(points)), [f"{point['at_ns'] / SECOND_NS:.3f}" for point in points], rotation=45)
-        axes.set(yscale="log", ylim=(floor, 1.5), xlabel="time of the fork (s)", ylabel="probability of the symptom")
+        axes.set(yscale="log", ylim=(floor, 1.5), xlabel="time of the fork (s)", ylabel="probability")
+        axes.set_title("probability of the symptom, with its 95 % confidence interval", loc="left")
         return axes.figure
 
     def __repr__(self) -> str:

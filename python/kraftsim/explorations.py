@@ -7,6 +7,8 @@ from functools import partial
 from typing import Any
 
 from . import _core
+from .interface import TITLES
+from .plot_labels import axis_of, title_of
 from .plots import pyplot
 from .records import Record
 from .request import Input
@@ -59,32 +61,38 @@ class Exploration(Searched):
         return self._example(self._measured(metric, coordination)[0])
 
     def plot(self, metric: str | None = None, coordination: str | None = None, ax: Any = None) -> Any:
-        """Plots a metric against the time of a single fault, with one series for each fault type.
+        """Plots a metric against the time of a single fault, with one panel for each fault type.
 
         The default metric is one that varies. Each point is the largest value in 1/300 of the window, and a hollow
-        point is a lower bound. Returns the Matplotlib figure. Raises ImportError without Matplotlib.
+        point is a lower bound. With `ax`, the types share that Axes, and each has smaller markers than the one before.
+        Returns the Matplotlib figure. Raises ImportError without Matplotlib.
         """
         rows = self._measured(metric, coordination)
         one = next((row for row in rows if len({point["value"] for point in row["points"]}) > 1), rows[0])
-        axes = ax if ax is not None else pyplot().subplots(figsize=(8, 3.6), layout="constrained")[1]
-        unit, scale = one["unit"].replace("ns", "s"), 1e9 if one["unit"].endswith("ns") else 1
-        types = dict.fromkeys(point["type"] for point in one["points"])
-        for number, (kind, marker) in enumerate(zip(types, "os^vD<>phXP*8", strict=False)):
-            points = [point for point in one["points"] if point["type"] == kind]
-            colour = f"C{number}"
-            axes.scatter(
+        types = list(dict.fromkeys(point["type"] for point in one["points"]))
+        scale, label = axis_of(one["metric"])
+        title = f"{title_of(one['metric'])} in {TITLES[one['coordination']]} mode, by the time of the fault"
+        if ax is None:
+            figure = pyplot().figure(figsize=(8, 1.8 + 1.1 * len(types)), layout="constrained")
+            panels = list(figure.subplots(len(types) or 1, sharex=True, sharey=True, squeeze=False).flat)
+            figure.suptitle(title)
+            figure.supylabel(label, fontsize="medium")
+        else:
+            panels = [ax] * (len(types) or 1)
+            ax.set(title=title, ylabel=label)
+        for number, (kind, panel) in enumerate(zip(types, panels, strict=False)):
+            points, colour = [point for point in one["points"] if point["type"] == kind], f"C{number}"
+            panel.scatter(
                 [point["at_ns"] / 1e9 for point in points],
                 [point["value"] / scale for point in points],
-                s=14,
-                marker=marker,
+                s=10 if ax is None else (3 * (len(types) - number)) ** 2,
                 label=kind,
                 edgecolors=colour,
                 facecolors=["none" if point["lower_bound"] else colour for point in points],
             )
-        axes.set(xlabel="time of the fault (s)", ylabel=unit, title=f"{one['metric']} ({one['coordination']})")
-        if types:
-            axes.legend(loc="upper left", bbox_to_anchor=(1, 1), frameon=False)
-        return axes.figure
+            panel.legend(loc="upper left", bbox_to_anchor=(1, 1), frameon=False)
+        panels[-1].set_xlabel("time of the fault (s)")
+        return panels[0].figure
 
     def __repr__(self) -> str:
         counts = f"{self._facts['passed']:,} passed, {self._facts['failed']:,} failed"

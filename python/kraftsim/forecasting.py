@@ -14,7 +14,7 @@ from .forecasts import Forecast
 from .request import Limits, input_of, limit_texts, option_texts, request, setting_texts
 from .scenarios import Scenario, Source
 from .searching import Course, WholeWork, checked_jobs, drive
-from .spec import Mode
+from .spec import Mode, ScenarioFields
 from .status import warn
 
 if TYPE_CHECKING:
@@ -48,7 +48,8 @@ def forecast(  # noqa: PLR0913
     - objective: a write is on time if it is acknowledged within this. Default: 1 s.
     - long_outage: write outages that last longer are counted. Default: 30 s.
     - repair_time: in which an operator repairs a cluster that does not recover by itself.
-    - variants: changes by name, such as {"five": {"/cluster/controllers/count": 5}}. All run the same episodes.
+    - variants: changes by name, such as {"five": {"/cluster/controllers/count": 5}}. A key can also be a Kafka key or
+      a top-level field of the scenario. All run the same episodes.
     - limits: by metric, such as {"unavailable_acks_all": "1h", "loss_probability": 0.001}. They decide the verdict.
     - coordination: one metadata mode. Default: each mode of the scenario.
     - time_limit: the time budget.
@@ -76,4 +77,8 @@ def forecast(  # noqa: PLR0913
 
 
 def _variant_text(name: str, changes: Mapping[str, Any]) -> str:
-    return f"{name}: " + ",".join(f"{pointer}={json.dumps(plain(value))}" for pointer, value in changes.items())
+    texts = (
+        f"{'/' * (key in ScenarioFields.__annotations__)}{key}={json.dumps(plain(value))}"
+        for key, value in changes.items()
+    )
+    return f"{name}: {','.join(texts)}"

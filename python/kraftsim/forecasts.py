@@ -3,15 +3,30 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from decimal import Decimal
 from typing import Any
 
 from . import _core
-from .plots import pyplot
+from .interface import TITLES
+from .plot_labels import title_of
+from .plots import OUTAGE, pyplot
 from .records import Record
 from .request import Input
 from .searching import Searched
 
 _MINUTE_NS = 60e9
+_RARELY = 100  # an estimate this many times below its upper bound is labelled with that bound
+_TITLES = {  # of the estimates that a single run does not have
+    "long_outages": "long write outages",
+    "loss_probability": "probability of a loss",
+    "partitions_with_loss": "partitions with a loss",
+}
+_UNITS = {"ns": (_MINUTE_NS, "minutes in a year"), "probability": (0.01, "% in a year"), "ppm": (1, "ppm")}
+
+
+def _rounded(value: float) -> str:
+    """Two significant digits, without an exponent."""
+    return f"{Decimal(f'{value:.2g}'):,f}"
 
 
 class Forecast(Searched):
@@ -63,19 +78,26 @@ class Forecast(Searched):
     ) -> Any:
         """Draws the estimates with their intervals, and returns the Matplotlib figure. An upper bound has no bar."""
         sides = list(dict.fromkeys((each.coordination, each.variant) for each in self.estimates))
-        size = (3.5 * len(metrics), 1.2 + 0.4 * len(sides))
+        size = (1 + 3 * len(metrics), 1.4 + 0.4 * len(sides))
         figure, axes = pyplot().subplots(
             1, len(metrics), sharey=True, squeeze=False, figsize=size, layout="constrained"
         )
         for panel, metric in zip(axes[0], metrics, strict=True):
             for row, side in enumerate(sides):
                 each = self.estimate(metric, *side)
-                scale, unit = (_MINUTE_NS, "minutes") if each.unit == "ns" else (1, each.unit)
-                panel.barh(row, (each.value or 0) / scale)
-                panel.plot([each.low / scale, each.high / scale], [row, row], color="black", marker="|")
-                panel.set(title=metric, xlabel=f"{unit} in a year")
-        axes[0][0].set_yticks(range(len(sides)), [", ".join(filter(None, side)) for side in sides], parse_math=False)
+                scale, unit = _UNITS.get(each.unit, (1, "number in a year"))
+                value, low, high = (each.value or 0) / scale, each.low / scale, each.high / scale
+                panel.barh(row, value, color=OUTAGE)
+                panel.plot([low, high], [row, row], color="black", marker="|")
+                is_bound = not each.lower_bound and high > _RARELY * value
+                text = f"< {_rounded(high)}" if is_bound else "> " * each.lower_bound + _rounded(value)
+                panel.annotate(text, (high, row), (4, 0), textcoords="offset points", va="center", fontsize="small")
+            panel.set(title=_TITLES.get(metric) or title_of(metric), xlim=(0, 1.25 * panel.get_xlim()[1]))
+            panel.set_xlabel("partition " * (metric == "unavailable_partitions") + unit)
+        names = [", ".join(filter(None, (TITLES[mode], variant))) for mode, variant in sides]
+        axes[0][0].set_yticks(range(len(sides)), names, parse_math=False)
         axes[0][0].invert_yaxis()
+        figure.suptitle(f"{self._facts['scenario']['name']}: forecast with 95 % confidence intervals", parse_math=False)
         return figure
 
     def __repr__(self) -> str:

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from .bounds import Observed
-from .distributions import title_of, unit_of
 from .frames import sorted_labels
 from .interface import TITLES
+from .plot_labels import axis_of, title_of, unit_of
 from .plots import TEXT, duration, pyplot
 from .precision import Interval, observed_interval
 
@@ -44,7 +44,7 @@ def heat_map(sweep: Sweep, metric: str, quantile: float, axes: Any, where: Mappi
     rows, columns = (sorted_labels(key[index] for key in found) for index in free)
     keys = {(key[-1], key[free[0]], key[free[1]]): key for key in found}
     unit = unit_of(metric)[0]
-    scale = 1e9 if unit.endswith("ns") else 1
+    scale, label = axis_of(metric)
     most = max(interval.value or 0 for interval in found.values()) / scale or 1
     failures = {one.key: len(one.seeds) - sweep._facts["configurations"][one.number]["passed"] for one in chosen}
 
@@ -71,8 +71,11 @@ def heat_map(sweep: Sweep, metric: str, quantile: float, axes: Any, where: Mappi
             panels = list(plt.subplots(1, len(modes), figsize=size, layout="constrained", squeeze=False)[1][0])
         images = [draw(panel, mode) for panel, mode in zip(panels, modes, strict=True)]
         statistic = "median" if quantile == 0.5 else f"p{100 * quantile:g}"
-        suffix = {"ns": " (s)", "partition ns": " (partition s)"}.get(unit, "")
-        panels[0].figure.colorbar(images[0], ax=panels, label=f"{statistic} {title_of(metric)}{suffix}")
+        panels[0].figure.colorbar(images[0], ax=panels, label=label)
+        if axes is None:
+            panels[0].figure.suptitle(f"{title_of(metric)}: {statistic}")
+        else:
+            axes.set_title(f"{title_of(metric)}: {statistic}, {TITLES[modes[0]]}")
     return panels[0]
 
 

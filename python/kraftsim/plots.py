@@ -23,6 +23,10 @@ LANE = 0.18       # inches
 FAULT_ROWS = 4    # at most; a fault that finds no room there is a mark without words
 MOST_FAULTS = 20  # of which each has words of its own
 BROKER_LANES = 6  # at most; the other brokers share one
+OUTAGE = "#b8232c"  # as in the HTML reports
+OUTAGE_LANES = {"controller": "no active controller", "metadata_writes": "no metadata writes",
+                "partitions": "partition outage", "acks_all": "acks=all outage", "produce": "produce outage",
+                "consume": "consume outage"}
 
 
 class Look(NamedTuple):
@@ -42,7 +46,7 @@ LOOKS = {  # Okabe's and Ito's colours, and shades of them: the colour-blind can
     "down": Look("white", "xxxxx"),
     "paused": Look("white", "||||||"),
     "fenced": Look("#f5ec8a", "\\\\\\\\\\"),
-    "missing": Look("#444444", ink="white"),
+    "missing": Look(OUTAGE, ink="white"),
 }
 
 def look_of(role: dict[str, Any]) -> str:
@@ -79,7 +83,7 @@ def plot_run(run: Run, from_s: float | None, to_s: float | None, width: float) -
     nodes, clients = lanes_of(run, start, end), missed_by_clients(run, start, end)
     lanes = {**nodes, **clients}
     operations = [row for row in run.tables.operations.to_dicts() if start <= row["requested_at_ns"] / 1e9 <= end]
-    name = "" if run.scenario.name in ("<dict>", "<text>") else f"{run.scenario.name}, "
+    name = "" if run.scenario.name == "unnamed scenario" else f"{run.scenario.name}, "
     title = f"{name}{TITLES[run.coordination]}, seed {run.seed}"
     if run.invariant:
         title += f", {run.invariant} violated"
@@ -232,10 +236,7 @@ def lanes_of(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
 
 def missed_by_clients(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
     """What clients could not have, and when."""
-    names = {"controller": "controller unavailable", "metadata_writes": "no metadata writes",
-             "partitions": "offline partitions", "acks_all": "no acks=all writes", "produce": "not writable",
-             "consume": "not readable"}
-    lanes: dict[str, list[Bar]] = {name: [] for name in names.values()}
+    lanes: dict[str, list[Bar]] = {name: [] for name in OUTAGE_LANES.values()}
     for row in sorted(run.tables.unavailable.to_dicts(), key=lambda row: row["partitions"] or 0):  # the most on top
         began, ended = seconds(row["from_ns"], 0), seconds(row["to_ns"], end_of(run))
         texts: tuple[str, ...] = (duration(ended - began),)
@@ -243,7 +244,7 @@ def missed_by_clients(run: Run, start: float, end: float) -> dict[str, list[Bar]
             many = f"{row['partitions']:,} partition{'s' * (row['partitions'] > 1)}"
             texts = f"{many}, {texts[0]}", many, many.split()[0]
         if began < end and ended > start:
-            lane = names[row["type"]]
+            lane = OUTAGE_LANES[row["type"]]
             lanes[lane] = covered(lanes[lane], [Bar(max(start, began), min(end, ended), "missing", texts)])
     return {name: bars for name, bars in lanes.items() if bars}
 

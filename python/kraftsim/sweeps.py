@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from . import _core, distributions, grid, overview
+from . import _core, distributions, grid, grid_plot, overview
 from ._core import Column
 from .arguments import plain
 from .bounds import Observed, at_least_name, warn_of_lower_bounds
@@ -328,6 +328,25 @@ class Sweep(ManyRuns):
             for (pointer, value), label in zip(one.parameters.items(), one.labels.values()):
                 found.setdefault(pointer, {})[label] = value
         return {pointer: list(values.values()) for pointer, values in found.items()}
+
+    def plot(self, metric: str | None = None, *, ax: Axes | None = None, **where: Any) -> Axes:
+        """Plots the median of a metric against a grid parameter. If none varies, it calls `plot_distributions`, which
+        has the same arguments and errors.
+
+        There is a line for each metadata mode and each value of the other parameters. A bar is the 95 % confidence
+        interval of `interval`, and a hollow triangle marks a lower bound. The x axis has the numeric parameter with
+        the most values, or the one whose filter is an ellipsis, as in `plot(metric, pause=...)`.
+        """
+        metric = metric or self._search.varying_metric
+        fixed = {name: value for name, value in where.items() if value is not ...}
+        against = [name for name in where if name not in fixed]
+        if against := against or grid_plot.varied_parameters(self._select(metric, fixed)[0])[:1]:
+            return grid_plot.plot_grid(self, metric, against, ax, fixed)
+        return self.plot_distributions(metric, ax=ax, **where)
+
+    def plot_distributions(self, metric: str | None = None, *, ax: Axes | None = None, **where: Any) -> Axes:
+        """Plots the cumulative distribution of each metadata mode and grid point, as `Comparison.plot` describes."""
+        return super().plot(metric, ax=ax, **where)
 
     def heatmap(self, metric: str, quantile: float = 0.5, *, ax: Axes | None = None, **where: Any) -> Axes:
         """Plots a quantile of a metric over a two-parameter grid, with one panel per metadata mode.

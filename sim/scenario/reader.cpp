@@ -111,6 +111,7 @@ Scenario assemble(const Value& root, const Value* surroundings, const std::strin
     scenario.doubts = doubts_of(read_deployment_facts(view, options.overrides), scenario.clusters.front(),
                                 Alternatives::kNotSimulated);
   }
+  if (scenario.name.empty() && (path == "<dict>" || path == "<text>")) scenario.name = "unnamed scenario";
   if (scenario.name.empty()) scenario.name = path == kStandardInput ? "stdin" : file.stem().string();
   scenario.path = path;
   return scenario;

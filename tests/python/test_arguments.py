@@ -37,8 +37,10 @@ def test_a_plot_warns_of_a_setting_without_effect() -> None:
     sweep = kraftsim.sweep(BOTH, "1", grid={COUNT: numpy.array([3, 5])})
     assert sweep.grid == {COUNT: [3, 5]} and list(sweep.runs["param_count"]) == [3, 3, 5, 5]
     with pytest.warns(UserWarning, match="'3, ZooKeeper' and '5, ZooKeeper' have identical runs") as caught:
-        sweep.plot("controller_failover")
+        sweep.plot_distributions("controller_failover")
     assert len(caught) == 1
+    with pytest.warns(UserWarning, match="count has no effect on 'ZooKeeper'"):
+        sweep.plot("controller_failover")
     chosen = sweep.samples("controller_failover", coordination="kraft", count=5)
     assert list(chosen) == [sweep.failovers["controller_failover"][2]] and chosen.unit == "ns"
     with pytest.raises(ValueError, match="count: .*3 or 5, got 4"):

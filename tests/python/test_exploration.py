@@ -120,11 +120,13 @@ def test_ctrl_c_keeps_the_completed_placements():
 def test_the_plot_shows_the_worst_instant():
     pytest.importorskip("matplotlib")
     found = kraftsim.explore(QUORUM, faults=["crash", "pause"], end="600ms")
-    [axes] = found.plot().axes
-    assert [points.get_label() for points in axes.collections] == ["crash", "pause"]
-    assert max(y for points in axes.collections for _, y in points.get_offsets()) == kraftsim.seconds(
-        found.worst().value
-    )
+    figure = found.plot()
+    [crashes], [pauses] = (axes.collections for axes in figure.axes)
+    assert [crashes.get_label(), pauses.get_label()] == ["crash", "pause"]
+    assert max(y for each in (crashes, pauses) for _, y in each.get_offsets()) == kraftsim.seconds(found.worst().value)
+    assert figure.get_supylabel() == "longest controller outage (s)" and "_" not in figure.get_suptitle()
+    below, above = found.plot(ax=pytest.importorskip("matplotlib.figure").Figure().subplots()).axes[0].collections
+    assert below.get_sizes() > above.get_sizes()
     with pytest.raises(KeyError, match="unavailable_controller_longest"):
         found.worst("records_lost")
 

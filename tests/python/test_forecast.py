@@ -63,6 +63,21 @@ def test_a_loss_that_was_never_observed_is_an_upper_bound(pauses):
     assert "<rect" in pauses.to_html() and len(pauses.plot().axes) == 3
 
 
+def test_every_estimate_is_plotted_with_a_title_and_a_unit(pauses):
+    figure = pauses.plot(list(dict.fromkeys(each.metric for each in pauses.estimates)))
+    assert (figure.axes[0].get_title(), figure.axes[0].get_xlabel()) == ("no active controller", "minutes in a year")
+    assert all(axes.get_xlabel() and "_" not in axes.get_title() for axes in figure.axes)
+
+
+def test_a_scenario_needs_no_name_and_a_variant_no_pointer():
+    unnamed = scenario({"each": "brokers", "rate": "4/year", "crash": {"restart_after": "1m"}})
+    del unnamed["name"]
+    variant = {"cluster": unnamed["cluster"] | {"controllers": {"count": 5}}}
+    year = kraftsim.forecast(unnamed, episodes=20, variants={"five": variant}).to_dict()
+    assert year["scenario"]["name"] == "unnamed scenario"
+    assert {row["variant"] for row in year["estimates"]} == {None, "five"}
+
+
 def test_the_bound_of_long_outages_allows_for_single_failures_that_come_near():
     crashes = {"each": "brokers", "rate": "4/year", "crash": {"restart_after": "1m"}}
     year = kraftsim.forecast(scenario(crashes) | {"coordination": "zookeeper"}, episodes=30)

@@ -43,12 +43,14 @@ def test_a_killed_leader(leader_killed):
     missed = {row["type"]: row["to_ns"] / 1e9 for row in run.tables.unavailable.to_dicts()}
 
     axes = run.plot(0, 25)
-    assert lanes(axes) == ["controller 1", "controller 2", "controller 3", "controller unavailable",
+    assert lanes(axes) == ["controller 1", "controller 2", "controller 3", "no active controller",
                            "no metadata writes"]
     assert bars(axes, f"{first}: down") == [(4, 22)]
     assert bars(axes, f"{first}: active") == [(0, 4)]
     assert bars(axes, f"{second}: active") == [(missed["controller"], 25)]
     assert bars(axes, "no metadata writes: missing") == [(pytest.approx(4, abs=0.5), missed["metadata_writes"])]
+    [outage] = [each for each in axes.collections if each.get_gid() == "no active controller: missing"]
+    assert matplotlib.colors.to_hex(outage.get_facecolor()[0]) == "#b8232c"
     assert {"down", "active controller, epoch 2"} < set(texts(axes))
     assert any(text.startswith("crash controller:") for text in texts(axes))
     assert "leader_killed, KRaft, seed 1" in axes.get_title(loc="left")
@@ -167,13 +169,13 @@ def test_lines_of_a_grid_are_named_by_its_values():
         return kraftsim.Scenario(duration=f"{seconds}s", faults=[{"at": "0s", "crash": {"node": "coordinators"}}])
 
     sweep = kraftsim.sweep(outage, "1-3", grid={"seconds": [2, 5, 8, 11]})
-    axes = sweep.plot("unavailable_controller")
-    assert axes.get_title(loc="left") == "by seconds"
+    axes = sweep.plot_distributions("unavailable_controller")
+    assert axes.get_title(loc="left") == "no active controller\nby seconds"
     assert texts(axes) == [f"{seconds}\n> {seconds} s, 3 runs, 3 unfinished" for seconds in (2, 5, 8, 11)]
     [alone] = texts(sweep.plot("unavailable_controller", seconds=8))
     assert alone.startswith("median > 8 s, max > 8 s")
     with pytest.raises(ValueError, match="lines, got 20; select fewer"):
-        kraftsim.sweep(outage, "1", grid={"seconds": range(1, 21)}).plot("unavailable_controller")
+        kraftsim.sweep(outage, "1", grid={"seconds": range(1, 21)}).plot_distributions("unavailable_controller")
 
 
 def test_without_matplotlib(leader_killed, monkeypatch):

@@ -260,7 +260,8 @@ def test_the_default_plot_shows_a_metric_that_varies():
 
 
 def test_many_lines_have_a_legend_outside_the_axes():
-    axes = kraftsim.sweep(FAILOVER, "1-2", grid={"controller.quorum.fetch.timeout.ms": range(1000, 1800, 100)}).plot()
+    sweep = kraftsim.sweep(FAILOVER, "1-2", grid={"controller.quorum.fetch.timeout.ms": range(1000, 1800, 100)})
+    axes = sweep.plot_distributions()
     axes.figure.draw_without_rendering()
     assert len(axes.get_legend().get_texts()) == 8 and not axes.texts
     assert axes.get_legend().get_window_extent().x0 >= axes.get_window_extent().x1

@@ -15,9 +15,9 @@ from . import plots
 from .simulate import kraftsim
 
 START, END = -3, 25  # seconds since the fault
-COLOURS = {"active controller": plots.COLOURS[0], "standby": "#d5e5f0", "down": "#555555", "outage": plots.COLOURS[1]}
+COLOURS = {"active controller": plots.COLOURS[0], "standby": "#d5e5f0", "down": "#555555", "outage": "#b8232c"}
 MODES = {"kraft": ("KRaft", "controller", 3), "zookeeper": ("ZooKeeper", "broker", 5)}
-OUTAGES = {"controller": "no active controller", "partitions": "partitions offline"}
+OUTAGES = {"controller": "no active controller", "partitions": "partition outage"}
 
 
 def draw_run(axis: Axes, run: dict[str, Any]) -> None:
