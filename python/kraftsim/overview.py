@@ -1,13 +1,11 @@
-"""Overviews of a sweep with one figure per grid point: a heat map, and the table that a notebook displays."""
+"""A heat map of a sweep, with one figure per grid point."""
 
 from __future__ import annotations
 
-import html
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from .bounds import Observed
 from .frames import sorted_labels
 from .interface import TITLES
 from .plot_labels import axis_of, title_of, unit_of
@@ -16,8 +14,6 @@ from .precision import Interval, observed_interval
 
 if TYPE_CHECKING:
     from .sweeps import Sweep
-
-_MOST_ROWS = 40
 
 
 def _text(found: Interval | None, unit: str) -> str:
@@ -77,30 +73,3 @@ def heat_map(sweep: Sweep, metric: str, quantile: float, axes: Any, where: Mappi
         else:
             axes.set_title(f"{title_of(metric)}: {statistic}, {TITLES[modes[0]]}")
     return panels[0]
-
-
-def _row_html(tag: str, cells: Iterable[object]) -> str:
-    return "<tr>" + "".join(f"<{tag}>{html.escape(str(cell))}</{tag}>" for cell in cells) + "</tr>"
-
-
-def _cell(runs: list[list[Observed]], unit: str) -> str:
-    """The median, and the maximum if it differs, because a median hides a loss that most runs do not have."""
-    median = _text(observed_interval(runs, 0.5), unit)
-    samples = [sample for run in runs for sample in run]
-    if not samples:
-        return median
-    maximum = "> " * any(is_bound for _, is_bound in samples) + _text(Interval(max(samples)[0], None, None), unit)
-    return median if median == maximum else f"{median} (max {maximum})"
-
-
-def table_html(sweep: Sweep, metrics: list[str]) -> str:
-    """For each grid point and metadata mode: the runs that passed, and the medians of these metrics."""
-    having = [one for one in sweep._configurations if one.seeds]
-    medians = (f"median {title_of(name)}" for name in metrics)
-    rows = [_row_html("th", [*sweep._configurations[0].labels, "metadata mode", "passed", *medians])]
-    for one in having[:_MOST_ROWS]:
-        figures = [_cell(sweep._observed(one, metric), unit_of(metric)[0]) for metric in metrics]
-        passed = f"{sweep._facts['configurations'][one.number]['passed']} of {len(one.seeds)}"
-        rows.append(_row_html("td", [*one.labels.values(), TITLES[one.coordination], passed, *figures]))
-    more = f"<p>{len(having) - _MOST_ROWS:,} more rows</p>" if len(having) > _MOST_ROWS else ""
-    return f"<table>{''.join(rows)}</table>{more}"

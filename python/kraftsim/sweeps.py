@@ -1,7 +1,6 @@
 """The results of sweeps, and what comparisons share with them. The compiled module holds the runs."""
 from __future__ import annotations
 
-import html
 import json
 import math
 from collections.abc import Mapping

@@ -207,6 +207,12 @@ void upgrade_sweep_header(Document& header, int format) {
     Document& recorded = header.at("recorded");
     if (std::find(recorded.begin(), recorded.end(), total + "_longest") != recorded.end()) recorded.push_back(total);
   }
+  // A failover has had its rounds for as long as its epoch.
+  const auto had = header.at("recorded").get<std::vector<std::string>>();
+  for (const std::string& name : report::recorded_names()) {
+    if (name.starts_with("rounds.") && std::ranges::contains(had, "failovers.epoch") && !std::ranges::contains(had, name))
+      header.at("recorded").push_back(name);
+  }
   if (header.contains("plan")) return;
   Document plan{{"until", Document::array()}};  // up to 0.5.0, the user's description identified a sweep
   for (const char* key : {"text", "set", "grid", "coordination", "shuffle_ties", "seeds", "points", "scenario_hashes"})
