@@ -101,6 +101,7 @@ void add_probability(const Explanation& explanation, const Effect& effect, doc::
   } else if (forks > 0) {
     text += fmt::format(" No jump was detected with {} forks of this run.", count_text(forks));
   }
+  if (jumps.empty()) section.rank = doc::kVerbose;
   section.add(doc::Paragraph{std::move(text)}).add(std::move(jumps));
   if (forks > 0) section.add(probability_plot(points));
 }

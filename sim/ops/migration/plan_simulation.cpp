@@ -107,6 +107,7 @@ std::uint64_t simulate_plan(PlannedMigration& plan, const MigrationInput& input,
                                         scenario::duration_value(restart.high))},
                      {"/cluster/controllers/count", std::to_string(options.controllers)},
                      {"/cluster/controllers/kraft_version", options.static_quorum ? "0" : "1"},
+                     {"/cluster/combined", "false"},  // a migration needs dedicated controllers
                      {"/faults", "[]"},
                      {"/workload", R"([{"clients": {"producers": 1}}])"},
                      {"/expect", "[]"},

@@ -111,7 +111,7 @@ void add_step(doc::Section& section, const PlanStep& step) {
 
 std::string summary_of(const PlannedMigration& plan) {
   const auto checks = [&](PlanCheck::State state) {
-    return static_cast<std::uint64_t>(std::ranges::count(plan.checks, state, &PlanCheck::state));
+    return std::ranges::count(plan.checks, state, &PlanCheck::state);
   };
   cluster::Duration total{};
   cluster::Duration no_writes{};
@@ -119,10 +119,9 @@ std::string summary_of(const PlannedMigration& plan) {
     if (step.length) total += step.length->middle;
     no_writes = std::max(no_writes, step.no_writes.value_or(no_writes));
   }
-  std::string text = fmt::format("Of {} prerequisites, {} not met and {} unknown. The migration has {} phases",
-                                 plan.checks.size(), count_text(checks(PlanCheck::State::kProblem), "is", "are"),
-                                 count_text(checks(PlanCheck::State::kUnknown), "is", "are"), plan.steps.size());
-  if (plan.runs == 0) return text + ".";
+  std::string text = fmt::format("Prerequisites: {} not met, {} unknown, of {}. The migration has {} phases",
+                                 checks(PlanCheck::State::kProblem), checks(PlanCheck::State::kUnknown), plan.checks.size(), plan.steps.size());
+  if (total == cluster::Duration{}) return text + ".";
   return text + fmt::format(", which take about {}; partitions reject writes for up to {}.", duration_text(total.count()),
                             duration_text(no_writes.count()));
 }

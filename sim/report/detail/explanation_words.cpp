@@ -208,8 +208,8 @@ std::string rarity_text(const Explanation& explanation, const Effect& effect) {
   const auto threshold = static_cast<double>(explanation.probability.threshold);
   const bool has_size = effect.is_time || threshold > 1;
   const std::string severity =
-      fmt::format("is at least {} of this run's size ({})",
-                  percent_text(threshold / static_cast<double>(effect.full_size)), amount(effect, threshold));
+      fmt::format("reaches {} ({} of its size in this run)", amount(effect, threshold),
+                  percent_text(threshold / static_cast<double>(effect.full_size)));
   return fmt::format("The symptom {} {}", has_size ? severity : "occurs", frequency);
 }
 

@@ -10,6 +10,7 @@
 #include "sim/report/document/render.hpp"
 #include "sim/report/exploration/report.hpp"
 #include "sim/report/junit.hpp"
+#include "sim/report/run/page.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report::exploration {
@@ -59,11 +60,14 @@ void add_plots(const explore::Plan& plan, const std::string& metric, const explo
   for (const auto& [type, points] : worst.series) {
     for (const auto& [interval, point] : points) highest = std::max(highest, point.is_lower_bound ? 0 : point.value);
   }
-  for (const auto& [type, points] : worst.series) section.add(plot_of(plan, metric, highest, type, points));
-  if (worst.series.empty()) return;
+  for (const auto& [type, points] : worst.series) {
+    if (std::ranges::any_of(points, [](const auto& each) { return each.second.value > 0; }))
+      section.add(plot_of(plan, metric, highest, type, points));
+  }
+  if (section.blocks.empty()) return;
   section.add(doc::Paragraph{fmt::format(
       "Each point is the largest value after a single fault in 1/{} of the window. Until the next point, the worst fault "
-      "would find the same state. A hollow point is a lower bound or lasts until the failure ends, and may lie above the axis.",
+      "would find the same state. Types without an effect are omitted. A hollow point is a lower bound or lasts until the failure ends, and may lie above the axis.",
       explore::Worst::kIntervals), doc::kVerbose});
 }
 
@@ -91,12 +95,12 @@ void add_worst(const Report& report, doc::Page& page) {
       }
       const explore::Worst& worst = of_mode->second.at(metric);
       all.push_back({.text = title + ": " + worst_value_text(metric, worst),
-                     .rank = 2 * std::ssize(all) + (worst.value == 0 ? 20 : 0),
+                     .rank = worst.value == 0 ? 20 : &worst == longest_of(report).second ? 0 : 2 + std::ssize(all),
                      .details = worst.value == 0 ? doc::Items() : worst_items(report, worst)});
       if (worst.value > 0) add_plots(report.plan, metric, worst, plots.emplace_back(doc::Section{.title = "By the time of the fault: " + title}));
     }
   }
-  page.section("Worst instants", 3).add(std::move(all));
+  page.section("Worst instants", 2).add(std::move(all));
   page.sections.append_range(plots);
 }
 
@@ -104,6 +108,12 @@ void add_worst(const Report& report, doc::Page& page) {
 
 void add_exploration(const Report& report, doc::Page& page) {
   for (const auto& [scenario, file] : report.files) embed(page, file, scenario);
+  const bool has_outage = longest_of(report).second != nullptr;
+  qualify_pass(page, has_outage ? Harm::kOutage : Harm::kNone, /*has_limits=*/!report.result.decided.empty());
+  if (!report.result.passed_with.empty()) {
+    page.checked = report.result.decided.empty() ? "invariants only" : "limits";
+    page.finding = "WARNING";
+  }
   for (doc::Rank rank = 1; const explore::FailureGroup* group : failures(report.result)) {
     const bool is_fatal = group->first.is_fatal(report.plan.allow_known_bugs);
     const std::string cause = cause_text(report.plan, *group);
@@ -115,7 +125,9 @@ void add_exploration(const Report& report, doc::Page& page) {
   }
   add_worst(report, page);
   page.section("Not decided", 2).add(doc::items_of(doubts(report)));
-  page.section("Coverage", 1).add(doc::items_of(coverage(report)));
+  doc::Items covered = doc::items_of(coverage(report), {}, 8);
+  covered.front().rank = 0;
+  page.section("Coverage", 1).add(std::move(covered));
   page.tail.push_back({.label = "Run",
                        .text = fmt::format("{}, {}digest {}", count_text(report.result.events, "event", "events"),
                                            report.wall_ns > 0 ? duration_text(report.wall_ns) + ", " : "", kraft::hex(report.result.digest)),

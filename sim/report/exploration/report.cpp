@@ -72,9 +72,10 @@ void omit_repeated_points(Report& report) {
   }
 }
 
-/// Of the metrics that are durations, the one with the largest value; otherwise the first that has a value.
-std::string worst_sentence(const Report& report) {
-  std::string text;
+}  // namespace
+
+std::pair<std::string, const explore::Worst*> longest_of(const Report& report) {
+  std::pair<std::string, const explore::Worst*> found{};
   std::int64_t longest = -1;
   for (const auto& [mode, metrics] : report.result.worst) {
     for (const auto& [metric, worst] : metrics) {
@@ -82,13 +83,11 @@ std::string worst_sentence(const Report& report) {
       const std::int64_t length = known != nullptr && known->unit == measure::Unit::kNanoseconds ? worst.value : 0;
       if (worst.value == 0 || length <= longest) continue;
       longest = length;
-      text = fmt::format(" Worst {}: {}.", metric_title(metric), worst_value_text(metric, worst));
+      found = {metric, &worst};
     }
   }
-  return text;
+  return found;
 }
-
-}  // namespace
 
 std::string Report::file_of(const std::string& scenario) const {
   const auto found = files.find(scenario);
@@ -145,7 +144,9 @@ std::string headline(const Report& report) {
                                  count_text(result.placements() - result.passed - result.failed()));
   const auto needs_no_fault = [](const auto& each) { return each.second.first_faults.empty(); };
   if (std::ranges::any_of(result.failures, needs_no_fault)) text += "; the scenario also fails without a placed fault";
-  return text + "." + worst_sentence(report);
+  const auto [metric, worst] = longest_of(report);
+  if (worst == nullptr) return text + ".";
+  return fmt::format("{}. At the worst instant, {}: {}.", text, metric_title(metric), worst_value_text(metric, *worst));
 }
 
 std::vector<std::string> coverage(const Report& report) {

@@ -37,6 +37,8 @@ struct Report {
 [[nodiscard]] inline scenario::Verdict verdict(const Report& report) { return conclusion(report).verdict; }
 /// The reasons of the conclusion as sentences, with the first run of each, and the runs that were tolerated.
 [[nodiscard]] std::vector<std::string> doubts(const Report& report);
+/// The metric with the longest duration, or else the first that has a value. Null if there is none.
+[[nodiscard]] std::pair<std::string, const explore::Worst*> longest_of(const Report& report);
 /// The number of placements with each verdict, and the longest outage.
 [[nodiscard]] std::string headline(const Report& report);
 /// What was covered, and what was not.

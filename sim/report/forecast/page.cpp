@@ -64,6 +64,7 @@ void add_lead(const Report& report, std::size_t configuration, doc::Page& page) 
 }  // namespace
 
 void add_forecast(const Report& report, doc::Page& page) {
+  page.subject = subject_of(report);
   if (report.model != nullptr) name_import(page, report.model->input);
   for (const auto& [key, example] : report.examples) embed(page, example.file, example.scenario.dump(2) + '\n');
   if (report.result.limits.empty()) {

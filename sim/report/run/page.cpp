@@ -105,8 +105,8 @@ doc::Items longest_outages(const measure::Measures& measures) {
   for (const measure::PartitionOutage* outage : std::span(outages).first(std::min(kMost, outages.size()))) {
     const measure::PartitionGroup& group = outage->group;
     items.push_back({.label = measure::moment(outage->from),
-                     .text = fmt::format("{} of {}{} waited {} {}: {}", support::plural(group.partitions, "partition", "partitions"),
-                                         fmt::join(group.topics, ", "), group.has_more_topics ? " and other topics" : "",
+                     .text = fmt::format("{}{} waited {} {}: {}", support::plural(group.partitions, "partition", "partitions"),
+                                         group.topics.empty() ? "" : fmt::format(" of {}{}", fmt::join(group.topics, ", "), group.has_more_topics ? " and other topics" : ""),
                                          outage->open ? "at least" : "up to", measure::about(outage->longest), title(outage->condition)),
                      .rank = items.empty() ? 0 : doc::kVerbose,
                      .span = doc::Span{kraft::nanos(outage->from), kraft::nanos(outage->from + outage->longest)}});

@@ -285,7 +285,7 @@ void add_findings(const std::vector<Summary>& sides, const Comparison& compariso
   }
   std::ranges::move(other_differences(comparison, names), std::back_inserter(page.lead));
   if (std::string advice = seeds_advice(sides, comparison); !advice.empty())
-    page.lead.push_back({.label = "Change", .text = std::move(advice), .rank = 10});
+    page.tail.push_back({.label = "Seeds", .text = std::move(advice), .rank = page.verdict == scenario::Verdict::kInconclusive ? 1 : 14});
   doc::Items limits;
   for (const LimitKept& kept : comparison.limits) {
     const scenario::Verdict verdict = !kept.held ? kInconclusive : *kept.held ? kHeld : kViolated;

@@ -2,6 +2,8 @@
 // The timeline is that of a simulated run, with the times of day.
 #include <fmt/format.h>
 
+#include <filesystem>
+
 #include "sim/ops/incident/output/render.hpp"
 #include "sim/report/run/elections.hpp"
 
@@ -70,7 +72,7 @@ void add_incident(const IncidentReport& report, report::doc::Page& page) {
   const Incident& incident = report.incident;
   const bool is_broken = incident.final_state == FinalState::kBroken;
   const bool is_clear = incident.verdict == Verdict::kAllClear;
-  page.subject = report.request.paths.front() + (report.request.paths.size() > 1 ? ", ..." : "");
+  page.subject = (std::filesystem::path(report.request.paths.front()) / "").parent_path().filename().string() + (report.request.paths.size() > 1 ? ", ..." : "");
   page.checked = "analysis";
   page.finding = is_broken ? "STILL BROKEN" : is_clear ? "NO FAULT" : "INCIDENT";
   page.finding_tone = is_broken ? doc::Tone::kBad : is_clear ? doc::Tone::kGood : doc::Tone::kWarning;
@@ -110,7 +112,11 @@ scenario::Document incident_timeline(const IncidentReport& report) {
   const History& history = incident.history;
   for (const Terms* const terms : {&history.zookeeper_controllers, &history.quorum, &history.ensemble}) {
     for (auto term = terms->begin(); term != terms->end(); ++term) {
-      const std::optional<Millis> to = std::next(term) == terms->end() ? std::nullopt : std::next(term)->elected;
+      std::optional<Millis> to = std::next(term) == terms->end() ? std::nullopt : std::next(term)->elected;
+      const auto lack = terms == &history.ensemble ? Disruption::Kind::kNoEnsembleLeader : Disruption::Kind::kNoController;
+      for (const Disruption& each : incident.disruptions) {
+        if (each.kind == lack && each.from.at >= term->elected.value_or(0)) to = std::min(to.value_or(each.from.at), each.from.at);
+      }
       add("roles", term->elected, to, {{"node", node_name(incident.logs, term->leader)}, {"role", "leader"}, {"epoch", term->epoch}});
     }
   }

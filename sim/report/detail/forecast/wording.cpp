@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 #include <set>
 
 #include "sim/analysis/swarm/saved_part.hpp"
@@ -167,6 +168,11 @@ std::string limit_text(const Report& report, const forecast::LimitResult& limit)
   return fmt::format("{} ({}); estimated: {}", limit.text, limit_subject(report, limit), value);
 }
 
+std::string subject_of(const Report& report) {
+  const bool is_imported = report.model != nullptr && report.model->input.import;
+  return is_imported ? std::filesystem::path(report.model->input.operands.front()).filename().string() : report.plan->subject;
+}
+
 std::string label_of(const Report& report, std::size_t configuration) {
   const forecast::ConfigurationSummary& its = report.plan->configurations[configuration];
   return title(scenario::mode_named(its.coordination)) + (its.variant.empty() ? "" : ", " + its.variant);
@@ -201,7 +207,7 @@ std::string scope_text(const Report& report) {
     }
   }
   return fmt::format(
-      "{}, {}{} episodes, seed {}; {} simulated, {} of it skipped as settled", report.plan->subject,
+      "{}, {}{} episodes, seed {}; {} simulated, {} of it skipped as settled", subject_of(report),
       done, done < planned ? fmt::format(" of {}", planned) : "", report.plan->settings.seed, time_text(1e9 * covered),
       time_text(1e9 * skipped));
 }

@@ -20,6 +20,8 @@ struct Detail {
 [[nodiscard]] std::string limit_subject(const Report& report, const forecast::LimitResult& limit);
 [[nodiscard]] std::string limit_text(const Report& report, const forecast::LimitResult& limit);
 [[nodiscard]] std::string headline(const Report& report);
+/// The scenario's name, or the first of the imported files.
+[[nodiscard]] std::string subject_of(const Report& report);
 /// The input, and the episodes that the estimates come from.
 [[nodiscard]] std::string scope_text(const Report& report);
 /// "KRaft", followed by the name of a variant.
