@@ -8,6 +8,7 @@
 #include "sim/model/data/config.hpp"
 #include "sim/model/data/page_cache.hpp"
 #include "sim/model/data/recovery_step.hpp"
+#include "sim/model/data/write_load.hpp"
 #include "sim/model/host/timer_phases.hpp"
 #include "sim/model/kraft/kraft_cluster.hpp"
 #include "sim/model/zookeeper/cluster.hpp"
@@ -233,7 +234,7 @@ Time TimeSkipper::suspend_data(model::Cluster& cluster, const RunState& run) {
     if (clients.commit == cluster::OffsetCommit::kAuto) {
       commit_interval = std::max(commit_interval, data::client_config(clients).group.auto_commit_interval);
     }
-    if (!clients.reads) write_interval = std::max(write_interval, clients.every);
+    if (!clients.reads) write_interval = std::max(write_interval, data::write_interval(clients));
   }
   sample = std::max({sample, least_sample_, commit_interval + 2 * write_interval});
   if (now < sampled_since_ + sample) return sampled_since_ + sample;

@@ -10,8 +10,8 @@
 #include "sim/model/spec/client_topics.hpp"
 #include "sim/model/spec/keys/client_libraries.hpp"
 #include "sim/model/spec/keys/keys.hpp"
-#include "sim/model/spec/recovery_costs.hpp"
 #include "sim/model/spec/versions.hpp"
+#include "sim/model/spec/write_size.hpp"
 #include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/scenario/detail/keys.hpp"
 
@@ -205,8 +205,7 @@ void assign_client_topics(const ObjectView& root, Scenario& scenario, Problems& 
     for (cluster::DataClients& clients : spec.workload.data_clients) {
       const ObjectView& view = std::ranges::find(entries, clients.name, &ClientsEntry::name)->view;
       if (clients.reads || clients.rate > 0 || !view.has("record_size")) continue;
-      const std::int64_t bytes = cluster::scaled(clients.record_size, std::int64_t{clients.count} * clients.partitions);
-      clients.rate = cluster::scaled(bytes, cluster::kNanosPerSecond, clients.every.count());
+      clients.rate = cluster::rate_of_one_record_each(clients);
     }
   }
 }

@@ -223,17 +223,4 @@ ClientSample draw_sample(const cluster::ClusterSpec& spec, const PartitionClasse
   return sample;
 }
 
-WriteLoad write_load(const cluster::DataClients& producers, const ClientPartitions& partitions) {
-  const std::int64_t records = cluster::records_per_interval(producers);
-  WriteLoad load;
-  for (const std::int64_t weight : partitions.weights) {
-    const std::int64_t share = (cluster::scaled(2 * records, weight, producers.partitions) + 1) / 2;
-    load.total += load.records.emplace_back(weight == 0 ? 0 : std::max<std::int64_t>(1, share));
-  }
-  load.record_bytes = producers.rate == 0
-                          ? cluster::kSmallRecordBytes
-                          : std::max<std::int64_t>(1, cluster::bytes_per_interval(producers) / load.total);
-  return load;
-}
-
 }  // namespace kraftsim::data

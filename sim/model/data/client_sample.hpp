@@ -37,12 +37,4 @@ struct ClientSample {
 [[nodiscard]] ClientSample draw_sample(const cluster::ClusterSpec& spec, const PartitionClasses& classes,
                                        const std::vector<Place>& others);
 
-/// What producers write in one interval.
-struct WriteLoad {
-  std::vector<std::int64_t> records{};  // by index; at least one for each partition that they use
-  std::int64_t total = 0;
-  std::int64_t record_bytes = 0;
-};
-[[nodiscard]] WriteLoad write_load(const cluster::DataClients& producers, const ClientPartitions& partitions);
-
 }  // namespace kraftsim::data

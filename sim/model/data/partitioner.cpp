@@ -12,7 +12,7 @@
 namespace kraftsim::data {
 
 Partitioner::Partitioner(const ClientPartitions& partitions, bool avoids_long_queues)
-    : carried_(partitions.indexes()), avoids_long_queues_(avoids_long_queues) {
+    : stands_for_(partitions.weights), avoids_long_queues_(avoids_long_queues) {
   std::map<std::int32_t, std::vector<std::size_t>> pools;
   for (const PartitionIndex used : partitions.used) {
     const auto index = static_cast<std::size_t>(used.value());
@@ -36,9 +36,8 @@ std::vector<std::int64_t> Partitioner::weights(std::span<const Queue> of_topic) 
   return result;
 }
 
-std::vector<std::int64_t> Partitioner::spread(std::span<const std::int64_t> even, std::span<const Queue> queues) {
-  constexpr std::int64_t kPerRecord = 1000;
-  ENSURE_EQ(queues.size(), carried_.size());
+std::vector<std::int64_t> Partitioner::spread(std::span<const std::int64_t> even, std::span<const Queue> queues) const {
+  ENSURE_EQ(queues.size(), stands_for_.size());
   std::vector<std::int64_t> records(queues.size());
   for (const std::vector<std::size_t>& pool : pools_) {
     std::vector<Queue> of_pool;
@@ -47,16 +46,11 @@ std::vector<std::int64_t> Partitioner::spread(std::span<const std::int64_t> even
     std::vector<std::int64_t> shares = weights(of_pool);
     std::int64_t all_records = 0;
     for (std::size_t i = 0; i < pool.size(); ++i) {
-      shares[i] *= even[pool[i]];
+      shares[i] *= stands_for_[pool[i]];
       all_records += even[pool[i]];
     }
     const std::int64_t total = std::reduce(shares.begin(), shares.end());
-    for (std::size_t i = 0; i < pool.size(); ++i) {
-      std::int64_t& carried = carried_[pool[i]];
-      carried += cluster::scaled(all_records * kPerRecord, shares[i], total);
-      records[pool[i]] = carried / kPerRecord;
-      carried %= kPerRecord;
-    }
+    for (std::size_t i = 0; i < pool.size(); ++i) records[pool[i]] = cluster::scaled(all_records, shares[i], total);
   }
   return records;
 }

@@ -11,7 +11,7 @@
 
 namespace kraftsim::data {
 
-/// Fractions of a record are carried over, so each topic gets all of its records in the long run.
+/// It only moves records within a pool (ClientPartitions::pools).
 class Partitioner {
  public:
   /// The batches that wait for a partition; none if the producer knows no leader of it.
@@ -19,14 +19,15 @@ class Partitioner {
 
   Partitioner(const ClientPartitions& partitions, bool avoids_long_queues);
 
-  /// The records for each partition, if an even spread gives them `even`. All three are by index.
-  [[nodiscard]] std::vector<std::int64_t> spread(std::span<const std::int64_t> even, std::span<const Queue> queues);
+  /// The share of each partition, if an even spread gives them `even`. All three are by index.
+  [[nodiscard]] std::vector<std::int64_t> spread(std::span<const std::int64_t> even,
+                                                 std::span<const Queue> queues) const;
 
  private:
   [[nodiscard]] std::vector<std::int64_t> weights(std::span<const Queue> of_topic) const;
 
   std::vector<std::vector<std::size_t>> pools_;  // the indexes in each
-  std::vector<std::int64_t> carried_;            // by partition, in thousandths of a record
+  std::vector<std::int64_t> stands_for_;         // ClientPartitions::weights
   bool avoids_long_queues_;
 };
 

@@ -11,6 +11,7 @@
 #include "sim/model/data/client_effects.hpp"
 #include "sim/model/data/config.hpp"
 #include "sim/model/data/message.hpp"
+#include "sim/model/data/write_load.hpp"
 #include "sim/model/spec/keys/client_keys.hpp"
 #include "sim/model/spec/recovery_costs.hpp"
 
@@ -19,10 +20,10 @@ namespace kraftsim::data {
 /// Counts the records of all producers of an entry. The count is never negative, and an empty buffer is never full.
 class ProducerBuffer {
  public:
-  ProducerBuffer(const BufferConfig& config, const cluster::DataClients& clients, std::int64_t record_bytes,
+  ProducerBuffer(const BufferConfig& config, const cluster::DataClients& clients, const WriteLoad& load,
                  std::int64_t partitions)
-      : key_(config.bytes_key) {
-    capacity_ = config.bytes / record_bytes;
+      : key_(config.bytes_key), stall_(kStallThreshold + load.waits.value_or(BatchWaits{}).longest) {
+    capacity_ = config.bytes / load.record_bytes;
     if (config.records > 0 && config.records < capacity_) {
       capacity_ = config.records;
       key_ = keys::kQueueBufferingMaxMessages.name;
@@ -49,7 +50,7 @@ class ProducerBuffer {
   /// A write was released after `held`. A real producer writes continuously, so its buffer has to hold its rate for the
   /// mean of these times (Little's law). True the first time that the buffer is too small for it.
   [[nodiscard]] bool limits_rate(kraft::Duration held) {
-    if (!fill_time_ || held >= kStallThreshold) return false;  // a stall is reported as such
+    if (!fill_time_ || held >= stall_) return false;  // a stall is reported as such
     held_ += held;
     if (++released_ < window_) return false;
     const kraft::Duration mean = std::exchange(held_, {}) / std::exchange(released_, 0);
@@ -64,6 +65,7 @@ class ProducerBuffer {
   std::int64_t capacity_ = 0;
   std::int64_t records_ = 0;
   const char* key_;
+  kraft::Duration stall_;                     // a write that is held for so long has stalled
   std::optional<kraft::Duration> fill_time_;  // at the stated rate; none without one, or once the limit is reported
   std::int64_t window_ = 0;
   std::int64_t released_ = 0;  // in this window

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "sim/model/data/traffic.hpp"
-
 namespace kraftsim::data {
 namespace {
 
@@ -17,8 +15,9 @@ constexpr Duration kShortLinger = std::chrono::milliseconds(5);
 constexpr Duration kTimeoutRace = std::chrono::milliseconds(5);
 constexpr Duration kOrderLasts = std::chrono::seconds(1);  // estimated from real trials
 constexpr std::uint32_t kSenderWinsPercent = 25;           // estimated from real trials on two cores
-constexpr std::int64_t kSocketBufferBytes = 4 << 20;       // Linux's default net.ipv4.tcp_wmem maximum
 constexpr std::int64_t kMergedBatchBytes = 1 << 20;  // that one request carries of a backlog, if batches are quick
+/// The multiples of the golden ratio cover the range of a record evenly, however few they are.
+constexpr std::int64_t kEvenStride = 618'033;
 
 using cluster::WriteOutcome;
 
@@ -41,17 +40,23 @@ Producers::Producers(std::int32_t client, const cluster::DataClients& these,
       load_(write_load(these, partitions)),
       batch_records_(these.count * batch_capacity(config_, load_.record_bytes)),
       lingered_(these.every > config_.batch.linger ? std::min(config_.batch.linger, kShortLinger) : Duration{}),
+      holds_(load_.waits ? Duration{} : config_.batch.linger - lingered_),
       rng_(kraft::Rng::stream(seed, client, "client.batches")),
       tail_rng_(kraft::Rng::stream(seed, client, "client.tail")),
       connections_(client, config_, seed),
       metadata_(client, config_, brokers, partitions),
       reasons_(client, these, partitions.indexes()),
-      buffer_(config_.buffer, these, load_.record_bytes, std::ssize(partitions.used)),
+      buffer_(config_.buffer, these, load_, std::ssize(partitions.used)),
       partitioner_(partitions, config_.batch.avoids_long_queues),
       partitions_(partitions.indexes()),
       pipelines_(brokers.size()) {
+  const auto phase = static_cast<std::int64_t>(kraft::Rng::stream(seed, client, "client.records").below(kWholeRecord));
   for (const PartitionIndex index : used()) {
-    at(index).records = load_.records[static_cast<std::size_t>(index.value())];
+    const std::int64_t share = load_.shares[static_cast<std::size_t>(index.value())];
+    // Partitions get their records together, as with `every`. Rare records take turns, or a run could miss them all.
+    const bool is_rare = cluster::scaled(share, cluster::kNanosPerSecond, load_.interval.count()) < kWholeRecord;
+    at(index).records = (share - 1) / kWholeRecord + 1;
+    at(index).carried = (phase + (is_rare ? index.value() * kEvenStride : 0)) % kWholeRecord;
     at(index).batch = cluster::scaled(batch_records_, partitions.weight(index));
   }
 }
@@ -67,8 +72,7 @@ void Producers::tick(ClientStep& step) {
     detect_stall(step, index);
     wakes_sender = expire(step, index) || wakes_sender;
     if (Partition& partition = at(index); probes && !blocked_since_ && partition.stands && partition.queue.empty()) {
-      partition.queue.push_back({.at = now});
-      ++partition.unsent;
+      enqueue(index, {.at = now});
     }
   }
   if (wakes_sender || now >= timeouts_checked_at()) check_timeouts(step);
@@ -111,10 +115,31 @@ std::vector<Partitioner::Queue> Producers::queues() const {
   return queues;
 }
 
+std::int64_t Producers::due(PartitionIndex index, std::int64_t share) {
+  std::int64_t& carried = at(index).carried;
+  const std::int64_t sum = carried + share;
+  carried = sum % kWholeRecord;
+  return sum / kWholeRecord;
+}
+
+void Producers::enqueue(PartitionIndex index, const Write& write) {
+  at(index).queue.push_back(write);
+  ++at(index).unsent;
+  buffer_.add(write.records);
+}
+
+/// The writes of a stream take the age of each record of a batch in turn.
+Duration Producers::next_age() {
+  if (!load_.waits) return lingered_;
+  position_ = (position_ + kEvenStride) % kWholeRecord;
+  return load_.waits->at(position_);
+}
+
 /// The records of one interval to each partition that has ever had a leader. False if the buffer is full.
+/// A stream probes the partitions to which no record is due, so the resolution of outages does not depend on its rate.
 bool Producers::write(ClientStep& step) {
   const Time now = step.now;
-  next_write_ = now + these_.every;
+  next_write_ = now + load_.interval;
   next_probe_ = now + kProbeInterval;
   if (buffer_.is_full()) {
     block(step);
@@ -122,19 +147,19 @@ bool Producers::write(ClientStep& step) {
   }
   blocked_since_.reset();
   const std::vector<std::int64_t> spread =
-      these_.has_keys ? std::vector<std::int64_t>() : partitioner_.spread(load_.records, queues());
+      these_.has_keys ? std::vector<std::int64_t>() : partitioner_.spread(load_.shares, queues());
   for (const PartitionIndex index : used()) {
     Partition& partition = at(index);
     if (metadata_.leadership(index).epoch < LeaderEpoch(0) && now < partition.expected_at) continue;
-    const std::int64_t records = these_.has_keys ? partition.records : spread[static_cast<std::size_t>(index.value())];
-    if (records == 0) {
-      if (partition.queue.empty() && partition.stands) succeeded(step, index);  // nothing waits for it any longer
+    const std::int64_t share = (these_.has_keys ? load_.shares : spread)[static_cast<std::size_t>(index.value())];
+    const std::int64_t records = due(index, share);
+    if (records == 0 && !partition.queue.empty()) continue;
+    if (records == 0 && (!load_.waits || (share == 0 && !these_.has_keys))) {
+      if (partition.stands) succeeded(step, index);  // nothing waits for it any longer
       continue;
     }
-    partition.queue.push_back({.at = now - lingered_, .records = records});
-    ++partition.unsent;
-    buffer_.add(records);
-    if (!partition.waiting_since) partition.waiting_since = now - lingered_ + config_.batch.linger;
+    enqueue(index, {.at = records == 0 ? now : now - next_age(), .records = records});
+    if (!partition.waiting_since) partition.waiting_since = now + holds_;
   }
   return true;
 }
@@ -143,8 +168,8 @@ bool Producers::write(ClientStep& step) {
 void Producers::block(ClientStep& step) {
   blocked_since_ = blocked_since_.value_or(step.now);
   last_blocked_ = step.now;
-  step.tracker.blocked(step.now, client_, load_.total);
   for (const PartitionIndex index : used()) {
+    step.tracker.blocked(step.now, client_, due(index, load_.shares[static_cast<std::size_t>(index.value())]));
     Partition& partition = at(index);
     if (!partition.queue.empty() || (!partition.waiting_since && step.now < partition.expected_at)) continue;
     partition.waiting_since = partition.waiting_since.value_or(step.now);
@@ -172,7 +197,8 @@ std::int64_t Producers::remove(ClientStep& step, PartitionIndex index, WriteOutc
   for (; last != partition.queue.end() && matches(*last); ++last) {
     records += last->records;
     if (is_unsent(*last)) --partition.unsent;
-    if (outcome == WriteOutcome::kCompleted && buffer_.limits_rate(step.now - last->at)) {
+    const bool needs_buffer = last->records > 0 || buffer_.capacity() == 0;  // then no record would fit
+    if (outcome == WriteOutcome::kCompleted && needs_buffer && buffer_.limits_rate(step.now - last->at)) {
       step.fx.facts.emplace_back(cluster::BufferLimitsRate{.client = client_, .key = buffer_.key()});
     }
     if (outcome == WriteOutcome::kCompleted && these_.acks == Acks::kNone && step.tracker.has_readers(index)) {
@@ -206,7 +232,7 @@ void Producers::detect_stall(ClientStep& step, PartitionIndex index) {
 /// Once the socket buffer is full, librdkafka forms no further request (queue.buffering.backpressure.threshold).
 bool Producers::has_room(NodeId broker) const {
   const ProducePipeline& its = pipelines_.at(static_cast<std::size_t>(broker.value() - cluster::kFirstBroker));
-  return its.requests() < config_.batch.most_in_flight && its.bytes() < kSocketBufferBytes * these_.count;
+  return its.requests() < config_.batch.most_in_flight && its.bytes() < cluster::kProducerSocketBytes * these_.count;
 }
 
 /// Never, as long as the partition has no leader or has to wait for a response.
@@ -220,9 +246,9 @@ Time Producers::sends_at(PartitionIndex index) const {
   if (config_.batch.keeps_order && has_others_in_flight && (oldest->retries > 0 || partition.sent_to != leader)) {
     return kraft::kNever;
   }
-  const bool is_full =
-      oldest->records == 0 || static_cast<std::int64_t>(partition.unsent) * partition.records >= partition.batch;
-  const Time lingers_until = is_full ? Time{} : oldest->at + config_.batch.linger;
+  const bool is_ready = load_.waits || oldest->records == 0 ||
+                        static_cast<std::int64_t>(partition.unsent) * partition.records >= partition.batch;
+  const Time lingers_until = is_ready ? Time{} : oldest->at + config_.batch.linger;
   return std::max(lingers_until, config_.leader_discovery && epoch > partition.tried ? Time{} : partition.retry_at);
 }
 
@@ -249,7 +275,7 @@ void Producers::send(ClientStep& step) {
 void Producers::drain(ClientStep& step, NodeId leader, std::vector<PartitionIndex>& ready) {
   // Without linger.ms, the first record wakes up the Java sender, which can overtake the application's other writes.
   const bool combines = config_.behaviour.combines_partitions;
-  const bool races = combines && config_.batch.linger == Duration{} && next_write_ == step.now + these_.every;
+  const bool races = combines && config_.batch.linger == Duration{} && next_write_ == step.now + load_.interval;
   if (races && !pipeline(leader).can_merge(2) && rng_.chance(kSenderWinsPercent, 100)) {
     send_request(step, leader, std::span(ready).first(1 + rng_.below(ready.size())));
     std::erase_if(ready, [&](PartitionIndex index) { return sends_at(index) > step.now; });
@@ -280,7 +306,7 @@ std::int64_t Producers::batch_limit(const Partition& partition, const ProducePip
   }
   const bool keeps_up = partition.queue.size() == 1 &&
                         cluster::scaled(pipeline.service_time().count(), partition.records, partition.batch) <
-                            these_.every.count();
+                            load_.interval.count();
   return keeps_up ? partition.records : partition.batch;
 }
 
@@ -324,7 +350,7 @@ world::Stream Producers::stream_of(std::span<const Batch> batches) const {
   if (requests == 0) return {};
   bytes += produce_header_bytes(all_batches) + (requests - 1) * produce_header_bytes(0);
   const std::int64_t segments = requests * world::segments_for((bytes + requests - 1) / requests);
-  return {.bytes = bytes, .spread = these_.every, .extra_segments = segments - world::segments_for(bytes)};
+  return {.bytes = bytes, .spread = load_.interval, .extra_segments = segments - world::segments_for(bytes)};
 }
 
 void Producers::send_request(ClientStep& step, NodeId leader, std::span<const PartitionIndex> partitions) {
@@ -437,18 +463,20 @@ void Producers::appended(ClientStep& step, std::int64_t request, PartitionIndex 
 
 std::int64_t Producers::draw_unreplicated(PartitionIndex index, NodeId leader, Time fetched, Duration fetch_cycle) {
   const Partition& partition = at(index);
-  if (these_.acks != Acks::kLeader || partition.records == 0) return 0;
-  const bool was_writing = partition.acknowledged_at + these_.every + kStallThreshold >= fetched;
+  const std::int64_t share = load_.shares[static_cast<std::size_t>(index.value())];
+  if (these_.acks != Acks::kLeader || share == 0) return 0;
+  const bool was_writing = partition.acknowledged_at + load_.interval + kStallThreshold >= fetched;
   if (partition.acknowledged_by != leader || !was_writing) return 0;
   // That of one producer.
-  const Duration per_record = std::max(Duration(1), these_.every * these_.count / partition.records);
+  const Duration per_record(
+      std::max<std::int64_t>(1, cluster::scaled(load_.interval.count(), these_.count * kWholeRecord, share)));
   const std::int64_t records =
       std::min<std::int64_t>(batch_records_ / these_.count, config_.batch.linger / per_record + 1);
   const BatchStream batches{.producers = these_.count, .interval = per_record * records, .records = records};
   // The partitions of one request share the outcome.
   const kraft::Rng rng = rng_at(tail_rng_, partition.acknowledged_at, client_, "client.tail");
   // The sampled writes themselves wait for a longer cycle.
-  return draw_unreplicated_records(batches, std::min(fetch_cycle, these_.every), rng);
+  return draw_unreplicated_records(batches, std::min(fetch_cycle, load_.interval), rng);
 }
 
 void Producers::add_pending(WriteTracker& tracker, Time now) const {
@@ -474,7 +502,7 @@ void Producers::succeeded(ClientStep& step, PartitionIndex index) {
   }
   // The backlog of one outage must not count as an outage per request.
   const bool has_backlog = partition.last_appended < partition.last_sent || !partition.queue.empty();
-  partition.waiting_since = has_backlog ? std::optional(now - lingered_ + config_.batch.linger) : std::nullopt;
+  partition.waiting_since = has_backlog ? std::optional(now + holds_) : std::nullopt;
 }
 
 /// The request with some of the partition's records has failed.
@@ -528,6 +556,11 @@ void Producers::fail(ClientStep& step, NodeId broker, Disconnect why) {
 void Producers::crashed(ClientStep& step) {
   for (const PartitionIndex index : used()) {
     Partition& partition = at(index);
+    if (load_.waits && !blocked_since_) {  // the batches that are not ready
+      const std::int64_t share = cluster::scaled(load_.shares[static_cast<std::size_t>(index.value())],
+                                                 load_.waits->mean().count(), load_.interval.count());
+      enqueue(index, {.at = step.now, .records = due(index, share)});
+    }
     remove(step, index, WriteOutcome::kFailed, [](const Write&) { return true; });
     partition.waiting_since = partition.waiting_since.value_or(step.now);
     if (std::exchange(partition.stands, true)) continue;

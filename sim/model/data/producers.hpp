@@ -23,6 +23,7 @@
 #include "sim/model/data/producer_buffer.hpp"
 #include "sim/model/data/steadiness.hpp"
 #include "sim/model/data/unreplicated_tail.hpp"
+#include "sim/model/data/write_load.hpp"
 #include "sim/model/world/reseed.hpp"
 
 namespace kraftsim::data {
@@ -52,7 +53,7 @@ class Producers {
   [[nodiscard]] Time wake_at() const;
 
   void reschedule(Time now, const kraft::NextRun& next_run) {
-    kraft::reschedule(next_write_, "write", these_.every, now, next_run);
+    kraft::reschedule(next_write_, "write", load_.interval, now, next_run);
     metadata_.reschedule(now, next_run);
   }
   void reseed(const engine::Reseed& reseed) {
@@ -72,7 +73,8 @@ class Producers {
 
  private:
   struct Partition {
-    std::int64_t records = 0;  // of each write; 0: they do not use it
+    std::int64_t records = 0;  // of each write, rounded up; 0: they do not use it
+    std::int64_t carried = 0;  // the part of a record that its shares have left over
     std::int64_t batch = 0;    // the records of one batch from each producer, to each partition that it stands for
     std::deque<Write> queue;  // in order of time
     std::size_t unsent = 0;   // of these
@@ -99,6 +101,11 @@ class Producers {
   [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_[static_cast<std::size_t>(index.value())]; }
   [[nodiscard]] const std::vector<PartitionIndex>& used() const { return metadata_.partitions(); }
   bool write(ClientStep& step);
+  /// The whole records that are due if the partition gets this share (WriteLoad).
+  std::int64_t due(PartitionIndex index, std::int64_t share);
+  void enqueue(PartitionIndex index, const Write& write);
+  /// For how long the records of the next write have lingered.
+  Duration next_age();
   /// What the partitioner knows of each partition.
   [[nodiscard]] std::vector<Partitioner::Queue> queues() const;
   void block(ClientStep& step);
@@ -141,6 +148,8 @@ class Producers {
   std::int64_t batch_records_;  // of all these producers together
   /// A write is dated this much earlier, so that a short linger.ms counts towards its latency without costing a timer.
   Duration lingered_;
+  Duration holds_;             // from a write until linger.ms lets it be sent
+  std::int64_t position_ = 0;  // in its batch, of the record that the latest write of a stream stands for
   kraft::Rng rng_;
   kraft::Rng tail_rng_;  // is only copied, so that a draw can be repeated
   ClientConnections connections_;

@@ -8,7 +8,7 @@ namespace kraftsim::data {
 
 bool Producers::is_limited_by_buffer() const {
   if (blocked_since_) return true;
-  return last_blocked_ && next_write_ - *last_blocked_ <= config_.delivery_timeout + 2 * these_.every &&
+  return last_blocked_ && next_write_ - *last_blocked_ <= config_.delivery_timeout + 2 * load_.interval &&
          std::ranges::any_of(partitions_, &Partition::stands);
 }
 
@@ -17,10 +17,11 @@ std::optional<Duration> Producers::cycle() const {
 }
 
 std::int64_t Producers::failures_with_full_buffer() const {
-  const std::int64_t per_write = load_.total;
-  const std::int64_t writes = std::max<std::int64_t>(1, (buffer_.capacity() + per_write - 1) / per_write);
-  const Duration blocked = std::max(Duration{}, config_.delivery_timeout - writes * these_.every);
-  return writes * per_write + (config_.buffer.max_block ? blocked / *config_.buffer.max_block * these_.count : 0);
+  const std::int64_t writes = (cluster::scaled(buffer_.capacity(), kWholeRecord) - 1) / load_.total + 1;
+  const Duration filling(cluster::scaled(writes, load_.interval.count()));
+  const Duration blocked = std::max(Duration{}, config_.delivery_timeout - filling);
+  return cluster::scaled(writes, load_.total, kWholeRecord) +
+         (config_.buffer.max_block ? blocked / *config_.buffer.max_block * these_.count : 0);
 }
 
 /// A stalled partition is steady once its records expire as fast as they are written.
@@ -43,25 +44,27 @@ Steadiness Producers::steadiness(const world::World& world, Time now) const {
 }
 
 void Producers::list_skipped(Duration from, Duration to, std::vector<WriteTracker::SkippedWrites>& writes) const {
-  const std::int64_t intervals = to / these_.every - from / these_.every;
-  std::vector<std::int64_t> even = load_.records;
-  for (std::int64_t& records : even) records = cluster::scaled(records, intervals);
+  const auto records_of = [&](std::int64_t share) {
+    return cluster::scaled(share, to / load_.interval, kWholeRecord) -
+           cluster::scaled(share, from / load_.interval, kWholeRecord);
+  };
   // A write that waits at this instant does not make the partitioner avoid its partition throughout.
   std::vector<Partitioner::Queue> idle = queues();
   std::ranges::replace_if(
       idle, [](const Partitioner::Queue& queue) { return queue.has_value(); }, Partitioner::Queue(0));
-  const std::vector<std::int64_t> spread = these_.has_keys ? even : Partitioner(partitioner_).spread(even, idle);
+  const std::vector<std::int64_t> spread = these_.has_keys ? load_.shares : partitioner_.spread(load_.shares, idle);
   const std::int64_t failures =
       cluster::scaled(failures_with_full_buffer(), (to - from).count(), config_.delivery_timeout.count());
   for (const PartitionIndex index : used()) {
     const auto i = static_cast<std::size_t>(index.value());
     WriteTracker::SkippedWrites each{.producers = client_, .partition = index, .acks = these_.acks};
     if (partitions_[i].stands) {
-      const std::int64_t most = cluster::scaled(failures, load_.records[i], load_.total);
-      const std::int64_t admitted = is_limited_by_buffer() ? std::min(even[i], most) : even[i];
-      each.records = {.failed = admitted, .failed_after = config_.delivery_timeout, .blocked = even[i] - admitted};
+      const std::int64_t even = records_of(load_.shares[i]);
+      const std::int64_t most = cluster::scaled(failures, load_.shares[i], load_.total);
+      const std::int64_t admitted = is_limited_by_buffer() ? std::min(even, most) : even;
+      each.records = {.failed = admitted, .failed_after = config_.delivery_timeout, .blocked = even - admitted};
     } else {
-      each.records.completed = spread[i];
+      each.records.completed = records_of(spread[i]);
     }
     writes.push_back(each);
   }

@@ -77,8 +77,10 @@ kraft::Duration RequestQueues::log_time(const world::World& world, kraft::Time b
                                         std::size_t part, const ReplicaManager& replicas) {
   if (const auto* const produce = get_if<ProduceRequest>(&message.body)) {
     const std::int64_t parallel = std::clamp<std::int64_t>(replicas.partitions_led(), 1, cluster::kHandlerThreads);
-    const kraft::Duration work = draw_append(world) * (parallel + produce->producers - 1) / parallel;
-    return logs_[produce->records[part].first].add(begins, work) - begins;
+    const auto& [partition, records] = produce->records[part];
+    if (records == 0) return logs_[partition].would_finish(begins, {}, {}) - begins;
+    const std::int64_t batches = std::min<std::int64_t>(produce->producers, records);
+    return logs_[partition].add(begins, draw_append(world) * (parallel + batches - 1) / parallel) - begins;
   }
   if (const auto* const fetch = get_if<FetchRequest>(&message.body)) {
     const FetchFrom& from = fetch->partitions[part];

@@ -5,14 +5,10 @@
 
 #include "sim/model/data/client_effects.hpp"
 #include "sim/model/data/fetch_interval.hpp"
+#include "sim/model/data/write_load.hpp"
 #include "sim/model/spec/write_size.hpp"
 
 namespace kraftsim::data {
-
-std::int64_t batch_capacity(const ClientConfig& config, std::int64_t value_bytes) {
-  return std::clamp<std::int64_t>(config.batch.bytes / (value_bytes + record_overhead(value_bytes)), 1,
-                                  config.batch.records);
-}
 
 namespace {
 
@@ -35,7 +31,7 @@ bool awaits_a_round_per_partition(const cluster::DataClients& clients) {
 Traffic::Traffic(const cluster::ClusterSpec& spec, const ClientSample& sample) {
   const std::vector<cluster::DataClients>& clients = spec.workload.data_clients;
   for (const cluster::DataClients& each : clients) {
-    if (!each.reads && each.rate > 0) spread_ = std::max(spread_, each.every);
+    if (!each.reads && each.rate > 0) spread_ = std::max(spread_, write_interval(each));
   }
   if (spread_ == kraft::Duration{}) return;
   fetch_interval_ = longest_fetch_interval(clients);
@@ -51,10 +47,11 @@ Traffic::Traffic(const cluster::ClusterSpec& spec, const ClientSample& sample) {
     std::int64_t bytes = 0;
     for (std::size_t entry = 0; entry < clients.size(); ++entry) {
       const cluster::DataClients& each = clients[entry];
-      const std::int64_t written = each.reads ? 0 : loads[entry].records[index];
-      if (written == 0) continue;
-      const std::int64_t own =
-          std::max<std::int64_t>(1, cluster::scaled(written, 1000 * cluster::kNanosPerSecond, each.every.count()));
+      const std::int64_t share = each.reads ? 0 : loads[entry].shares[index];
+      if (share == 0) continue;
+      const std::int64_t own = std::max<std::int64_t>(
+          1, cluster::scaled(share, 1000 * cluster::kNanosPerSecond / kWholeRecord, loads[entry].interval.count()));
+      const std::int64_t written = (share + kWholeRecord - 1) / kWholeRecord;
       const std::int64_t stored = stored_bytes(each, written, loads[entry].record_bytes);
       records = std::min(records + own, cluster::kSaturated);
       bytes = std::min(bytes + cluster::scaled(own, stored, written), cluster::kSaturated);

@@ -15,9 +15,6 @@
 
 namespace kraftsim::data {
 
-/// The most records that one producer puts into a batch.
-[[nodiscard]] std::int64_t batch_capacity(const ClientConfig& config, std::int64_t value_bytes);
-
 /// Without a stated rate it is empty, and messages keep their own small size.
 class Traffic {
  public:

@@ -15,7 +15,7 @@ namespace kraftsim::data {
 /// Records that the producers of an entry wrote to one partition at one time.
 struct Write {
   kraft::Time at{};
-  std::int64_t records = 0;  // 0: an empty batch that probes an unavailable partition
+  std::int64_t records = 0;  // 0: an empty batch that probes a partition
   std::int64_t request = 0;  // that carries them; 0: they wait to be sent
   std::int32_t retries = 0;
   LeaderEpoch appended_in{-1};  // where the copy is that consumers are expected to read, if there is one

@@ -18,18 +18,30 @@ inline constexpr std::int64_t kSmallestSample = 24;
 /// Without a rate, a producer writes a record to each of its partitions in every interval, but at most this many.
 inline constexpr std::int64_t kMostRecordsWithoutRate = 500;
 
-/// Of producers with a rate.
-[[nodiscard]] inline std::int64_t bytes_per_interval(const DataClients& producers) {
-  return scaled(producers.rate, producers.every.count(), kNanosPerSecond);
+/// Linux's default net.ipv4.tcp_wmem maximum, which a producer can send to a broker that does not read.
+inline constexpr std::int64_t kProducerSocketBytes = 4 << 20;
+
+/// If each of the producers writes one record to each of its partitions.
+[[nodiscard]] inline std::int64_t bytes_of_one_record_each(const DataClients& producers) {
+  return scaled(producers.record_size, std::int64_t{producers.count} * producers.partitions);
+}
+/// If they do so in every interval.
+[[nodiscard]] inline std::int64_t rate_of_one_record_each(const DataClients& producers) {
+  return scaled(bytes_of_one_record_each(producers), kNanosPerSecond, producers.every.count());
+}
+/// Their records arrive evenly at a pace that is not that of `every`, which then only samples them.
+[[nodiscard]] inline bool is_stream(const DataClients& producers) {
+  return producers.rate > 0 && producers.rate != rate_of_one_record_each(producers);
 }
 
-/// What the producers of an entry write to all their partitions. Each writes to every simulated partition, so a low
-/// rate makes the records smaller.
+/// What the producers of an entry write to all their partitions in the time `every`, rounded up.
 [[nodiscard]] inline std::int64_t records_per_interval(const DataClients& producers) {
-  const std::int64_t most = producers.rate == 0 ? kMostRecordsWithoutRate : kSmallestSample;
-  const std::int64_t each =
-      producers.is_sampled ? std::min<std::int64_t>(producers.partitions, most) : producers.partitions;
-  return std::max(each * producers.count, bytes_per_interval(producers) / producers.record_size);
+  if (is_stream(producers)) {
+    return (scaled(producers.rate, producers.every.count(), kNanosPerSecond) - 1) / producers.record_size + 1;
+  }
+  const bool is_limited = producers.rate == 0 && producers.is_sampled;
+  return std::min<std::int64_t>(producers.partitions, is_limited ? kMostRecordsWithoutRate : kSaturated) *
+         producers.count;
 }
 
 /// A request takes this much CPU time, and as much again for each kBytesPerRequestCpu of records. Both are assumed.
