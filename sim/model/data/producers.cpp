@@ -201,10 +201,11 @@ std::int64_t Producers::remove(ClientStep& step, PartitionIndex index, WriteOutc
     if (outcome == WriteOutcome::kCompleted && needs_buffer && buffer_.limits_rate(step.now - last->at)) {
       step.fx.facts.emplace_back(cluster::BufferLimitsRate{.client = client_, .key = buffer_.key()});
     }
-    if (outcome == WriteOutcome::kCompleted && these_.acks == Acks::kNone && step.tracker.has_readers(index)) {
+    if (outcome == WriteOutcome::kCompleted && these_.acks == Acks::kNone) {
       partition.unconfirmed.push_back(*last);
+    } else {
+      step.tracker.finished(step.now, client_, index, *last, outcome);
     }
-    step.tracker.finished(step.now, client_, index, *last, outcome);
   }
   partition.queue.erase(first, last);
   buffer_.remove(records);
@@ -456,7 +457,10 @@ void Producers::appended(ClientStep& step, std::int64_t request, PartitionIndex 
   partition.last_appended = request;
   std::deque<Write>& unconfirmed = partition.unconfirmed;
   for (; !unconfirmed.empty() && unconfirmed.front().request <= request; unconfirmed.pop_front()) {
-    step.tracker.not_appended(step.now, index, unconfirmed.front(), WriteOutcome::kFailed);
+    const Write& write = unconfirmed.front();
+    if (write.request == request) step.tracker.not_appended(step.now, index, write, WriteOutcome::kFailed);
+    step.tracker.finished(step.now, client_, index, write,
+                          write.request == request ? WriteOutcome::kCompleted : WriteOutcome::kFailed);
   }
   succeeded(step, index);
 }
@@ -487,7 +491,7 @@ void Producers::add_pending(WriteTracker& tracker, Time now) const {
       if (is_slow(write)) tracker.finished(now, client_, index, write, WriteOutcome::kPending);
     }
     for (const Write& write : partition.unconfirmed) {
-      if (is_slow(write)) tracker.not_appended(now, index, write, WriteOutcome::kPending);
+      if (is_slow(write)) tracker.finished(now, client_, index, write, WriteOutcome::kPending);
     }
   }
 }

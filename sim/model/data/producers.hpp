@@ -38,7 +38,7 @@ class Producers {
   // ---- for measurement only: a real producer is not told ----
   /// The leader of the latest epoch has appended the request's records to this log.
   void track(WriteTracker& tracker, std::int64_t request, PartitionIndex index, const PartitionLog& log, Offset from);
-  /// A leader has appended the records of an acks=0 request.
+  /// A leader has appended the records of an acks=0 request, which completes them. Earlier ones were dropped.
   void appended(ClientStep& step, std::int64_t request, PartitionIndex index);
   /// Draws the records that the leader had acknowledged, and that a follower lacked which last fetched at that time.
   [[nodiscard]] std::int64_t draw_unreplicated(PartitionIndex index, NodeId leader, Time fetched, Duration fetch_cycle);

@@ -43,7 +43,7 @@ class WriteTracker {
   void blocked(kraft::Time now, std::int32_t producers, std::int64_t records);
   void finished(kraft::Time now, std::int32_t producers, PartitionIndex partition, const Write& write,
                 cluster::WriteOutcome outcome);
-  /// The outcome for the consumers, if no leader has appended the write.
+  /// The outcome for the consumers, if the leader of the latest epoch has not appended the write.
   void not_appended(kraft::Time now, PartitionIndex partition, const Write& write, cluster::WriteOutcome outcome);
 
   // ---- the leader of the latest epoch ----

@@ -110,7 +110,11 @@ void add_write_statistics(const std::vector<cluster::WriteStatistics>& statistic
       impact.peak_lag = std::max(impact.peak_lag, each.peak_lag);
     const cluster::DataClients& clients = data.clients[index];
     impact.late = std::min(own.late(clients.objective), impact.records + impact.blocked);
-    if (!clients.reads && clients.acks == cluster::Acks::kNone) continue;  // nothing is acknowledged
+    if (!clients.reads && clients.acks == cluster::Acks::kNone) {
+      // Nothing is acknowledged, and the producers do not know of the records that a broker dropped.
+      impact.undelivered = std::min(impact.undelivered, impact.failed);
+      continue;
+    }
     add_intervals(own, client, end, data);
     if (impact.records == 0) continue;
     add_quantiles(own, client, impact, clients.reads ? data.end_to_end_latencies : data.produce_latencies);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/model/spec/write_size.hpp"
 #include "sim/observe/measure/catalogue/tables.hpp"
 
 namespace kraftsim::measure::so_far {
@@ -52,6 +53,16 @@ Bound pending_records(const Measures& measures, std::size_t client, bool of_read
 }  // namespace
 
 Bound pending_writes(const Measures& measures, std::size_t client) { return pending_records(measures, client, false); }
+
+/// The socket of an acks=0 producer never fills. A real one that does holds back the records of other brokers too.
+Bound late_writes(const Measures& measures, std::size_t client) {
+  const cluster::DataClients& clients = measures.data.clients[client];
+  const std::int64_t unread = cluster::scaled(clients.rate / clients.count,
+                                              measures.data.impacts[client].longest.count(), cluster::kNanosPerSecond);
+  const bool may_block =
+      !clients.reads && clients.acks == cluster::Acks::kNone && unread > cluster::kProducerSocketBytes;
+  return may_block ? Bound(0) : pending_writes(measures, client);
+}
 
 Bound pending_reads(const Measures& measures, std::size_t client) { return pending_records(measures, client, true); }
 

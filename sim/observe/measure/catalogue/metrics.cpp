@@ -358,7 +358,7 @@ constexpr std::array kMetrics{
            "records of an entry that were not acknowledged within its objective, per million; records that failed, or "
            "that a full buffer blocked, are late",
            "", [](const Measures& m, std::size_t i) { return late_per_million(m.data, i); }}
-        .open_if(so_far::pending_writes).of_each(ClientRole::kProducers, own_row),
+        .open_if(so_far::late_writes).of_each(ClientRole::kProducers, own_row),
     Metric{"failed_writes_ppm", "failed writes per million", kDiagnostic, kClients, kNoEvent,
            Unit::kPartsPerMillion, "client",
            "records that the producers of an entry failed, per million that they wrote",

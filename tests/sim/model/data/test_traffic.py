@@ -98,3 +98,33 @@ def test_the_records_that_linger_fail_with_their_producer():
     entry = {"rack": "a", "rate": "1MB/s", "library": "librdkafka", "config": {"linger.ms": 1000}}
     power_loss = {"at": "5500ms", "crash": {"node": "rack:a", "machine": True}}
     assert figures(writers(entry, [power_loss], 20))["records_failed"] == pytest.approx(500, rel=0.1)
+
+
+@pytest.mark.parametrize("rate, verdict", [("120kB/s", "passed"), ("50MB/s", "inconclusive")])
+def test_acks_0_records_that_no_leader_appends_in_time_are_late(rate, verdict):
+    """A third of the partitions stall for 20 of 100 s. At the high rate, a full socket would stall the others too."""
+    case = writers({"acks": "0", "rate": rate}, [{"at": "10s", "pause": {"node": "broker:1", "for": "20s"}}], 100)
+    found = figures(case)
+    assert found["late_writes_ppm"] == pytest.approx(1e6 / 3 / 5, rel=0.1) and found["failed_writes_ppm"] == 0
+    for most, expected in ((1000, "failed"), (100_000, verdict)):
+        assert run(case | {"expect": [{"metric": "late_writes_ppm", "most": most}]})["verdict"] == expected
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_as_many_records_are_late_with_acks_0_as_with_acks_1(seed):
+    rng = random.Random(seed)
+    length = f"{rng.randint(3, 5)}s"
+    fault = [
+        {"pause": {"node": "broker:1", "for": length}},
+        {"cut": {"from": "clients:1", "to": "brokers", "for": length}},
+        {"crash": {"node": "broker:1", "restart_after": "20s"}},
+        {"bad_link": {"from": "clients:1", "to": "broker:1", "latency": "1500ms", "for": length}},
+    ][seed % 4]
+    entry = {"consumers": rng.randrange(2), "every": "100ms", "library": rng.choice(["java", "librdkafka"])}
+    late = [figures(writers(entry | {"acks": acks}, [{"at": "5s"} | fault]))["late_writes_ppm"] for acks in "01"]
+    assert late[0] > 0 and late[0] == pytest.approx(late[1], rel=0.25)
+
+
+def test_acks_0_records_that_are_on_their_way_at_the_end_are_a_lower_bound():
+    case = writers({"acks": "0", "objective": "1m"}, [{"at": "10s", "pause": {"node": "broker:1", "for": "1m"}}], 30)
+    assert run(case | {"expect": [{"metric": "late_writes_ppm", "most": 0}]})["verdict"] == "inconclusive"
