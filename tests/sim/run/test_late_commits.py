@@ -80,6 +80,24 @@ def test_commits_that_are_on_time_are_no_outage(case):
     assert (result["verdict"], longest(result)) == ("passed", 0)
 
 
+@pytest.mark.parametrize("fsync_ms", [300, 490, 560, 800])
+def test_a_controller_is_available_while_slow_commits_follow_each_other_on_time(fsync_ms):
+    case = scenario(slow_disk("coordinators", f"{fsync_ms}ms", "30s"))
+    result = run(case, "--seed", "1")
+    is_late = longest_commit_gap(case, 1) > 1.025  # the idle interval, the linger and the allowance
+    assert (longest(result) > 0) == is_late == (fsync_ms > 500)
+    assert (run(case | {"coordination": "zookeeper"})["verdict"] == "passed") == (not is_late)
+
+
+def test_commits_that_overlap_are_slow_and_no_outage():
+    case = scenario({"at": "10s", "slow_disk": {"node": "coordinators", "fsync": "490ms", "for": "5m"}}, duration="6m")
+    case["cluster"] = {"topics": [{"partitions": 12, "replication": 3, "min_insync_replicas": 2}]}
+    case["expect"] = [*LIMIT, {"metric": "commit_latency", "max": {"below": "1s"}}]
+    result = run(case, "--seed", "1")
+    assert [each["passed"] for each in result["expect"]] == [True, False]
+    assert longest(result) == 0 and longest_commit_gap(case, 1) < 1.025
+
+
 def test_late_commits_are_not_skipped():
     case = scenario(slow_disk("controller:1", "1500ms", "10m"), count=1, duration="11m")
     skipped, simulated = (run(case | {"skip_settled": skips})["metrics"] for skips in (True, False))
