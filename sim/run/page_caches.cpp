@@ -42,15 +42,18 @@ kraft::Time next_journal_commit(kraft::Time now, kraft::Duration phase) {
 
 }  // namespace
 
-void PageCaches::begin(const cluster::ClusterSpec& spec, const cluster::ControlPlane& plane) {
+void PageCaches::begin(const cluster::ClusterSpec& spec, const data::PartitionClasses& classes) {
   capacity_ = spec.recovery->page_cache;
   for (const cluster::NodeSpec& broker : spec.brokers) {
     caches_[broker.id].disk_rate = spec.recovery->disk_bandwidth_of(broker) * broker.log_dirs;
   }
-  for (const cluster::PartitionStatus& partition : plane.partitions()) {
-    for (const kraft::NodeId replica : partition.replicas) {
+  for (data::ClassId id = 0; id < classes.end(); ++id) {
+    const data::PartitionClasses::Key& key = classes.key(id);
+    if (key.size == data::PartitionClasses::kEmpty) continue;
+    const std::int64_t rate = spec.recovery->partition_rate(spec.recovery->write_rate(key.rate).total);
+    for (const kraft::NodeId replica : key.replicas) {
       const auto cache = caches_.find(replica);
-      if (cache != caches_.end()) cache->second.inbound_rate += spec.recovery->partition_rate();
+      if (cache != caches_.end()) cache->second.inbound_rate += rate * std::ssize(classes.members(id));
     }
   }
 }

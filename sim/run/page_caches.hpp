@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/model/data/partition_classes.hpp"
 #include "sim/model/host/control_plane.hpp"
 
 namespace kraftsim::scenario {
@@ -17,7 +18,7 @@ namespace kraftsim::scenario {
 class PageCaches {
  public:
   /// Finds each broker's inbound rate. To be called while only the initial topics exist.
-  void begin(const cluster::ClusterSpec& spec, const cluster::ControlPlane& plane);
+  void begin(const cluster::ClusterSpec& spec, const data::PartitionClasses& classes);
   /// To be called when the node's disk stalls. `seed` decides the times of its journal commits.
   void stalled(const cluster::ClusterSpec& spec, kraft::NodeId node, std::uint64_t seed);
   /// To be called whenever a fault may have changed a disk, and when Due::kPageCache expires.

@@ -173,7 +173,7 @@ void Run::begin() {
   if (starts_cold() && start == world.now()) recorder_.cold_start(start);
   fault_schedule_.begin(world, start);
   pauses_.begin(world);
-  page_caches_.begin(*spec_, cluster_.control());
+  page_caches_.begin(*spec_, cluster_.data().classes());
   disk_growth_from_ = start;
   load_.begin(world, start, task_phases(*scenario_, *spec_, stream_seed_));
   supervisor_.begin(world, start, stream_seed_);

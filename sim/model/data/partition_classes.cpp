@@ -11,7 +11,8 @@
 namespace kraftsim::data {
 namespace {
 
-PartitionClasses::Key key_of(const PartitionState& state, std::int32_t min_insync, std::int32_t size) {
+PartitionClasses::Key key_of(const PartitionState& state, std::int32_t min_insync, std::int32_t size,
+                             std::int32_t rate) {
   PartitionClasses::Key key{.replicas = state.replicas,
                             .isr = state.isr,
                             .leader = state.now.leader,
@@ -19,7 +20,8 @@ PartitionClasses::Key key_of(const PartitionState& state, std::int32_t min_insyn
                             .version = state.version,
                             .min_insync = min_insync,
                             .directories = state.directories,
-                            .size = size};
+                            .size = size,
+                            .rate = rate};
   std::ranges::sort(key.isr);
   return key;
 }
@@ -28,13 +30,14 @@ PartitionClasses::Key key_of(const PartitionState& state, std::int32_t min_insyn
 
 bool PartitionClasses::Key::operator<(const Key& other) const {
   const auto numbers = [](const Key& key) {
-    return std::tie(key.leader, key.epoch, key.version, key.min_insync, key.directories, key.size);
+    return std::tie(key.leader, key.epoch, key.version, key.min_insync, key.directories, key.size, key.rate);
   };
   if (numbers(*this) != numbers(other)) return numbers(*this) < numbers(other);
   return replicas == other.replicas ? isr < other.isr : replicas < other.replicas;
 }
 
-PartitionClasses::PartitionClasses(const cluster::ClusterSpec& spec) : keeps_apart_(spec.kafka_replication) {
+PartitionClasses::PartitionClasses(const cluster::ClusterSpec& spec)
+    : recovery_(spec.recovery), keeps_apart_(spec.kafka_replication) {
   InitialTopics initial;
   std::map<std::pair<std::int64_t, bool>, std::int32_t> sizes;
   for (std::size_t group = 0; group < spec.topics.size(); ++group) {
@@ -173,19 +176,21 @@ void PartitionClasses::update(const PartitionUpdates& updates, const MinInsync& 
     }
   }
   if (updates.is_reconfigured) reconfigure(of_topic, moved);
-  // By the new state, and then by the present class, the setting and the size.
-  using Origin = std::tuple<ClassId, std::int32_t, std::int32_t>;
+  // By the new state, and then by the present class, the setting, the size and the rate.
+  using Origin = std::tuple<ClassId, std::int32_t, std::int32_t, std::int32_t>;
   std::vector<std::map<Origin, std::vector<Place>>> groups(updates.states().size());
   std::int32_t topic = -1;
   std::int32_t setting = 0;
   for (const auto& [place, state] : updates.entries) {
     if (std::exchange(topic, place.topic) != place.topic) setting = of_topic(topic);
-    groups[state][{class_of(place), setting, size_of(place)}].push_back(place);
+    const std::int32_t size = size_of(place);
+    const std::int32_t rate = size == kEmpty ? 0 : recovery_->write_rate_index(place.topic, place.partition);
+    groups[state][{class_of(place), setting, size, rate}].push_back(place);
   }
   for (std::size_t state = 0; state < groups.size(); ++state) {
     for (const auto& [origin, places] : groups[state]) {
-      const auto [from, min_insync, size] = origin;
-      const Key key = key_of(updates.states()[state], min_insync, size);
+      const auto [from, min_insync, size, rate] = origin;
+      const Key key = key_of(updates.states()[state], min_insync, size, rate);
       if (from != kNoClass && at(from).key == key) continue;
       const std::size_t together = keeps_apart_ ? 1 : places.size();
       for (std::size_t i = 0; i < places.size(); i += together) {

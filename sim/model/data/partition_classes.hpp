@@ -1,8 +1,8 @@
 // PartitionClasses: groups all partitions into classes, so that replication is simulated once for each class.
 //
-// The members of a class have the same replicas, leader, ISR, epochs, settings and size. A class is split as soon as
-// the controller treats its members differently, which is before any broker can know. Every broker's metadata therefore
-// say the same of all members, and the first member represents the others.
+// The members of a class have the same replicas, leader, ISR, epochs, settings, size and produce rate. A class is split
+// as soon as the controller treats its members differently, which is before any broker can know. Every broker's
+// metadata therefore say the same of all members, and the first member represents the others.
 #pragma once
 
 #include <cstdint>
@@ -37,6 +37,7 @@ class PartitionClasses {
     std::int32_t min_insync = 0;
     std::uint64_t directories = 0;
     std::int32_t size = kEmpty;  // the first index in RecoverySpec::partition_sizes with its value
+    std::int32_t rate = 0;       // the index in RecoverySpec::write_rates, unless it is empty
 
     friend bool operator==(const Key&, const Key&) = default;
     [[nodiscard]] bool operator<(const Key& other) const;
@@ -116,6 +117,7 @@ class PartitionClasses {
   [[nodiscard]] Move move(ClassId from, std::span<const Place> places, Key key);
 
   std::shared_ptr<const InitialTopics> initial_;
+  std::shared_ptr<const cluster::RecoverySpec> recovery_;
   std::vector<std::string> later_names_;
   std::map<std::string, std::int32_t> later_numbers_;
   std::vector<Topic> topics_;

@@ -16,7 +16,6 @@ class RecoveryModel::Replication {
         world_(world),
         now_(world.now()),
         elapsed_(now_ - model.advanced_to_),
-        produced_(model.produced_in(elapsed_)),
         progress_(model.brokers_.size()) {}
 
   /// Returns whether every running broker is in sync.
@@ -54,7 +53,7 @@ class RecoveryModel::Replication {
     std::int64_t in_sync_rate = 0;  // that they receive together, if produced to
     std::int64_t behind = 0;
     std::int64_t behind_rate = 0;
-    std::int64_t deepest = 0;        // backlog of one replica, in bytes
+    std::int64_t deepest = 0;        // the bytes that the leader has received since the oldest record of a backlog
     std::int64_t throttle = 0;       // the highest among the replicas that are behind; 0: none has one
     std::int64_t throttle_used = 0;  // by the in-sync followers of those partitions
     std::vector<std::size_t> resources{};
@@ -88,8 +87,7 @@ class RecoveryModel::Replication {
     return index_of(broker) * kPerBroker + which;
   }
   [[nodiscard]] std::int64_t rate_of(const Cohort& cohort) const {
-    return model_.accepted(cohort,
-                           cluster::scaled(model_.spec_->produce_rate, cohort.count(), model_.spec_->partitions));
+    return cluster::scaled(model_.accepted(cohort.state), cohort.count(), model_.spec_->partitions);
   }
 
   std::optional<Kind> obstacle(const Broker& follower, const Broker* leader, ReplicaFlow& flow) const {
@@ -126,7 +124,7 @@ class RecoveryModel::Replication {
         continue;
       }
       cohort.grows = transfer.is_produced_to;
-      if (cohort.grows) state.add_lag(model_.accepted(cohort, produced_));
+      if (cohort.grows) state.add_lag(model_.produced_in(elapsed_, model_.accepted(state)));
       // The start of a broker, and a new leader, wake the model.
       const bool awaits_event = follower.logs == Logs::kClosed || leader == nullptr || leader->logs == Logs::kClosed;
       is_steady_ = is_steady_ && awaits_event;
@@ -135,7 +133,8 @@ class RecoveryModel::Replication {
         transfer.behind_rate += rate_of(cohort);
         transfer.throttle = std::max(transfer.throttle, state.throttle);
         transfer.throttle_used += rate_of(cohort) * state.in_sync_followers;
-        transfer.deepest = std::max(transfer.deepest, state.lag / kMillibytesPerByte);
+        transfer.deepest = std::max(
+            transfer.deepest, cluster::scaled(state.lag / kMillibytesPerByte, leader->weight, model_.weight_of(state)));
       } else if (state.must_catch_up()) {
         Progress& progress = count_backlog(follower, cohort);
         progress.is_blocked = true;
@@ -191,7 +190,7 @@ class RecoveryModel::Replication {
       progress_[index_of(*transfer.leader)].leads = true;
       if (transfer.throttle > 0) add_throttles(transfer);
       // Older records than the leader's page cache holds are read from its disk.
-      if (cluster::scaled(transfer.deepest, transfer.leader->replicas) > model_.spec_->page_cache) {
+      if (transfer.deepest > model_.spec_->page_cache) {
         transfer.resources.push_back(resource_of(*transfer.leader, kDisk));
       }
     }
@@ -372,7 +371,6 @@ class RecoveryModel::Replication {
   const world::World& world_;
   kraft::Time now_;
   kraft::Duration elapsed_;
-  std::int64_t produced_;  // to one partition, in millibytes
   std::vector<Transfer> transfers_;
   std::vector<Resource> resources_;  // those of each broker, then one for each transfer
   std::vector<Progress> progress_;   // by broker

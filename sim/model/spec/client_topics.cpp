@@ -26,15 +26,17 @@ bool uses(const DataClients& clients, const InitialTopic& topic) {
   return std::ranges::count(clients.topics, topic.name) > 0;
 }
 
+std::int32_t partitions_of(const DataClients& clients, const std::vector<InitialTopic>& topics) {
+  std::int64_t partitions = 0;
+  for (const InitialTopic& topic : topics) partitions += uses(clients, topic) ? topic.group->partitions : 0;
+  const std::int64_t most = clients.is_sampled ? std::numeric_limits<std::int32_t>::max() : clients.partitions;
+  return static_cast<std::int32_t>(std::min(partitions, most));
+}
+
 void count_client_partitions(ClusterSpec& spec) {
   if (spec.workload.data_clients.empty()) return;
   const std::vector<InitialTopic> topics = lasting_topics(spec);
-  for (DataClients& clients : spec.workload.data_clients) {
-    std::int64_t partitions = 0;
-    for (const InitialTopic& topic : topics) partitions += uses(clients, topic) ? topic.group->partitions : 0;
-    const std::int64_t most = clients.is_sampled ? std::numeric_limits<std::int32_t>::max() : clients.partitions;
-    clients.partitions = static_cast<std::int32_t>(std::min(partitions, most));
-  }
+  for (DataClients& clients : spec.workload.data_clients) clients.partitions = partitions_of(clients, topics);
   std::erase_if(spec.workload.data_clients, [](const DataClients& clients) { return clients.partitions == 0; });
 }
 

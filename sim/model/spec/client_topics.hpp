@@ -23,6 +23,9 @@ struct InitialTopic {
 /// Clients that name no topics use all except Kafka's internal ones.
 [[nodiscard]] bool uses(const DataClients& clients, const InitialTopic& topic);
 
+/// The number that the clients use of the partitions of these topics.
+[[nodiscard]] std::int32_t partitions_of(const DataClients& clients, const std::vector<InitialTopic>& topics);
+
 /// Limits DataClients::partitions to those of their topics, and removes the clients that have none.
 void count_client_partitions(ClusterSpec& spec);
 

@@ -21,12 +21,12 @@ RecoveryConfig recovery_config(const ConfigValues& values) {
           .send_buffer = keys::kSocketSendBufferBytes.number(values)};
 }
 
-std::int64_t bytes_to_recover(const RecoverySpec& spec, const RecoveryConfig& config, std::int64_t size) {
+std::int64_t bytes_to_recover(const RecoveryConfig& config, std::int64_t size, std::int64_t rate) {
   if (size <= config.segment_bytes) return size;
   // The recovery point advances when a segment is rolled, and is checkpointed every 60 s
   // (log.flush.offset.checkpoint.interval.ms). On average the checkpoint is 30 s old, and its segment was half full.
   constexpr std::int64_t kCheckpointAgeSeconds = 30;
-  return std::min(size, config.segment_bytes / 2 + kCheckpointAgeSeconds * spec.partition_rate());
+  return std::min(size, config.segment_bytes / 2 + kCheckpointAgeSeconds * rate);
 }
 
 LogLoading plan_loading(const RecoverySpec& spec, const RecoveryConfig& config, const LoadingConditions& conditions,

@@ -31,8 +31,8 @@ struct RecoveryConfig {
 [[nodiscard]] RecoveryConfig recovery_config(const ConfigValues& values);
 
 /// The expected bytes that Kafka validates in a log of `size` bytes after an unclean shutdown: every segment from the
-/// one that holds the checkpointed recovery point (LogLoader.recoverLog).
-[[nodiscard]] std::int64_t bytes_to_recover(const RecoverySpec& spec, const RecoveryConfig& config, std::int64_t size);
+/// one that holds the checkpointed recovery point (LogLoader.recoverLog). The log grows by `rate` per second.
+[[nodiscard]] std::int64_t bytes_to_recover(const RecoveryConfig& config, std::int64_t size, std::int64_t rate);
 
 /// What faults and shared machines make of a broker's hardware.
 struct LoadingConditions {

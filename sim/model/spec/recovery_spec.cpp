@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sim/model/spec/client_topics.hpp"
 #include "sim/model/spec/fault_words.hpp"
 #include "sim/model/spec/recovery_costs.hpp"
 
@@ -30,6 +31,34 @@ AverageBroker average_broker(const ClusterSpec& spec) {
   }
   const std::int64_t brokers = std::max<std::int64_t>(1, std::ssize(spec.brokers));
   return {.replicas = (total.replicas + brokers - 1) / brokers, .bytes = total.bytes / brokers};
+}
+
+std::int64_t highest_partition_rate(const RecoverySpec& recovery) {
+  return recovery.partition_rate(std::ranges::max(recovery.write_rates, {}, &WriteRate::total).total);
+}
+
+/// The rate that the busiest broker receives. The controller spreads the replicas without an assignment evenly.
+std::int64_t highest_inflow(const ClusterSpec& spec) {
+  const RecoverySpec& recovery = *spec.recovery;
+  if (recovery.write_rates.size() == 1) return scaled(recovery.partition_rate(), average_broker(spec).replicas);
+  std::map<NodeId, std::int64_t> assigned;
+  std::int64_t most = 0;  // of these
+  std::int64_t spread = 0;
+  for (const InitialTopic& topic : lasting_topics(spec)) {
+    for (std::int32_t partition = 0; partition < topic.group->partitions && !topic.group->is_implicit; ++partition) {
+      const std::int64_t rate =
+          recovery.partition_rate(recovery.write_rate(recovery.write_rate_index(topic.number, partition)).total);
+      if (partition >= std::ssize(topic.group->replicas)) {
+        spread += rate * topic.group->replication;
+        continue;
+      }
+      for (const NodeId broker : topic.group->replicas[static_cast<std::size_t>(partition)]) {
+        most = std::max(most, assigned[broker] += rate);
+      }
+    }
+  }
+  const std::int64_t brokers = std::max<std::int64_t>(1, std::ssize(spec.brokers));
+  return std::min(recovery.produce_rate, most + spread / brokers + highest_partition_rate(recovery));
 }
 
 std::string describe_sizes(const ClusterSpec& spec) {
@@ -96,12 +125,13 @@ Duration log_recovery_allowance(const ClusterSpec& spec) {
   const RecoverySpec& recovery = *spec.recovery;
   std::int64_t cpu_percent = 100;
   for (const MachineSpec& machine : spec.machines) cpu_percent = std::max<std::int64_t>(cpu_percent, machine.percent);
+  const std::int64_t rate = highest_partition_rate(recovery);
   Duration longest{};
   for (const NodeSpec& broker : spec.brokers) {
     const RecoveryConfig config = recovery_config(broker.config);
     LogLoading work{.unclean = true, .logs = recovery.partitions};  // no broker has more
     for (std::size_t i = 0; i < recovery.partition_sizes.size(); ++i) {
-      const std::int64_t each = bytes_to_recover(recovery, config, recovery.partition_sizes[i].bytes);
+      const std::int64_t each = bytes_to_recover(config, recovery.partition_sizes[i].bytes, rate);
       work.bytes = std::min(work.bytes + scaled(each, partitions_in(spec.topics[i])), kSaturated);
     }
     const LoadingConditions conditions{.log_dirs = broker.log_dirs,
@@ -115,7 +145,7 @@ Duration log_recovery_allowance(const ClusterSpec& spec) {
 std::optional<Duration> recovery_allowance(const ClusterSpec& spec, Duration downtime, bool wiped) {
   const Duration starting = spec.recovery->process_start + log_recovery_allowance(spec);
   const AverageBroker average = average_broker(spec);
-  const std::int64_t inflow = scaled(spec.recovery->partition_rate(), average.replicas);
+  const std::int64_t inflow = highest_inflow(spec);
   constexpr Duration kUnsynced = std::chrono::seconds(30);  // more writes than a power loss drops on average
   const std::int64_t backlog =
       scaled(inflow, (downtime + starting + kUnsynced).count(), kNanosPerSecond) + (wiped ? average.bytes : 0);

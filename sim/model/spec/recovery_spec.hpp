@@ -7,8 +7,11 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <iterator>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/model/spec/spec.hpp"
@@ -27,6 +30,14 @@ struct PartitionSize {
   friend bool operator==(const PartitionSize&, const PartitionSize&) = default;
 };
 
+/// What is written to one partition, as the total rate if every initial partition received as much. A rate per
+/// partition would lose low rates to rounding.
+struct WriteRate {
+  std::int64_t total = 0;
+  std::int64_t without_min_isr = 0;  // the part that is written with acks=0 or acks=1
+  friend bool operator==(const WriteRate&, const WriteRate&) = default;
+};
+
 /// Of the brokers' log directories. On ext4, appends to a stalled disk block at the next commit of the journal. On XFS
 /// they continue until the page cache is full.
 enum class FileSystem : std::uint8_t { kExt4, kXfs };
@@ -37,9 +48,11 @@ struct RecoverySpec {
   // ---- data ----
   std::vector<PartitionSize> partition_sizes{};  // by index in ClusterSpec::topics; none for an implicit topic
   std::int64_t partitions = 0;                   // of all initial topics
-  std::int64_t produce_rate = 0;                 // in total, spread evenly over those partitions
+  std::int64_t produce_rate = 0;                 // in total
   bool produce_rate_stated = false;
-  std::int64_t rate_without_min_isr = 0;  // the part of `produce_rate` that is written with acks=0 or acks=1
+  std::vector<WriteRate> write_rates{WriteRate{}};  // all differ
+  /// An index in `write_rates`, which holds from this number of a topic and of a partition until the next.
+  std::map<std::pair<std::int32_t, std::int32_t>, std::int32_t> write_rates_from{{{0, 0}, 0}};
 
   // ---- machines ----
   Duration process_start = std::chrono::seconds(3);   // from the start of the JVM until Kafka's first request
@@ -58,9 +71,17 @@ struct RecoverySpec {
   std::int64_t recovery_rate = 800 * kMegabyte;           // at which one recovery thread validates segments
   std::int64_t fetcher_rate = 100 * kMegabyte;            // at which one replica fetcher thread copies
 
-  /// The produce rate of each partition, rounded up.
-  [[nodiscard]] std::int64_t partition_rate() const {
-    return partitions == 0 ? 0 : (produce_rate + partitions - 1) / partitions;
+  /// The produce rate of a partition with this WriteRate::total, rounded up.
+  [[nodiscard]] std::int64_t partition_rate(std::int64_t total) const {
+    return partitions == 0 ? 0 : (total + partitions - 1) / partitions;
+  }
+  /// The mean of all partitions.
+  [[nodiscard]] std::int64_t partition_rate() const { return partition_rate(produce_rate); }
+  [[nodiscard]] std::int32_t write_rate_index(std::int32_t topic, std::int32_t partition) const {
+    return write_rates.size() == 1 ? 0 : std::prev(write_rates_from.upper_bound({topic, partition}))->second;
+  }
+  [[nodiscard]] const WriteRate& write_rate(std::int32_t index) const {
+    return write_rates[static_cast<std::size_t>(index)];
   }
   /// TCP's round trip, given the latencies of both directions together.
   [[nodiscard]] Duration round_trip(Duration latencies) const {

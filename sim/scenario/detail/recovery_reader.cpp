@@ -7,6 +7,7 @@
 #include <memory>
 #include <numeric>
 
+#include "sim/model/spec/client_topics.hpp"
 #include "sim/model/spec/fault_words.hpp"
 #include "sim/model/spec/recovery_costs.hpp"
 #include "sim/scenario/client_reader.hpp"
@@ -135,19 +136,61 @@ std::vector<std::int64_t> rates_of_clients(const std::vector<ClientsEntry>& entr
   return rates;
 }
 
-/// A rate that no group of clients states is divided among the producers. Without producers it has acks=all.
-std::int64_t rate_without_min_isr(const std::vector<ClientsEntry>& entries, const std::vector<std::int64_t>& rates,
-                                  std::int64_t total) {
-  const bool has_rates = std::ranges::any_of(rates, [](std::int64_t rate) { return rate > 0; });
+/// A rate that no entry states is divided among the producers. Without producers it has acks=all.
+cluster::WriteRate even_rate(const std::vector<ClientsEntry>& entries, std::int64_t total) {
   std::int64_t all = 0;
   std::int64_t unchecked = 0;
-  for (std::size_t i = 0; i < entries.size(); ++i) {
-    const StatedClients clients = read_clients(entries[i].view);
-    const std::int64_t weight = has_rates ? rates[i] : clients.producers;
-    all += weight;
-    if (clients.settings.acks != cluster::Acks::kAll) unchecked += weight;
+  for (const ClientsEntry& entry : entries) {
+    const StatedClients clients = read_clients(entry.view);
+    all += clients.producers;
+    if (clients.settings.acks != cluster::Acks::kAll) unchecked += clients.producers;
   }
-  return all == 0 ? 0 : cluster::scaled(total, unchecked, all);
+  return {.total = total, .without_min_isr = all == 0 ? 0 : cluster::scaled(total, unchecked, all)};
+}
+
+/// The rate of each entry fills the logs of its own partitions.
+void assign_write_rates(const std::vector<ClientsEntry>& entries, const std::vector<std::int64_t>& rates,
+                        const cluster::ClusterSpec& first, cluster::RecoverySpec& spec) {
+  struct Writers {
+    cluster::DataClients clients;
+    std::int64_t total = 0;  // as in WriteRate
+    std::int64_t left = 0;   // of their partitions
+  };
+  const std::vector<cluster::InitialTopic> topics = cluster::lasting_topics(first);
+  std::vector<Writers> all;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    cluster::DataClients clients = read_clients(entries[i].view).settings;
+    const std::int64_t used = cluster::partitions_of(clients, topics);
+    if (used > 0) all.push_back({std::move(clients), cluster::scaled(rates[i], spec.partitions, used), used});
+  }
+  spec.write_rates.clear();
+  const auto begin_range = [&](std::int32_t topic, std::int32_t partition, const cluster::WriteRate& rate) {
+    const auto index = static_cast<std::int32_t>(std::ranges::find(spec.write_rates, rate) - spec.write_rates.begin());
+    if (index == std::ssize(spec.write_rates)) spec.write_rates.push_back(rate);
+    if (index != spec.write_rates_from.rbegin()->second) spec.write_rates_from[{topic, partition}] = index;
+  };
+  std::int32_t next = 0;
+  for (const cluster::InitialTopic& topic : topics) {
+    if (topic.number != next) begin_range(next, 0, {});  // of deleted topics
+    next = topic.number + 1;
+    for (std::int32_t partition = 0; partition < topic.group->partitions;) {
+      const auto writes = [&](const Writers& each) { return each.left > 0 && cluster::uses(each.clients, topic); };
+      std::int64_t count = topic.group->partitions - partition;
+      for (const Writers& each : all) count = writes(each) ? std::min(count, each.left) : count;
+      cluster::WriteRate rate;
+      for (Writers& each : all) {
+        if (!writes(each)) continue;
+        each.left -= count;
+        rate.total = std::min(rate.total + each.total, cluster::kSaturated);
+        if (each.clients.acks == cluster::Acks::kAll) continue;
+        rate.without_min_isr = std::min(rate.without_min_isr + each.total, cluster::kSaturated);
+      }
+      begin_range(topic.number, partition, rate);
+      partition += static_cast<std::int32_t>(count);
+    }
+  }
+  const auto add_topics = [](std::int64_t sum, const cluster::TopicSpec& group) { return sum + group.count; };
+  if (next == 0 || next < std::ranges::fold_left(first.topics, 0, add_topics)) begin_range(next, 0, {});
 }
 
 }  // namespace
@@ -172,8 +215,9 @@ void read_recovery(const Value& root, const Value* profile, Scenario& scenario, 
   cluster::RecoverySpec& spec = stated.spec;
   spec.produce_rate = produce_rate.value_or(std::ssize(first.brokers) * cluster::kDefaultProduceRatePerBroker);
   spec.produce_rate_stated = produce_rate.has_value();
-  spec.rate_without_min_isr = rate_without_min_isr(entries, rates, spec.produce_rate);
   read_sizes(view, first.topics, stated, problems);
+  spec.write_rates = {even_rate(entries, spec.produce_rate)};
+  if (of_clients > 0 && spec.produce_rate > 0 && !problems.any()) assign_write_rates(entries, rates, first, spec);
   const auto shared = std::make_shared<const cluster::RecoverySpec>(std::move(spec));
   for (cluster::ClusterSpec& each : scenario.clusters) each.recovery = shared;
 }

@@ -25,6 +25,7 @@ struct ReplicaState {
   bool is_bounded = false;    // retention keeps the backlog within that size
   std::int64_t lag = 0;       // in millibytes
   std::int64_t throttle = 0;  // of a replica that a reassignment adds, in bytes per second for its broker; 0: none
+  std::int32_t rate = 0;      // an index in RecoverySpec::write_rates
   std::int32_t in_sync_followers = 0;  // of the partition, if there is a throttle
   bool in_isr = false;
   bool under_min_isr = false;  // the leader rejects acks=all writes before it appends them

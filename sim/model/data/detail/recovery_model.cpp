@@ -31,15 +31,17 @@ RecoveryModel::RecoveryModel(const cluster::ClusterSpec& spec) : spec_(spec.reco
   }
 }
 
-std::int64_t RecoveryModel::produced_in(kraft::Duration time) const {
-  if (spec_->partitions == 0) return 0;
-  return cluster::scaled(spec_->produce_rate, time.count(),
-                         spec_->partitions * (cluster::kNanosPerSecond / kMillibytesPerByte));
+std::int64_t RecoveryModel::accepted(const ReplicaState& state) const {
+  const cluster::WriteRate& rate = spec_->write_rate(state.rate);
+  return state.under_min_isr ? rate.without_min_isr : rate.total;
 }
 
-std::int64_t RecoveryModel::accepted(const Cohort& cohort, std::int64_t produced) const {
-  if (!cohort.state.under_min_isr || produced == 0) return produced;
-  return cluster::scaled(produced, spec_->rate_without_min_isr, spec_->produce_rate);
+std::int64_t RecoveryModel::produced_in(kraft::Duration time, std::int64_t total) const {
+  return cluster::scaled(total, time.count(), spec_->partitions * (cluster::kNanosPerSecond / kMillibytesPerByte));
+}
+
+std::int64_t RecoveryModel::weight_of(const ReplicaState& state) const {
+  return std::max<std::int64_t>(1, spec_->partition_rate(spec_->write_rate(state.rate).total));
 }
 
 std::int64_t RecoveryModel::disk_bandwidth(const world::World& world, const Broker& broker) {
@@ -51,9 +53,11 @@ std::int64_t RecoveryModel::disk_bandwidth(const world::World& world, const Brok
 
 void RecoveryModel::wake(world::World& world) {
   if (std::exchange(is_idle_, false)) {
-    const std::int64_t produced = produced_in(world.now() - std::exchange(advanced_to_, world.now()));
+    const kraft::Duration idle = world.now() - std::exchange(advanced_to_, world.now());
     for (auto& [ends, flow] : backlogs_.flows()) {
-      for (auto& [id, cohort] : flow.cohorts) cohort.state.add_lag(cohort.grows ? accepted(cohort, produced) : 0);
+      for (auto& [id, cohort] : flow.cohorts) {
+        if (cohort.grows) cohort.state.add_lag(produced_in(idle, accepted(cohort.state)));
+      }
     }
   }
   world.cancel(timer_);
@@ -133,7 +137,7 @@ void RecoveryModel::load_logs(world::World& world, NodeId id, bool fetches_unreg
     if (broker.is_wiped && stored <= 0) return;
     broker.loading.logs += cohort.count();
     if (broker.loading.unclean) {
-      broker.loading.bytes += cohort.count() * cluster::bytes_to_recover(*spec_, broker.config, stored);
+      broker.loading.bytes += cohort.count() * cluster::bytes_to_recover(broker.config, stored, weight_of(state));
     }
   });
   broker.logs = Logs::kLoading;
@@ -187,19 +191,18 @@ void RecoveryModel::ended(world::World& world, NodeId id) {
   wake(world);
   Broker& broker = at(id);
   const cluster::CrashFault how = std::exchange(broker.next_crash, {});
-  std::int64_t dropped = 0;
+  kraft::Duration unwritten{};
   if (!broker.is_clean && broker.logs == Logs::kLoaded) broker.unsynced_until = world.now();
   if (how.loses_page_cache() && broker.unsynced_until) {
-    const std::int64_t cached =
-        cluster::scaled(spec_->page_cache, kMillibytesPerByte, std::max<std::int64_t>(1, broker.replicas));
-    const kraft::Duration unwritten = mean_unwritten(*broker.unsynced_until - world.disk(id).last_working(world.now()));
-    dropped = std::min(produced_in(unwritten), cached);
+    unwritten = mean_unwritten(*broker.unsynced_until - world.disk(id).last_working(world.now()));
   }
   if (how.machine || broker.is_clean) broker.unsynced_until.reset();
   backlogs_.for_cohorts_on(id, [&](Cohort& cohort) {
     ReplicaState& state = cohort.state;
     state.is_stale = true;
-    state.add_lag(dropped);
+    const std::int64_t cached =
+        cluster::scaled(cluster::scaled(spec_->page_cache, kMillibytesPerByte), weight_of(state), broker.weight);
+    state.add_lag(std::min(produced_in(unwritten, spec_->write_rate(state.rate).total), cached));
     if (how.wipe) state.lag = std::max(state.lag, cluster::scaled(state.size, kMillibytesPerByte));
   });
   if (how.wipe) {
@@ -246,8 +249,8 @@ void RecoveryModel::moved(world::World& world, const PartitionClasses& classes, 
                                  throttle == throttles_.end() ? 0 : throttle->second));
     }
   }
-  for (const ReplicaState& state : before) at(state.broker).replicas -= move.partitions;
-  for (const ReplicaState& state : after) at(state.broker).replicas += move.partitions;
+  for (const ReplicaState& state : before) at(state.broker).weight -= move.partitions * weight_of(state);
+  for (const ReplicaState& state : after) at(state.broker).weight += move.partitions * weight_of(state);
   if (move.from != kNoClass && move.from != move.to) store(classes, move.from, {before.data(), before.size()});
   if (move.to != kNoClass) store(classes, move.to, {after.data(), after.size()});
 }
@@ -264,7 +267,8 @@ ReplicaState RecoveryModel::next_state(std::span<const ReplicaState> before, Nod
                         .size = size.bytes,
                         .is_bounded = size.stated,
                         .lag = before.empty() ? 0 : cluster::scaled(size.bytes, kMillibytesPerByte),
-                        .throttle = throttle};
+                        .throttle = throttle,
+                        .rate = key.rate};
   };
   ReplicaState state = state_of(broker);
   state.in_isr = contains(key.isr, broker);

@@ -72,7 +72,7 @@ class RecoveryModel {
     std::int64_t log_dirs = 1;
     std::int64_t disk_bandwidth = 0;  // of all log directories, without faults
     cluster::RecoveryConfig config{};
-    std::int64_t replicas = 0;
+    std::int64_t weight = 0;  // of its replicas together
     // ---- its disk ----
     bool has_run = false;
     bool is_clean = false;                        // it has a clean shutdown marker
@@ -101,10 +101,12 @@ class RecoveryModel {
     return brokers_.at(static_cast<std::size_t>(broker.value() - cluster::kFirstBroker));
   }
   [[nodiscard]] Broker& at(NodeId broker) { return const_cast<Broker&>(std::as_const(*this).at(broker)); }
-  /// The millibytes that are produced to one partition in this time.
-  [[nodiscard]] std::int64_t produced_in(kraft::Duration time) const;
-  /// The part of `produced` that the leader appends. Below min.insync.replicas it rejects acks=all writes.
-  [[nodiscard]] std::int64_t accepted(const Cohort& cohort, std::int64_t produced) const;
+  /// What the leader appends, as a WriteRate::total. Below min.insync.replicas it rejects acks=all writes.
+  [[nodiscard]] std::int64_t accepted(const ReplicaState& state) const;
+  /// The millibytes that one partition gets in this time, at this WriteRate::total.
+  [[nodiscard]] std::int64_t produced_in(kraft::Duration time, std::int64_t total) const;
+  /// Replicas share the page cache of their broker in proportion to this: their rate, but at least 1.
+  [[nodiscard]] std::int64_t weight_of(const ReplicaState& state) const;
   [[nodiscard]] static std::int64_t disk_bandwidth(const world::World& world, const Broker& broker);
 
   void sample(const cluster::ControlPlane& plane, Broker& broker);
