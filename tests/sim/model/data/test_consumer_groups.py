@@ -73,8 +73,8 @@ def test_a_java_consumer_sends_no_fetch_while_it_waits_for_a_commit():
     """Its next Fetch goes to the silent broker after the session has expired, and then waits for its own timeout."""
     config = {"request.timeout.ms": 14000, "session.timeout.ms": 13000}
     longest = []
-    for seed in range(1, 21):  # the fault meets each step of the consumer's loop
-        fault = {"at": f"{5000 + 5 * seed}ms", "cut": {"from": "*", "to": "group_coordinator:1"}}
+    for seed in range(1, 51):  # the fault meets each step of the consumer's loop
+        fault = {"at": f"{5000 + 2 * seed}ms", "cut": {"from": "*", "to": "group_coordinator:1"}}
         case = scenario([{"commit": "sync", "every": "100ms", "config": config}], [fault], 50, timer_phase="random")
         longest.append(int(group(case, "--seed", str(seed))["longest_outage_ns"]) / SECOND)
     assert sum(18 < length < 13 + 14 + 1 for length in longest) >= 3, longest

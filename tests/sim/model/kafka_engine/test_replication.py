@@ -283,3 +283,9 @@ def test_the_models_agree_on_generated_scenarios(kafka_engine):
     command = [sys.executable, ROOT / "tools/validation/replication_agreement", "--count", "30"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_a_rate_below_one_record_per_write_measures_an_outage(engine):
+    scenario = cluster("1:2", [fault(2, "crash", 1, restart_after="6s")])
+    scenario["workload"] = [{"clients": {"producers": 1, "rate": "100B/s"}}]
+    assert 1 < seconds(result_of(scenario, engine), "writing") < 6
