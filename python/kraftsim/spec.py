@@ -836,7 +836,7 @@ class Condition(SpecObject):
     """
 
     migration: Literal["UNINITIALIZED", "INACTIVE", "WAIT_FOR_CONTROLLER_QUORUM", "WAIT_FOR_BROKERS", "BECOME_CONTROLLER", "ZK_MIGRATION", "SYNC_KRAFT_TO_ZK", "KRAFT_CONTROLLER_TO_BROKER_COMM", "DUAL_WRITE"] | None = None
-    metric: Literal["ActiveControllerCount", "ActiveBrokerCount", "FencedBrokerCount", "GlobalTopicCount", "GlobalPartitionCount", "OfflinePartitionsCount", "LastAppliedRecordOffset", "ZkMigrationState", "MigratingZkBrokerCount", "ZkWriteBehindLag", "UnderReplicatedPartitions", "UnderMinIsrPartitionCount", "current-leader", "current-epoch", "high-watermark", "log-end-offset", "last-applied-record-offset", "MetadataDiskUsedBytes", "AvailableVoterCount", "VoterLag"] | None = None
+    metric: Literal["ActiveControllerCount", "ActiveBrokerCount", "FencedBrokerCount", "GlobalTopicCount", "GlobalPartitionCount", "OfflinePartitionsCount", "PreferredReplicaImbalanceCount", "LastAppliedRecordOffset", "ZkMigrationState", "MigratingZkBrokerCount", "ZkWriteBehindLag", "UnderReplicatedPartitions", "UnderMinIsrPartitionCount", "current-leader", "current-epoch", "high-watermark", "log-end-offset", "last-applied-record-offset", "MetadataDiskUsedBytes", "AvailableVoterCount", "VoterLag"] | None = None
     below: int | None = None
     above: int | None = None
     equals: int | None = None
@@ -920,7 +920,7 @@ class Alert(SpecObject):
     - for_: The alert fires when the condition has held for this long. Default: "0s".
     """
 
-    metric: Literal["ActiveControllerCount", "ActiveBrokerCount", "FencedBrokerCount", "GlobalTopicCount", "GlobalPartitionCount", "OfflinePartitionsCount", "LastAppliedRecordOffset", "ZkMigrationState", "MigratingZkBrokerCount", "ZkWriteBehindLag", "UnderReplicatedPartitions", "UnderMinIsrPartitionCount", "current-leader", "current-epoch", "high-watermark", "log-end-offset", "last-applied-record-offset", "MetadataDiskUsedBytes", "AvailableVoterCount", "VoterLag"]
+    metric: Literal["ActiveControllerCount", "ActiveBrokerCount", "FencedBrokerCount", "GlobalTopicCount", "GlobalPartitionCount", "OfflinePartitionsCount", "PreferredReplicaImbalanceCount", "LastAppliedRecordOffset", "ZkMigrationState", "MigratingZkBrokerCount", "ZkWriteBehindLag", "UnderReplicatedPartitions", "UnderMinIsrPartitionCount", "current-leader", "current-epoch", "high-watermark", "log-end-offset", "last-applied-record-offset", "MetadataDiskUsedBytes", "AvailableVoterCount", "VoterLag"]
     above: int | None = None
     below: int | None = None
     not_: int | None = None

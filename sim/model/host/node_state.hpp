@@ -20,7 +20,8 @@ struct MetadataCounts {
   std::optional<std::int64_t> last_applied{};  // KRaft: an offset
   std::int64_t topics = 0;
   std::int64_t partitions = 0;
-  std::int64_t offline_partitions = 0;  // without a leader
+  std::int64_t offline_partitions = 0;     // without a leader
+  std::int64_t imbalanced_partitions = 0;  // without their preferred leader
   std::int64_t active_brokers = 0;
   std::int64_t fenced_brokers = 0;
 };

@@ -16,7 +16,8 @@ cluster::ControlPlane::MetadataCounts counts(const kraft::metadata::Image& image
   cluster::ControlPlane::MetadataCounts counts{
       .last_applied = image.last_offset().value(),
       .topics = static_cast<std::int64_t>(image.topics.size()),
-      .offline_partitions = static_cast<std::int64_t>(image.leaderless.size())};
+      .offline_partitions = static_cast<std::int64_t>(image.leaderless.size()),
+      .imbalanced_partitions = static_cast<std::int64_t>(image.leaderless.size() + image.displaced.size())};
   for (const auto& [id, topic] : image.topics) counts.partitions += static_cast<std::int64_t>(topic.partitions.size());
   for (const auto& [id, broker] : image.brokers) ++(broker.fenced ? counts.fenced_brokers : counts.active_brokers);
   return counts;

@@ -438,6 +438,15 @@ cluster::ControlPlane::MetadataCounts Controller::counts() const {
     if (to_delete_.contains(topic)) continue;
     counts.offline_partitions += std::ranges::count_if(
         partitions, [&](const Partition& p) { return p.version >= 0 && !is_live(p.state.leader); });
+    for (std::int32_t number = 0; const Partition& partition : partitions) {
+      // ControllerContext.hasPreferredLeader: a replica that a reassignment adds counts once it is in the ISR.
+      const NodeId preferred = partition.replicas.front();
+      const auto moving = reassigning_.find({topic, number++});
+      const bool is_added = moving != reassigning_.end() && std::ranges::contains(moving->second.adding, preferred);
+      const bool is_imbalanced =
+          is_added ? std::ranges::contains(partition.state.isr, preferred) : partition.state.leader != preferred;
+      if (partition.version >= 0 && is_imbalanced) ++counts.imbalanced_partitions;
+    }
   }
   return counts;
 }

@@ -37,6 +37,16 @@ void FinalPartitions::for_each(const std::function<bool(const ReplicaSet&)>& mat
   }
 }
 
+std::int64_t FinalState::without_preferred_leader() const {
+  std::int64_t count = 0;
+  partitions.for_each([](const ReplicaSet& set) { return set.replicas.empty() || set.leader != set.replicas.front(); },
+                      [&](const FinalPartitions::Row&) {
+                        ++count;
+                        return true;
+                      });
+  return count;
+}
+
 FinalPartitions collect_partitions(const std::function<void(const cluster::PartitionVisitor&)>& source) {
   using Nodes = std::span<const kraft::NodeId>;
   FinalPartitions all;

@@ -77,6 +77,9 @@ struct FinalState {
   FinalPartitions partitions{};
   std::vector<Pending> degraded{};             // all that is pending, except for faults; empty: the cluster is healthy
   std::vector<std::int64_t> lasting_faults{};  // the indexes in Measures::faults of those still in effect
+
+  /// The partitions whose first replica is not their leader, including those without one. That is not a degradation.
+  [[nodiscard]] std::int64_t without_preferred_leader() const;
 };
 
 }  // namespace kraftsim::measure

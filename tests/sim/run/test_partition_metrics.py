@@ -98,3 +98,19 @@ def test_with_eligible_leader_replicas_the_role_sets_the_minimum_isr(lenient):
 
     exceptions = {node: {"config": {"min.insync.replicas": 1}} for node in lenient}
     assert run(case(exceptions))[0]["metrics"] == run(case({}))[0]["metrics"]
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_a_condition_can_wait_for_the_preferred_leaders(mode):
+    role = "controllers" if mode == "kraft" else "brokers"
+    cluster = {"topics": [{"partitions": 6, "replication": 3}], "uptime": "0s"}
+    cluster[role] = {"config": {"leader.imbalance.check.interval.seconds": 40}}
+    balanced = {"metric": "PreferredReplicaImbalanceCount", "below": 1}
+    faults = [
+        {"at": "1s", "stop": {"node": "broker:3", "restart_after": "5s"}},
+        {"at": "3s", "when": balanced, "pause": {"node": "broker:2", "for": "1ms"}},
+    ]
+    result, _ = run({"coordination": mode, "duration": "70s", "cluster": cluster, "faults": faults})
+    [election] = [entry for entry in result["timeline"] if entry["kind"] == "preferred_election"]
+    *_, pause = (entry for entry in result["timeline"] if entry["kind"] == "fault")
+    assert election["at_ns"] > 10e9 and pause["at_ns"] == pytest.approx(election["at_ns"], abs=0.5e9)

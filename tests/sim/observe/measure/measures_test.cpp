@@ -8,6 +8,7 @@
 #include "sim/observe/measure/data_flow.hpp"
 #include "sim/observe/measure/changes.hpp"
 #include "sim/observe/measure/command.hpp"
+#include "sim/observe/measure/final_state.hpp"
 #include "tests/sim/observe/measure/spec.hpp"
 
 namespace {
@@ -407,6 +408,16 @@ TEST_CASE("that a topic to be deleted was never created ends no standstill, and 
   REQUIRE(changes.standstills().size() == 1);
   CHECK(changes.standstills()[0].length() == 10030ms);
   CHECK(changes.standstills()[0].failed == 10);
+}
+
+TEST_CASE("the final state counts the partitions that their first replica does not lead") {
+  const std::vector replicas{NodeId(101), NodeId(102)};
+  FinalState state;
+  state.partitions.sets = {{.leader = NodeId(101), .replicas = replicas},
+                           {.leader = NodeId(102), .replicas = replicas},
+                           {.replicas = replicas}};
+  state.partitions.ranges = {{.topic = "a", .sets = {0, 1, 1}}, {.topic = "b", .sets = {0, 2}, .first_row = 3}};
+  CHECK(state.without_preferred_leader() == 3);
 }
 
 }  // namespace
