@@ -66,3 +66,22 @@ def test_a_swarm_of_a_file_counts_its_passes_with_data_loss(tmp_path):
     options = ["--keep-faults", "--seeds", "1-4", "--junit", str(junit), "--out", str(tmp_path)]
     [count] = re.findall(r"passed \(\d with data loss", on_scenario("swarm", paused_leader(1), *options))
     assert count in junit.read_text()
+
+
+def test_shrinking_keeps_the_producers_that_show_a_loss():
+    faults = [
+        {"at": "2s", "stop": {"node": ["broker:1", "broker:2"], "restart_after": "35s"}},
+        {"at": "20s", "crash": {"node": "broker:3", "machine": True, "restart_after": "10s"}},
+    ]
+    scenario = {
+        "version": 1,
+        "description": "The last in-sync replica loses power.",
+        "duration": "60s",
+        "coordination": "zookeeper",
+        "cluster": {"topics": [{"partitions": 3, "replication": 3, "min_insync_replicas": 1}]},
+        "workload": [{"clients": {"producers": 2, "consumers": 1}}],
+        "faults": faults,
+    }
+    assert kraftsim.run(scenario, seed=1).data_loss == "observed"
+    shrunk = kraftsim.shrink(scenario, 1, holds=lambda run: not run.data_loss)
+    assert shrunk.run.data_loss == "observed"

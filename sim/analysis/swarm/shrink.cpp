@@ -14,6 +14,7 @@
 #include "core/base/digest.hpp"
 #include "sim/observe/check/known_bugs.hpp"
 #include "sim/model/spec/target.hpp"
+#include "sim/observe/narrative/impact.hpp"
 #include "sim/run/warm_up_cache.hpp"
 #include "sim/scenario/edit.hpp"
 #include "sim/scenario/fields.hpp"
@@ -261,6 +262,7 @@ class Shrinker {
       if (result.verdict != Verdict::kViolated) return false;
       if (identity(result) != wanted_) return false;
       if (expectation_ && !expectation_->recurs_in(result)) return false;
+      if (keeps_cluster() && hides_loss(result)) return false;
       best_run_ = std::move(result);
       best_ = document;
       if (options_.on_smaller) options_.on_smaller(size_of(best_));
@@ -273,6 +275,12 @@ class Shrinker {
       minimal_ = false;
       return false;
     }
+  }
+
+  /// Without the producers whose records were lost, the same loss is only a possible one.
+  [[nodiscard]] bool hides_loss(const RunResult& smaller) const {
+    return data_loss(best_run_.measures) == measure::DataLoss::kObserved &&
+           data_loss(smaller.measures) == measure::DataLoss::kPossible;
   }
 
   [[nodiscard]] bool same_engines(const Document& document) const {
