@@ -29,14 +29,18 @@ struct Window {
   }
 };
 
+/// How long an outage must have lasted when the failure ends, to count as lasting until then. A gray failure causes
+/// many short outages, and one of them may happen to be the last.
+Duration shortest_lasting(const Evidence& evidence) {
+  const bool repeats = std::ranges::any_of(evidence.of.representative.parts, is_gray, &Case::Part::kind);
+  return std::max(evidence.timing.noise, repeats ? evidence.timing.failure / 2 : kRestartSlack);
+}
+
 /// The end of the failure, or the time from each exit of a rolling restart until that process runs again.
 std::vector<Window> absence_windows(const Evidence& evidence) {
   if (!evidence.of.representative.has(FailureKind::kRollingRestart)) {
     const Time end(evidence.schedule.first_end);
-    // A gray failure causes many short outages, and one of them may happen to be the last.
-    const bool repeats = std::ranges::any_of(evidence.of.representative.parts, is_gray, &Case::Part::kind);
-    const Duration least = repeats ? evidence.timing.failure / 2 : kRestartSlack;
-    return {{.from = end - std::max(evidence.timing.noise, least), .to = end}};
+    return {{.from = end - shortest_lasting(evidence), .to = end}};
   }
   std::vector<Window> windows;
   for (const measure::RollResult& roll : evidence.run.result.measures.rolls) {
@@ -157,7 +161,8 @@ std::pair<bool, bool> measure_clients(const Evidence& evidence, Outcome& outcome
     for (const measure::ClientStall& stall : evidence.run.failure_end->measures().data.stalls) {
       if (!stall.open || std::cmp_not_equal(stall.client, i)) continue;
       is_open = true;
-      if (stall.length >= evidence.timing.noise) (is_java ? figures.java_lasting : figures.librdkafka_lasting) = true;
+      if (stall.length >= shortest_lasting(evidence))
+        (is_java ? figures.java_lasting : figures.librdkafka_lasting) = true;
     }
   }
   figures.client_outage = std::max(figures.java_outage, figures.librdkafka_outage);

@@ -68,3 +68,10 @@ def test_a_limit_that_applies_to_no_selected_failure_does_not_pass(write):
     assert "PASS" in kraftsim(*options)
     limited = kraftsim(*options, "--limit", "unavailable_acks_all_longest=1s")
     assert "INCONCLUSIVE" in limited and "--fail-on-stalls" in limited
+
+
+def test_brief_stalls_on_a_lossy_link_do_not_last_until_it_recovers(assess):
+    """Among this many runs, a client is stalled in some when the failure ends."""
+    rows = assess(zoned(), "lossy_link", seeds="1-10")["failures"]
+    assert 0 < max(map(client_outage, rows)) < 10 * SECOND
+    assert not any(map(clients_stall_throughout, rows))
