@@ -2,6 +2,7 @@
 // A case is one failure of one domain, or two that overlap in time.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,8 @@ struct Scope {
   std::vector<FailureKind> kinds{};
   int depth = 1;
   std::string only{};  // as in Options
+  /// Of each seed, only so many classes are simulated: those that lose a majority, or put the most partitions at risk.
+  std::optional<std::size_t> most_classes{};
 };
 
 /// A pair is the loss of a node or rack, followed by the loss of a node outside it. Its nodes fail by power loss, or

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <mutex>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "sim/analysis/assess/evidence_gaps.hpp"
@@ -200,7 +201,14 @@ Survey survey(const Subject& subject, const Scope& scope, Batches& batches) {
     const Layout& layout = *baselines[index].layout;
     const std::vector<Case> cases = enumerate_cases(subject, layout, scope);
     assessment.cases = std::ssize(cases);
-    for (CaseClass& each : classify(subject, layout, cases)) jobs.push_back({index, std::move(each)});
+    std::vector<CaseClass> classes = classify(subject, layout, cases);
+    if (scope.most_classes && classes.size() > *scope.most_classes) {
+      std::ranges::stable_sort(classes, std::greater(), [](const CaseClass& each) {
+        return std::tuple(each.exposure.loses_majority, each.exposure.partitions_at_risk(), each.exposure.used_leaders);
+      });
+      classes.resize(*scope.most_classes);
+    }
+    for (CaseClass& each : classes) jobs.push_back({index, std::move(each)});
   }
   std::ranges::stable_sort(jobs, {}, [](const Job& job) { return job.of.representative.parts.front().kind; });
   std::vector<Outcome> outcomes = run_jobs(subject, timing, baselines, jobs, warm_ups, batches);

@@ -108,7 +108,7 @@ void list_clients(const assess::Subject& subject, Configuration& configuration) 
 class Reader {
  public:
   Reader(const scenario::ScenarioInput& input, scenario::ReadOptions read, const Settings& settings)
-      : input_(input), read_(std::move(read)), model_{.settings = settings} {}
+      : input_(input), read_(std::move(read)), model_{.settings = settings, .text = input.text} {}
 
   Model read() && {
     uses_defaults_ = scenario::read_text(input_.text, input_.path, read_).failure_rates.empty();
@@ -223,7 +223,9 @@ class Reader {
     Configuration& added = model_.configurations.emplace_back(Configuration{.summary = std::move(summary),
                                                                             .scenario = std::move(of_failures),
                                                                             .background = subject.read(setup),
-                                                                            .ephemeral = subject.ephemeral()});
+                                                                            .ephemeral = subject.ephemeral(),
+                                                                            .read = subject.read_options()});
+    added.read.checkpoint = {};  // the model outlives it
     list_clients(subject, added);
     for (const std::string& condition : subject.deployment().conditions)
       assume("It is assumed that " + condition + ".");

@@ -33,6 +33,7 @@ struct Configuration {
   scenario::Scenario scenario;    // without faults and pauses
   scenario::Scenario background;  // the same with its frequent pauses, and without skipped time
   std::set<kraft::NodeId> ephemeral;
+  scenario::ReadOptions read;              // with which Model::text gives the cluster as the user stated it
   std::vector<std::size_t> clients{};      // of `summary.clients`, as positions in Workload::data_clients
   std::vector<std::vector<Unit>> units{};  // by source
 
@@ -42,6 +43,7 @@ struct Configuration {
 /// It has at least one configuration and one source.
 struct Model {
   Settings settings;
+  std::string text;  // of the scenario
   std::vector<Configuration> configurations{};
   std::vector<Source> sources{};
   Document rates = Document::array();

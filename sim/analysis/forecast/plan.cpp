@@ -50,6 +50,7 @@ void members(Is<ConfigurationSummary> auto& configuration, auto each) {
   each("alternative", configuration.alternative);
   each("clients", configuration.clients);
   each("unseen_background", configuration.unseen_background);
+  each("weakness", configuration.weakness);
 }
 
 void members(Is<Plan> auto& plan, auto each) {

@@ -60,6 +60,7 @@ struct ConfigurationSummary {
   std::string alternative{};           // what the input leaves open, if this is another cluster that it may describe
   std::vector<std::string> clients{};  // the entries that are evaluated separately; empty with only one
   Values unseen_background{};          // the most that one event which its episodes have missed adds to a year
+  std::string weakness{};              // what `assess` would name first; empty if it finds none
 
   [[nodiscard]] std::string label() const { return variant.empty() ? coordination : coordination + ", " + variant; }
 };

@@ -9,6 +9,7 @@
 #include <cmath>
 
 #include "core/base/rng.hpp"
+#include "sim/analysis/assess/main_weakness.hpp"
 #include "sim/analysis/forecast/detail/background.hpp"
 #include "sim/analysis/forecast/detail/exposure.hpp"
 #include "sim/analysis/forecast/detail/schedules.hpp"
@@ -278,7 +279,14 @@ std::optional<Plan> make_plan(const Model& model, int jobs, const KeepGoing& kee
             .settings = model.settings,
             .rates = model.rates,
             .assumptions = model.assumptions};
-  for (const Configuration& configuration : model.configurations) plan.configurations.push_back(configuration.summary);
+  for (const Configuration& configuration : model.configurations) {
+    const assess::Subject subject({.text = model.text,
+                                   .path = configuration.scenario.path,
+                                   .read = configuration.read,
+                                   .samples_libraries = false});
+    plan.configurations.emplace_back(configuration.summary).weakness = main_weakness(subject, jobs, keep_going);
+    if (keep_going && !keep_going()) return std::nullopt;
+  }
   episode_sampling::Sampler(model, *pilots, plan).sample();
   return plan;
 }

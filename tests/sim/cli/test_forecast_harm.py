@@ -177,3 +177,16 @@ def test_a_tiny_rate_adds_nothing(tmp_path: Path, exponent: int) -> None:
 def test_a_limit_in_ppm_is_answered_in_ppm(tmp_path: Path) -> None:
     text = Forecast(tmp_path, {}, "--limit=late_writes_ppm=25").done.stdout
     assert re.search(r"Limit late_writes_ppm=25 \(kraft\): passed with [\d.]+ ppm \([\d.]+ to [\d.]+\)", text)
+
+
+@pytest.mark.parametrize(
+    ("replication", "weakness"), [(3, ""), (2, "topic payments has replication factor 2 with min.insync.replicas 2")]
+)
+def test_the_plan_has_the_weakness_that_assess_names(tmp_path: Path, replication: int, weakness: str) -> None:
+    topics = [TOPIC | {"names": ["payments"], "replication": replication}]
+    saved = tmp_path / "year.runs"
+    Forecast(tmp_path, {"cluster": {"topics": topics}}, "--shard", "1/10", "--save", str(saved))
+    header = json.loads(saved.read_text().partition("\n")[0])
+    assert [each["weakness"] for each in header["plan"]["configurations"]] == [weakness]
+    assessed = kraftsim("assess", tmp_path / "year.json", "--seeds", "1", "--only", "power_loss", "--format", "json")
+    assert weakness in json.loads(assessed.stdout)["summary"]

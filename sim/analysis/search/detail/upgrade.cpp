@@ -109,6 +109,7 @@ constexpr auto kAdded = std::to_array<Added>({
     {"forecast", true, "plan/strata/*", R"({"part": 0})"},
     {"forecast", true, "plan/configurations/*",
      R"({"pauses": "", "alternative": "", "clients": [], "unseen_background": [0, 0, 0, 0, 0, 0, 0, 0]})"},
+    {"forecast", true, "plan/configurations/*", R"({"weakness": ""})"},
     {"forecast", false, "outcomes/*", R"({"clients": []})"},
 });
 
