@@ -41,10 +41,17 @@ bool ClientConnections::connect(ClientStep& step, Endpoint endpoint) {
   const world::ConnectionStatus status =
       step.world.connection_status(cluster::data_client_id(client_), endpoint.broker, channel_of(endpoint));
   connection.state = State::kConnecting;
+  connection.was_ready = false;
   connection.attempt_begins = std::max(step.now, step.now + (status.retry_at - step.world.now()));
   if (behaviour_.scans_for_timeouts) connection.scan_phase = rng_.between(Duration{}, kTimeoutScanInterval);
   transmit(step, endpoint, ApiVersionsRequest{}, connection.attempt_begins + negotiation_timeout_);
   return false;
+}
+
+std::optional<Duration> ClientConnections::attempt_age(Endpoint endpoint, Time now) const {
+  const auto found = connections_.find(endpoint);
+  if (found == connections_.end() || found->second.was_ready) return std::nullopt;
+  return now - found->second.attempt_begins;
 }
 
 /// NetworkClient.leastLoadedNode counts requests in flight. rd_kafka_broker_weight_usable counts idle seconds.
@@ -122,6 +129,7 @@ void ClientConnections::received(Endpoint endpoint, const Message& response) {
   if (connection.in_flight.empty() || connection.in_flight.front().first != response.id) return;
   connection.in_flight.pop_front();
   connection.state = State::kReady;
+  connection.was_ready = true;
 }
 
 std::optional<Endpoint> ClientConnections::overdue(ClientStep& step) {

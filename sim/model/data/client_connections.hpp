@@ -38,6 +38,8 @@ class ClientConnections {
   /// Returns whether the connection is ready. If there is none, an attempt begins after the reconnect backoff.
   bool connect(ClientStep& step, Endpoint endpoint);
   [[nodiscard]] bool is_connecting(Endpoint endpoint) const { return state_of(endpoint) == State::kConnecting; }
+  /// The time since its latest attempt began, unless that attempt has succeeded.
+  [[nodiscard]] std::optional<Duration> attempt_age(Endpoint endpoint, Time now) const;
   /// A connected broker for a request that any broker can serve. If there is none, an attempt is in progress.
   [[nodiscard]] std::optional<NodeId> any_broker(ClientStep& step, const std::vector<NodeId>& brokers);
 
@@ -67,7 +69,8 @@ class ClientConnections {
   enum class State : std::uint8_t { kClosed, kConnecting, kReady };
   struct Connection {
     State state = State::kClosed;
-    Time attempt_begins{};  // of the latest attempt
+    bool was_ready = false;  // since the latest attempt
+    Time attempt_begins{};   // of the latest attempt
     Time last_sent{};
     Duration scan_phase{};  // of librdkafka's check for timeouts
     /// Request ids, each with the earliest deadline of it and the later ones. Responses come in this order.

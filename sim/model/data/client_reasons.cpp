@@ -36,21 +36,39 @@ Reason& ClientReasons::report(PartitionIndex partition, const Cause& cause, Clie
   return get<Reason>(step.fx.facts.emplace_back(std::move(reason)));
 }
 
-void ClientReasons::disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, Disconnect why,
+void ClientReasons::disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, const Loss& loss,
                                  ClientStep& step) {
-  const bool timed_out = why == Disconnect::kRequestTimeout;
+  const bool timed_out = loss.why == Disconnect::kRequestTimeout;
   const Cause cause = timed_out ? Cause{Reason::Kind::kTimeout, Error::kRequestTimedOut, broker}
                                 : Cause{Reason::Kind::kUnreachable, Error::kNetworkException, broker};
   step.fx.facts.emplace_back(cluster::ClientError{line(cause.error)});
   for (const PartitionIndex partition : partitions) {
-    if (timed_out) {
-      Reason& reason = report(partition, cause, step);
-      reason.key = config_.response_timeout_key;
-      reason.timeout = config_.response_timeout;
-    } else if (is_new(step.now, partition, cause)) {
-      report(partition, cause, step);
+    if (!timed_out && loss.why != Disconnect::kSetupTimeout) {
+      if (is_new(step.now, partition, cause)) report(partition, cause, step);
+      continue;
+    }
+    Reason& reason = report(partition, cause, step);
+    if (!timed_out) {
+      reason.key = keys::kSocketConnectionSetupTimeout.name;
+      reason.timeout = loss.attempt;
+    } else if (loss.attempt) {
+      reason.request = "ApiVersions";
+      reason.key = config_.negotiation_timeout_key;
+      reason.timeout = config_.negotiation_timeout;
+    } else {
+      reason.key = loss.records_expired ? config_.delivery_timeout_key : config_.response_timeout_key;
+      reason.timeout = loss.records_expired ? config_.delivery_timeout : config_.response_timeout;
     }
   }
+}
+
+void ClientReasons::overslept(NodeId broker, kraft::Duration late, const char* key, ClientStep& step) const {
+  step.fx.facts.emplace_back(Reason{.kind = Reason::Kind::kAsleep,
+                                    .request = request_,
+                                    .key = key,
+                                    .timeout = late,
+                                    .peer = broker,
+                                    .client = client_});
 }
 
 void ClientReasons::rejected(PartitionIndex partition, NodeId broker, Error error, ClientStep& step) {

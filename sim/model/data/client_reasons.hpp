@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -16,8 +17,17 @@ class ClientReasons {
  public:
   ClientReasons(std::int32_t client, const cluster::DataClients& clients, std::size_t partitions);
 
+  /// How a connection ended.
+  struct Loss {
+    Disconnect why{};
+    std::optional<kraft::Duration> attempt{};  // its duration, if the connection never became ready
+    bool records_expired = false;              // their delivery timeout was the deadline of a request
+  };
+
   /// A request for these partitions failed with its connection.
-  void disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, Disconnect why, ClientStep& step);
+  void disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, const Loss& loss, ClientStep& step);
+  /// The sender thread has slept through the deadline of a request. `key` is that of the buffer, if it is full.
+  void overslept(NodeId broker, kraft::Duration late, const char* key, ClientStep& step) const;
   void rejected(PartitionIndex partition, NodeId broker, Error error, ClientStep& step);
   void leaderless(PartitionIndex partition, ClientStep& step);
   /// The broker's high watermark has stopped, and the consumer waits for it because of this setting.

@@ -64,6 +64,7 @@ void read_java_keys(const cluster::ConfigValues& values, cluster::Acks acks, Cli
                              config.retries > 0 && config.batch.most_in_flight <= kMostIdempotentRequests;
   config.batch.keeps_order = is_idempotent || config.batch.most_in_flight == 1;
   config.negotiation_timeout = config.response_timeout;
+  config.negotiation_timeout_key = config.response_timeout_key;
   config.replica_lease = config.metadata_max_age;
   config.group.heartbeat_timeout = config.response_timeout;
   if (config.group.is_classic) config.group.on_silence = GroupConfig::Silence::kFindsCoordinator;

@@ -88,7 +88,8 @@ struct ClientConfig {
   const char* delivery_timeout_key = "";
   const char* metadata_max_age_key = "";
   kraft::Duration negotiation_timeout{};
-  kraft::Duration replica_lease{};  // how long a consumer reads a follower before it returns to the leader
+  const char* negotiation_timeout_key = "";  // empty if no simulated setting has an effect on it
+  kraft::Duration replica_lease{};           // how long a consumer reads a follower before it returns to the leader
 
   /// The delay before a retry that follows this many earlier failures (KIP-580, without jitter).
   [[nodiscard]] kraft::Duration backoff(int failures) const {

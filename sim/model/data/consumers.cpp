@@ -282,7 +282,8 @@ void Consumers::fail(ClientStep& step, Endpoint endpoint, Disconnect why) {
     affected.push_back(index);
     partitions_[i].retry_at = step.now + config_.fetch_error_backoff;
   }
-  if (!affected.empty()) reasons_.disconnected(affected, broker, why, step);
+  if (affected.empty()) return;
+  reasons_.disconnected(affected, broker, {why, connections_.attempt_age(endpoint, step.now)}, step);
 }
 
 /// Consumers without a group are assumed to store their positions elsewhere.

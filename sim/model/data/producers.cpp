@@ -98,6 +98,8 @@ void Producers::check_timeouts(ClientStep& step) {
   const bool races = !config_.behaviour.scans_for_timeouts && step.now < deadline + kTimeoutRace;
   if (races && (previous >= deadline || rng_.chance(1, 2))) return;
   while (const auto endpoint = connections_.overdue(step)) {
+    if (const Duration late = step.now - deadline; late >= kStallThreshold)
+      reasons_.overslept(endpoint->broker, late, blocked_since_ ? buffer_.key() : "", step);
     connections_.close(step, *endpoint);
     fail(step, endpoint->broker, Disconnect::kRequestTimeout);  // with the connection go all its requests
   }
@@ -363,8 +365,8 @@ void Producers::send_request(ClientStep& step, NodeId leader, std::span<const Pa
     sent.records.emplace_back(index, records);
     sent.bytes += records * load_.record_bytes;
     // rd_kafka_ProduceRequest also limits the wait to the remaining time of the first record.
-    if (config_.behaviour.request_expires_with_records) {
-      deadline = std::min(deadline, oldest + config_.delivery_timeout);
+    if (config_.behaviour.request_expires_with_records && oldest + config_.delivery_timeout < deadline) {
+      deadline = sent.records_expire_at = oldest + config_.delivery_timeout;
     }
   }
   ProduceRequest request{
@@ -538,8 +540,10 @@ void Producers::fail(ClientStep& step, NodeId broker, Disconnect why) {
   pipeline(broker).disconnected(step.now);
   std::vector<bool> is_affected(partitions_.size());
   std::vector<std::pair<PartitionIndex, std::int64_t>> failed;  // with their requests
+  ClientReasons::Loss loss{.why = why, .attempt = connections_.attempt_age({broker}, step.now)};
   std::erase_if(requests_, [&](const auto& request) {
     if (request.second.broker != broker) return false;
+    loss.records_expired = loss.records_expired || request.second.records_expire_at <= step.now;
     for (const auto& [index, records] : request.second.records) {
       failed.emplace_back(index, request.first);
       is_affected[static_cast<std::size_t>(index.value())] = true;
@@ -553,7 +557,7 @@ void Producers::fail(ClientStep& step, NodeId broker, Disconnect why) {
       affected.push_back(index);
     }
   }
-  if (!affected.empty()) reasons_.disconnected(affected, broker, why, step);
+  if (!affected.empty()) reasons_.disconnected(affected, broker, loss, step);
   for (const auto& [index, request] : failed) retry(step, index, request);
 }
 

@@ -96,6 +96,7 @@ class Producers {
     NodeId broker;
     std::vector<Batch> records{};
     std::int64_t bytes = 0;
+    Time records_expire_at = kraft::kNever;  // if that is its deadline
   };
 
   [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_[static_cast<std::size_t>(index.value())]; }

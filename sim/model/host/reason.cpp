@@ -12,6 +12,17 @@ std::string line(Reason::Kind kind) {
     case Reason::Kind::kUnreachable: return "unreachable";
     case Reason::Kind::kExit: return "exit";
     case Reason::Kind::kBlocked: return "blocked";
+    case Reason::Kind::kAsleep: return "asleep";
+    case Reason::Kind::kDown: return "down";
+    case Reason::Kind::kPaused: return "paused";
+    case Reason::Kind::kStarting: return "starting";
+    case Reason::Kind::kCatchingUp: return "catching_up";
+    case Reason::Kind::kTakingOver: return "taking_over";
+    case Reason::Kind::kDisk: return "disk";
+    case Reason::Kind::kSlowCpu: return "slow_cpu";
+    case Reason::Kind::kSlowNetwork: return "slow_network";
+    case Reason::Kind::kCut: return "cut";
+    case Reason::Kind::kRetransmission: return "retransmission";
   }
   return {};
 }

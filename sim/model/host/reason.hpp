@@ -21,6 +21,18 @@ struct Reason {
     kUnreachable,  // no connection to the peer could be established, or no controller is known
     kExit,         // the process exits
     kBlocked,      // a producer's buffer is full
+    kAsleep,       // a producer's sender thread notices an expired timeout late, by `timeout`
+    // No model reports the remaining kinds. They are the obstacles, mostly at `peer`, that a wait had to outlast.
+    kDown,
+    kPaused,
+    kStarting,  // which includes loading its logs
+    kCatchingUp,
+    kTakingOver,  // it is elected, and not the active controller yet
+    kDisk,
+    kSlowCpu,
+    kSlowNetwork,
+    kCut,
+    kRetransmission,  // the fault has ended, but TCP has backed off
   };
   Kind kind = Kind::kTimeout;
   std::string request{};  // the API concerned, such as "Produce" or "BrokerRegistration"; empty if there is none

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/observe/narrative/detail/migration_stalls.hpp"
+#include "sim/observe/narrative/detail/outage_reasons.hpp"
 #include "sim/observe/narrative/detail/wait_reasons.hpp"
 #include "sim/observe/narrative/reason_text.hpp"
 
@@ -98,9 +99,8 @@ void add_controller_outages(Narrative& narrative) {
     const Episode* const dns =
         name_failure_among(narrative, narrative.episodes()[itself.front()].causes, /*of_broker=*/false);
     const bool is_dns = dns != nullptr;
-    const std::vector<Reason> reasons =
-        is_dns ? std::vector{name_failure_reason(narrative, *dns)}
-               : quorum_timeouts(narrative.facts().reasons, outage.from, outage.from + length, outage.before);
+    const std::vector<Reason> reasons = is_dns ? std::vector{name_failure_reason(narrative, *dns)}
+                                               : controller_outage_reasons(narrative, outage, itself);
     std::pair<std::string, Duration> why{"the /controller znode has not been deleted",
                                          named_in_vain(narrative, outage)};
     if (why.second < kNoticed && !outage.why.empty()) {

@@ -28,8 +28,8 @@ bool is_same_problem(const EpisodeGroup& group, const Episode& next) {
 
 Reason name_failure_reason(const Narrative& narrative, const Episode& failure) {
   const world::DnsProfile& dns = narrative.seen().dns;
-  if (is_old_address(failure)) return {.key = "networkaddress.cache.ttl", .timeout = dns.ttl};
-  return {.key = "networkaddress.cache.negative.ttl", .timeout = dns.negative_ttl};
+  if (is_old_address(failure)) return {.key = kDnsTtlKey, .timeout = dns.ttl};
+  return {.key = kDnsNegativeTtlKey, .timeout = dns.negative_ttl};
 }
 
 void add_name_failures(Narrative& narrative) {
@@ -67,12 +67,6 @@ const Episode* name_failure_among(const Narrative& narrative, const Causes& caus
     if (cause.kind == Kind::kNameFailure && cluster::is_broker(cause.node) == of_broker) return &cause;
   }
   return nullptr;
-}
-
-std::string name_failure_text(const Narrative& narrative, const Episode& failure) {
-  return fmt::format("; the DNS cache of {} holds {} of {}{}", narrative.name(failure.as<world::NameFailure>().client),
-                     is_old_address(failure) ? "the old address" : "a failed lookup", narrative.name(failure.node),
-                     setting_of({name_failure_reason(narrative, failure)}));
 }
 
 }  // namespace kraftsim::measure

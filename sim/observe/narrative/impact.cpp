@@ -9,6 +9,8 @@
 #include <optional>
 #include <string_view>
 
+#include "sim/model/data/config.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/observe/measure/catalogue/unknown.hpp"
 #include "sim/observe/measure/client_latencies.hpp"
@@ -244,10 +246,29 @@ Clauses group_effects(const Measures& measures, std::int32_t client) {
   return clauses;
 }
 
-std::string failed_records_clause(const Measures& measures, std::int64_t records) {
+/// The settings with which producers give up on a record: those of one entry, or else of all.
+std::vector<std::string_view> failure_keys(const Data& data, std::optional<std::size_t> client) {
+  std::vector<std::string_view> found;
+  const auto add = [&](std::string_view key) {
+    if (!std::ranges::contains(found, key)) found.push_back(key);
+  };
+  for (std::size_t i = 0; i < data.clients.size(); ++i) {
+    const bool is_recorded = i < data.impacts.size();
+    if (data.clients[i].reads || client.value_or(i) != i || (is_recorded && data.impacts[i].failed == 0)) continue;
+    const data::ClientConfig config = data::client_config(data.clients[i]);
+    add(config.delivery_timeout_key);
+    if (config.buffer.max_block && (!is_recorded || data.impacts[i].blocked > 0)) add(keys::kMaxBlock.name);
+    if (config.retries < keys::kRetries.default_value) add(keys::kRetries.name);
+  }
+  return found;
+}
+
+std::string failed_records_clause(const Measures& measures, std::int64_t records,
+                                  std::optional<std::size_t> client = {}) {
   const auto failed = find_metric("records_failed")->sample(measures, 0);
-  return fmt::format("{}{} failed (delivery.timeout.ms, max.block.ms or retries)",
-                     failed && failed->open ? "at least " : "", plural(records, "record", "records"));
+  const std::vector<std::string_view> settings = failure_keys(measures.data, client);
+  return fmt::format("{}{} failed{}", failed && failed->open ? "at least " : "", plural(records, "record", "records"),
+                     settings.empty() ? "" : fmt::format(" ({})", fmt::join(settings, " or ")));
 }
 
 /// In a row with several entries, each has one clause that begins with its name.
@@ -272,7 +293,7 @@ Clauses client_effects(const Measures& measures, bool readers, ClientName subjec
       continue;
     }
     if (index < measures.data.impacts.size() && measures.data.impacts[index].failed > 0) {
-      own.push_back(failed_records_clause(measures, measures.data.impacts[index].failed));
+      own.push_back(failed_records_clause(measures, measures.data.impacts[index].failed, index));
       failed_elsewhere -= measures.data.impacts[index].failed;
     }
     if (!own.empty()) clauses.push_back(fmt::format("{}{}", prefix, fmt::join(own, ", ")));

@@ -9,65 +9,15 @@
 #include <iterator>
 #include <set>
 
-#include "sim/model/data/config.hpp"
-#include "sim/model/spec/keys/keys.hpp"
 #include "sim/observe/narrative/detail/client_causes.hpp"
+#include "sim/observe/narrative/detail/outage_reasons.hpp"
 #include "sim/observe/narrative/reason_text.hpp"
 
 namespace kraftsim::measure {
 namespace {
 
-// A client notices a change within this time: its retry backoff (at most 1 s) and a metadata request.
-constexpr Duration kClientDelay = std::chrono::milliseconds(1500);
-
 std::string onset_text(const Wave& wave) {
   return wave.is_trickle() ? fmt::format("over the next {}, ", about(wave.last_start() - wave.from())) : "";
-}
-
-/// The ISR change that a wait ended with, if it has a cause in common with the wait.
-const Entry* releasing_shrink(const Narrative& narrative, const PartitionWait& wait, const Causes& causes) {
-  if (!wait.over || wait.length() <= kClientDelay) return nullptr;
-  const auto shrink = narrative.last_of(Kind::kIsrShrunk, wait.to - kClientDelay, wait.to);
-  if (!shrink) return nullptr;
-  const Entry& entry = narrative.entry(*shrink);
-  const std::vector<std::size_t> faults = narrative.episodes().faults(causes);
-  return faults == entry.faults || std::ranges::find_first_of(faults, entry.faults) != faults.end() ? &entry : nullptr;
-}
-
-/// Of a wait that is still open, the reason that persists comes first.
-std::vector<Reason> client_reasons(const ReasonLog& log, std::int32_t client, const PartitionWait& wait) {
-  const auto concerns_it = [&](NodeId, const Reason& reason) {
-    // The delivery timeout ends the retries and delays nothing.
-    return reason.client == client && reason.partition.value_or(wait.partition) == wait.partition &&
-           reason.key != keys::kDeliveryTimeout.name && reason.key != keys::kMessageTimeout.name;
-  };
-  std::vector<Reason> found = log.behind(wait.from, wait.to, concerns_it);
-  if (found.empty()) {  // a timeout at another broker makes the client refresh the leaders of all partitions
-    found = log.behind(wait.from, wait.to, [&](NodeId, const Reason& reason) {
-      return reason.client == client && reason.kind == Reason::Kind::kTimeout && reason.peer.has_value();
-    });
-  }
-  if (!wait.over) {
-    std::vector<ReasonLog::Occurrence> all = log.between(wait.from, wait.to, concerns_it);
-    std::erase_if(all, [](const ReasonLog::Occurrence& each) { return !each.reason->partition; });
-    if (!all.empty()) found.insert(found.begin(), *all.back().reason);
-  }
-  std::vector<Reason> reasons;  // Produce, Fetch and Metadata share their timeout
-  for (const Reason& reason : found) {
-    const auto same = std::ranges::find_if(
-        reasons, [&](const Reason& known) { return known.key == reason.key && known.error == reason.error; });
-    if (same == reasons.end()) {
-      reasons.push_back(reason);
-    } else if (!same->partition) {
-      *same = reason;
-    }
-  }
-  return reasons;
-}
-
-std::vector<Reason> session_expiries(const Narrative& narrative, const PartitionWait& wait) {
-  return narrative.facts().reasons.behind(wait.from, wait.to,
-                                          [](NodeId, const Reason& reason) { return is_session_expiry(reason); });
 }
 
 bool is_uneven(const Wave& wave, Duration longest) { return 4 * wave.median() < 3 * longest; }
@@ -101,21 +51,8 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
   for (const PartitionWait& wait : wave.waits)
     partitions += sampled.insert(wait.partition).second ? wait.partitions : 0;
   const PartitionWait& longest = wave.longest();
-  const bool needs_followers = clients.reads || clients.acks == cluster::Acks::kAll;
-  const Causes of_longest = causes_of_stall(narrative, client, longest);
-  std::vector<Reason> reasons = client_reasons(narrative.facts().reasons, client, longest);
-  std::string why = because(reasons, seen.naming());
-  if (const Entry* const shrink = releasing_shrink(narrative, longest, of_longest)) {
-    why += fmt::format("; this ends when {} {} the ISR{}", narrative.names(shrink->nodes),
-                       shrink->nodes.size() == 1 ? "leaves" : "leave", setting_of(shrink->reasons));
-    std::ranges::copy(shrink->reasons, std::back_inserter(reasons));
-  } else if (reasons.empty() && needs_followers) {
-    why += catch_up_stall_text(narrative, of_longest);
-  }
-  if (const Episode* const dns = name_failure_among(narrative, of_longest, /*of_broker=*/true)) {
-    why += name_failure_text(narrative, *dns);
-    reasons.push_back(name_failure_reason(narrative, *dns));
-  }
+  std::vector<Reason> reasons = stall_reasons(narrative, client, longest, causes_of_stall(narrative, client, longest));
+  const std::string why = because(reasons, seen.naming());
   std::string length = (partitions > 1 ? " for up to " : " for ") + about(longest.length());
   if (!longest.over) {
     length = " " + narrative.lasting(longest.length(), /*open=*/true);
@@ -177,7 +114,7 @@ void add_slow_period(Narrative& narrative, std::int32_t client, const cluster::S
   if ((longest >= kShortest && !records_queue) || 2 * longest > whole.length()) return;
   Causes causes = causes_of_stall(narrative, client, whole);
   for (const PartitionWait& stall : stalls) merge(causes, causes_of_stall(narrative, client, stall));
-  std::vector<Reason> reasons = client_reasons(narrative.facts().reasons, client, whole);
+  std::vector<Reason> reasons = stall_reasons(narrative, client, whole, causes);
   const std::string progress =
       longest < kNoticed ? "no partition stalls" : "no partition stalls for more than " + about(longest);
   std::string text = fmt::format("{} are slow {}: records take up to {} to be {}, but {}{}", who(seen.clients, client),
@@ -219,17 +156,18 @@ void add_partition_outages(Narrative& narrative) {
           is_additional ? fmt::format("{} (of {})", plural(count, "more partition", "more partitions"), grouped(total))
                         : grouped(count) + " of " + plural(total, "partition", "partitions");
       const std::string durations = durations_text(narrative, wave);
+      const Causes causes = narrative.causes().behind_partition_outage(wave);
       narrative.add({.at = wave.from(),
                      .kind = Kind::kPartitionsUnserved,
                      .text = fmt::format("{}{} {} no available leader{}{}", onset_text(wave), partitions,
                                          count == 1 ? "has" : "have",
                                          count == 1 || durations.starts_with("for ") ? " " : ", ", durations),
                      .duration = longest.length(),
-                     .reasons = session_expiries(narrative, longest),
+                     .reasons = leader_outage_reasons(narrative, longest, causes),
                      .open = !wave.is_over(),
                      .count = count,
                      .total = total},
-                    narrative.causes().behind_partition_outage(wave));
+                    causes);
       recovered = longest.to;
       earlier = count;
     }
@@ -254,12 +192,9 @@ void add_acks_all_events(Narrative& narrative) {
   };
   for (const Wave& wave : waves_of(std::move(waits))) {
     const PartitionWait& longest = wave.longest();
-    // The text names the condition that the outages of the leaders do not show.
-    const auto other = std::ranges::find_if_not(wave.waits, lacked_leader);
-    const bool is_repetition = other == wave.waits.end();
-    const PartitionCondition condition = condition_of(is_repetition || !lacked_leader(longest) ? longest : *other);
+    const bool is_repetition = std::ranges::all_of(wave.waits, lacked_leader);
+    const PartitionCondition condition = condition_of(longest);
     const Causes causes = narrative.causes().behind_acks_all_outage(wave);
-    const Entry* const shrink = releasing_shrink(narrative, longest, causes);
     const std::int64_t count = std::min(wave.peak().partitions, availability.peak());
     const std::string durations = durations_text(narrative, wave);
     Entry entry{
@@ -269,7 +204,7 @@ void add_acks_all_events(Narrative& narrative) {
                             plural(availability.partitions, "partition", "partitions"),
                             count == 1 || durations.starts_with("for ") ? " " : ", ", durations, title(condition)),
         .duration = longest.length(),
-        .reasons = shrink != nullptr ? shrink->reasons : session_expiries(narrative, longest),
+        .reasons = acks_all_outage_reasons(narrative, longest, condition, causes),
         .open = !wave.is_over(),
         .count = count,
         .total = availability.partitions};

@@ -107,7 +107,7 @@ void add_ensemble_leaders(Narrative& narrative) {
     if (!established || !failover.leader) continue;
     const Time lost = narrative.on_clock(failover.fault_at);
     const Time at = lost + *established;
-    const std::vector<cluster::Reason> reasons = quorum_timeouts(narrative.facts().reasons, lost, at, {});
+    const std::vector<cluster::Reason> reasons = quorum_timeouts(narrative.facts().reasons, lost, at);
     narrative.add({.at = at,
                    .kind = Kind::kEnsembleLeader,
                    .nodes = {*failover.leader},

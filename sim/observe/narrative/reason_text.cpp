@@ -15,8 +15,18 @@ std::string what_failed(const cluster::Reason& reason, const std::string& peer) 
   const std::string request = reason.request.empty() ? "a request" : reason.request;
   const std::string length = reason.timeout ? cluster::about(*reason.timeout) : "";
   const std::string after = length.empty() ? "" : " after " + length;
+  if (reason.key == keys::kReplicaFetchBackoff.name) {
+    return "a follower backs off for " + length + " after its Fetch to " + peer + " fails with " + reason.error;
+  }
   switch (reason.kind) {
     case Kind::kTimeout:
+      if (!peer.empty() && !reason.client && is_session_expiry(reason))
+        return "the session of " + peer + " expires" + after;
+      if (reason.key == keys::kReplicaLagTimeMax.name) return peer + " leaves the ISR only after lagging for " + length;
+      if (reason.key == kDnsTtlKey || reason.key == kDnsNegativeTtlKey) {
+        return std::string("a DNS cache holds ") + (reason.key == kDnsTtlKey ? "an old address" : "a failed lookup") +
+               (peer.empty() ? "" : " of " + peer) + " for " + length;
+      }
       if (reason.request.empty() && peer.empty()) return "a timeout expires" + after;
       if (reason.key == keys::kMetadataMaxAge.name || reason.key == keys::kTopicMetadataRefreshInterval.name) {
         return "the client learns the new leader from its metadata refresh every " + length;
@@ -30,8 +40,27 @@ std::string what_failed(const cluster::Reason& reason, const std::string& peer) 
       return request + (peer.empty() ? "" : " to " + peer) + " fails with " + reason.error + after;
     case Kind::kUnreachable:
       if (peer.empty()) return request + " finds no " + (reason.key.empty() ? "active controller" : "server");
+      if (reason.client && reason.timeout) return "an attempt to connect to " + peer + " times out" + after;
       return request + " cannot connect to " + peer;
     case Kind::kBlocked: return "the producer's buffer is full";
+    case Kind::kAsleep:
+      return "the producer notices the timeout " + length + " late, because its sender thread sleeps " +
+             (reason.key.empty() ? "until the next record" : "while the buffer is full");
+    case Kind::kDown: return (peer.empty() ? "the clients' host" : peer) + " is down";
+    case Kind::kPaused:
+      return reason.request.empty() ? peer + " is paused"
+                                    : request + " to " + peer + " gets no response until that broker's pause ends";
+    case Kind::kStarting: return peer + " is starting";
+    case Kind::kCatchingUp:
+      return reason.key.empty()
+                 ? peer + " is catching up"
+                 : "the high watermark waits for the catch-up of " + peer + ", which was recently in sync";
+    case Kind::kTakingOver: return (peer.empty() ? "the controller" : peer) + " is elected, but not active yet";
+    case Kind::kDisk: return "the disk of " + peer + " is slow or unavailable";
+    case Kind::kSlowCpu: return "the CPU of " + peer + " is slow";
+    case Kind::kSlowNetwork: return "the network is degraded";
+    case Kind::kCut: return "the network drops the traffic";
+    case Kind::kRetransmission: return "after the fault, TCP waits for its next retransmission";
     case Kind::kExit:
       if (!length.empty()) return request + " does not succeed within " + length;
       if (reason.error.empty()) return "invalid configuration";

@@ -10,6 +10,9 @@
 
 namespace kraftsim::measure {
 
+inline constexpr const char* kDnsTtlKey = "networkaddress.cache.ttl";
+inline constexpr const char* kDnsNegativeTtlKey = "networkaddress.cache.negative.ttl";
+
 /// "Produce to broker 1 times out after 30 s (request.timeout.ms)"
 [[nodiscard]] std::string describe(const cluster::Reason& reason, cluster::Naming naming);
 /// ": " and the first two reasons; empty if there are none.

@@ -158,17 +158,4 @@ void add_recovery_entries(Narrative& narrative) {
   }
 }
 
-std::string catch_up_stall_text(const Narrative& narrative, const Causes& causes) {
-  std::vector<NodeId> brokers;
-  for (const EpisodeId id : causes) {
-    if (narrative.episodes()[id].kind != Kind::kCatchUp) break;
-    brokers.push_back(narrative.episodes()[id].node);
-  }
-  if (brokers.empty()) return {};
-  return fmt::format(
-      "; the high watermark waits for the catch-up of {}, because a follower that was in sync within "
-      "replica.lag.time.max.ms counts as joining the ISR",
-      narrative.names(brokers));
-}
-
 }  // namespace kraftsim::measure

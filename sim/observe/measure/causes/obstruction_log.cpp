@@ -62,6 +62,16 @@ ObstructionLog::Intervals ObstructionLog::during(Time from, Time to, const Path&
   return found;
 }
 
+void ObstructionLog::for_each(Time from, Time to, const Path& path,
+                              const std::function<void(const Track&, EpisodeId, Time, Time)>& each) const {
+  for (const auto& [track, intervals] : tracks_) {
+    if (intervals.empty() || intervals.back().to <= from || !path(track)) continue;
+    for (auto next = first_ending_after(intervals, from); next != intervals.end() && next->from <= to; ++next) {
+      each(track, next->cause, next->from, next->to);
+    }
+  }
+}
+
 Causes ObstructionLog::at(Time time, const Track& track) const {
   const auto found = tracks_.find(track);
   if (found == tracks_.end()) return {};

@@ -79,6 +79,9 @@ class ObstructionLog {
   [[nodiscard]] Causes at(Time time, const Path& path, Time since = Time::min()) const;
   /// The causes that each obstructed at least a tenth of a wait; a delay counts only if it alone was that long.
   [[nodiscard]] Causes behind(Time from, Time to, const Path& path) const;
+  /// Calls `each` with the track, the cause and the whole extent of every obstruction that overlaps the interval.
+  void for_each(Time from, Time to, const Path& path,
+                const std::function<void(const Track&, EpisodeId, Time, Time)>& each) const;
 
  private:
   struct Interval {

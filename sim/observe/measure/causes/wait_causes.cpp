@@ -98,7 +98,8 @@ Causes CauseTracker::behind_partition_outage(const Wave& wave) const {
   return causes;
 }
 
-/// A partition waits for a replica that has just failed, or else its ISR has just become too small.
+/// A partition waits for a replica that has just failed, or its ISR has just become too small, or else its
+/// replication is slow.
 Causes CauseTracker::behind_acks_all_outage(const Wave& wave) const {
   const auto stops_replica = [](const Track& track) {
     if (track.what == Blocked::kLinkCut) {
@@ -122,6 +123,12 @@ Causes CauseTracker::behind_acks_all_outage(const Wave& wave) const {
     if (causes.empty() && shrink.at <= longest.to && shrink.to.value_or(shrink.at) + kNoticed >= longest.from) {
       causes = {shrink.id};
     }
+  }
+  if (causes.empty()) {
+    causes = log_.behind(longest.from, longest.to, [](const Track& track) {
+      return track.is_message() && cluster::is_broker(track.node) && cluster::is_broker(track.peer) &&
+             cluster::channel::is_data(track.channel);
+    });
   }
   merge(causes, log_.behind(longest.from, longest.to, is_without_controller));
   return causes;

@@ -28,8 +28,6 @@ void add_name_failures(Narrative& narrative);
 /// The first DNS failure among these causes that concerned the name of a broker, or else of a voter.
 [[nodiscard]] const Episode* name_failure_among(const Narrative& narrative, const Causes& causes, bool of_broker);
 [[nodiscard]] Reason name_failure_reason(const Narrative& narrative, const Episode& failure);
-/// "; the DNS cache of the clients holds the old address of broker 1 (...)"
-[[nodiscard]] std::string name_failure_text(const Narrative& narrative, const Episode& failure);
 
 // ---- fault_entries.cpp ----
 void add_faults(Narrative& narrative);
@@ -50,7 +48,6 @@ void add_vanished_topics(Narrative& narrative);
 void add_partition_outages(Narrative& narrative);
 /// An event that only repeats an outage of the leaders is hidden in the timeline.
 void add_acks_all_events(Narrative& narrative);
-/// The ISR changes must have been added.
 void add_slow_periods(Narrative& narrative);
 void add_client_outages(Narrative& narrative);
 
@@ -61,8 +58,6 @@ void add_ensemble_leaders(Narrative& narrative);
 
 // ---- recovery_entries.cpp ----
 void add_recovery_entries(Narrative& narrative);
-/// Why acks=all writes and reads stall, if a catch-up initiated that. Begins with "; ", or is empty.
-[[nodiscard]] std::string catch_up_stall_text(const Narrative& narrative, const Causes& causes);
 
 // ---- replica_entries.cpp ----
 void add_metadata_losses(Narrative& narrative);

@@ -6,10 +6,10 @@
 
 namespace kraftsim::measure {
 
-std::vector<Reason> quorum_timeouts(const ReasonLog& log, Time from, Time to, const std::optional<NodeId>& controller) {
-  return log.behind(from, to, [&](NodeId node, const Reason& reason) {
-    if (reason.kind != Reason::Kind::kTimeout || reason.key == keys::kQuorumRequestTimeout.name) return false;
-    return cluster::is_coordinator(node) || (node == controller && is_session_expiry(reason));
+std::vector<Reason> quorum_timeouts(const ReasonLog& log, Time from, Time to) {
+  return log.behind(from, to, [](NodeId node, const Reason& reason) {
+    return cluster::is_coordinator(node) && reason.kind == Reason::Kind::kTimeout &&
+           reason.key != keys::kQuorumRequestTimeout.name;
   });
 }
 
