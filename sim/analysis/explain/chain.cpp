@@ -10,6 +10,7 @@
 
 #include "sim/analysis/explain/detail/election_steps.hpp"
 #include "sim/analysis/explain/explain.hpp"
+#include "sim/model/spec/keys/keys.hpp"
 #include "sim/observe/measure/catalogue/events.hpp"
 #include "sim/observe/narrative/narrative.hpp"
 #include "sim/observe/narrative/reason_text.hpp"
@@ -49,7 +50,7 @@ class Chain {
     } else if (run_.coordination != Coordination::kZookeeper && effect_.kind != measure::Kind::kBrokersFenced) {
       tell_elections();
     }
-    tell_client_timeout();
+    tell_delays();
     std::ranges::stable_sort(steps_, {}, &Step::at);
     thin_out();
     add(ends_, effect_.nodes, "result: " + (is_event_ ? effect.text : effect_.text));
@@ -93,14 +94,21 @@ class Chain {
     return roots;
   }
 
-  /// A client keeps waiting for a request in flight, even after another broker has become the leader.
-  void tell_client_timeout() {
-    if (effect_.open || effect_.reasons.empty()) return;
-    const cluster::Reason& reason = effect_.reasons.front();
-    if (!reason.client || !reason.timeout) return;
-    add(std::min(ends_, effect_.at + *reason.timeout), {},
-        measure::describe(reason, run_.measures.naming()) +
-            "; the client refreshes its metadata and retries only after this timeout");
+  /// The delays of the outage that have no entry of their own. A client keeps waiting for a request in flight, even
+  /// after another broker has become the leader.
+  void tell_delays() {
+    using enum cluster::Reason::Kind;
+    for (const cluster::Reason& reason : effect_.reasons) {
+      const bool is_timer = reason.timeout && (reason.client || reason.key == keys::kReplicaFetchBackoff.name);
+      if (!is_timer && reason.kind != kRetransmission && (reason.kind != kPaused || !reason.client)) continue;
+      const std::string text = measure::describe(reason, run_.measures.naming());
+      if (is_timer && reason.kind == kTimeout && reason.peer) {
+        add(std::min(ends_, effect_.at + *reason.timeout), {},
+            text + "; the client refreshes its metadata and retries only after this timeout");
+      } else {
+        add(ends_, {}, text);
+      }
+    }
   }
 
   /// A broker that its clients or the other brokers miss, and the controller does not: nobody takes over from it.

@@ -2,6 +2,7 @@
 #include "sim/analysis/explain/effect.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -12,6 +13,7 @@
 #include "sim/analysis/explain/chain.hpp"
 #include "sim/observe/measure/catalogue/events.hpp"
 #include "sim/observe/measure/catalogue/queries.hpp"
+#include "sim/observe/narrative/availability_effects.hpp"
 #include "sim/run/expect.hpp"
 
 namespace kraftsim::scenario {
@@ -257,6 +259,26 @@ Effect of_limit(const Scenario& scenario, const RunResult& run, const std::vecto
   return effect;
 }
 
+/// Partitions lose acknowledged records, although no simulated producer has written any of them.
+Effect of_possible_loss(const Scenario& scenario, const RunResult& run, const std::vector<Entry>& events) {
+  Effect effect = of_metric(scenario, run, events, *measure::find_metric("partitions_with_loss"));
+  effect.text = fmt::format("{}", fmt::join(measure::partition_loss_effects(run.measures), "; "));
+  effect.until = run.measures.availability.value().losses.back().at;
+  return effect;
+}
+
+/// The longest period in which producers were slow, or else consumers, which are slow if their producers are.
+const Entry* slowest_clients(const measure::Measures& measures, const std::vector<Entry>& events) {
+  const auto rank = [&](const Entry& entry) {
+    return std::pair(!measures.data.clients.at(static_cast<std::size_t>(entry.client.value())).reads, entry.duration);
+  };
+  const Entry* found = nullptr;
+  for (const Entry& entry : events) {
+    if (entry.kind == measure::Kind::kClientsSlow && (found == nullptr || rank(entry) > rank(*found))) found = &entry;
+  }
+  return found;
+}
+
 /// The longest outage or blocked migration that the timeline shows. One that has not ended has priority.
 const Entry* worst_outage(const std::vector<Entry>& events) {
   std::vector<Symptom> outages = measure::symptoms();
@@ -346,6 +368,8 @@ std::optional<Effect> choose_effect(const Scenario& scenario, const RunResult& r
   if (run.invariant) return of_violation(run, *run.invariant);
   const Entry* const severest = most_severe(events);
   if (severest != nullptr && measure::has_severity(severest->kind, Severity::kLoss)) return of_entry(*severest);
+  if (run.measures.availability && !run.measures.availability->losses.empty())
+    return of_possible_loss(scenario, run, events);
   const auto gave_up = [](const Entry& entry) { return entry.kind == measure::Kind::kRollIncomplete && !entry.open; };
   if (const auto roll = std::ranges::find_if(events, gave_up); roll != events.end()) return of_entry(*roll);
   if (run.verdict == Verdict::kInconclusive && run.expect.empty()) {
@@ -354,7 +378,12 @@ std::optional<Effect> choose_effect(const Scenario& scenario, const RunResult& r
                   .until = run.measures.end,
                   .size = 1};
   }
-  if (const Entry* outage = worst_outage(events)) return of_entry(*outage);
+  const Entry* const outage = worst_outage(events);
+  const Entry* const slow = slowest_clients(run.measures, events);
+  // Slow clients also stall now and then.
+  if (slow != nullptr && (outage == nullptr || outage->duration < slow->duration.value_or(Duration{}) / 10))
+    return of_entry(*slow);
+  if (outage != nullptr) return of_entry(*outage);
   const auto degraded = std::ranges::find(events, measure::Kind::kDegradedEnd, &Entry::kind);
   if (degraded != events.end() && (severest == nullptr || measure::has_severity(severest->kind, Severity::kChange))) {
     return of_entry(*degraded);

@@ -12,6 +12,7 @@
 #include "sim/model/spec/keys/keys.hpp"
 #include "sim/model/spec/supervision_spec.hpp"
 #include "sim/observe/measure/catalogue/events.hpp"
+#include "sim/observe/narrative/reason_text.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -31,7 +32,8 @@ std::optional<std::int64_t> relieving_value(const cluster::ConfigKey& key, std::
     return std::min<std::int64_t>(value, waited / std::chrono::milliseconds(1)) / 2;
   };
   // Clients that get no error keep their stale metadata.
-  if (&declared == &keys::kMetadataMaxAge && entry.client && entry.open && entry.reasons.empty()) {
+  if (&declared == &keys::kMetadataMaxAge && entry.client && entry.open &&
+      std::ranges::all_of(entry.reasons, [](const cluster::Reason& reason) { return reason.error.empty(); })) {
     return halved(entry.duration.value_or(Duration{}));
   }
   for (const cluster::Reason& reason : entry.reasons) {
@@ -41,7 +43,7 @@ std::optional<std::int64_t> relieving_value(const cluster::ConfigKey& key, std::
     // A registration fails while the previous session lasts.
     if (declared.purpose == keys::Purpose::kSessionTimeout && !reason.error.empty()) return value / 2;
     if (reason.kind == cluster::Reason::Kind::kExit) return value * kChangeFactor;
-    if (reason.timeout) return halved(*reason.timeout);
+    if (reason.timeout && reason.kind != cluster::Reason::Kind::kAsleep) return halved(*reason.timeout);
     if (declared.type == keys::Type::kMilliseconds) return value / 2;
     if (&declared == &keys::kMinInsyncReplicas) return value - 1;
     if (key.is_boolean() || key.is_text() || !key.choices.empty()) return 1 - value;  // a choice has two values
@@ -52,7 +54,7 @@ std::optional<std::int64_t> relieving_value(const cluster::ConfigKey& key, std::
 
 void add_dns_cache(const cluster::Reason& reason, std::vector<Tried>& tried) {
   for (const auto& [key, name] :
-       {std::pair("networkaddress.cache.ttl", "ttl"), {"networkaddress.cache.negative.ttl", "negative_ttl"}}) {
+       {std::pair(measure::kDnsTtlKey, "ttl"), {measure::kDnsNegativeTtlKey, "negative_ttl"}}) {
     if (reason.key != key || !reason.timeout || *reason.timeout <= std::chrono::seconds(1)) continue;
     add_setting(tried, fmt::format("network.dns.{} = {}", name, duration_value(*reason.timeout)),
                 fmt::format("network.dns.{} = 1s", name), {fmt::format("/network/dns/{}", name)}, "1s")

@@ -36,10 +36,11 @@ std::string targets_text(const Document& targets) {
   return fmt::format("{}", fmt::join(targets.get<std::vector<std::string>>(), ", "));
 }
 
-void add_key(const Document& document, const cluster::ConfigKey& key, std::vector<Tried>& tried) {
+void add_key(const Document& document, const cluster::ClusterSpec& spec, const cluster::ConfigKey& key,
+             std::vector<Tried>& tried) {
   // The migration procedure enables its flag wherever the scenario does not set it.
   const bool of_migration = key.declared == &keys::kMigrationEnable;
-  const std::string usual = key.text(of_migration ? 1 : key.default_value);
+  const std::string usual = key.text(of_migration ? 1 : default_of(spec, key));
   const std::string shown = !key.is_boolean() ? usual : usual == "0" ? "false" : "true";
   const std::string reset =
       fmt::format("{} = {}, {}", key.name, shown, of_migration ? "as the migration procedure sets it" : "the default");
@@ -118,7 +119,7 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
         .range = range_of(key->key, mend.stated);
   }
   for (const auto& [mode, key] : known_keys()) {
-    if (mode == spec.coordination || spec.coordination == Coordination::kMigration) add_key(document, key, tried);
+    if (mode == spec.coordination || spec.coordination == Coordination::kMigration) add_key(document, spec, key, tried);
   }
   const auto undo = [&](const char* pattern, const char* text, const char* changed) {
     for (const Stated& stated : find_stated(document, pattern)) {

@@ -34,6 +34,7 @@ std::vector<Symptom> symptoms() {
       {Kind::kStartLimitReached, kNodeFailure},
       {Kind::kProbeFailed, kNodeFailure},
       {Kind::kSessionsExpired, kNodeFailure},
+      {Kind::kClientsSlow, kDisruption},
       {Kind::kProcessEnded, kError},
       {Kind::kChangesHung, kError},
       {Kind::kRegistrationFailed, kError},
@@ -59,6 +60,7 @@ bool has_severity(Kind event, Severity severity) {
 }
 
 std::optional<Subject> subject_of(Kind event) {
+  if (event == Kind::kClientsSlow) return Subject::kClients;  // its metrics are the latencies
   const Metric* const metric = metric_of(event);
   return metric != nullptr ? std::optional(metric->subject) : std::nullopt;
 }
