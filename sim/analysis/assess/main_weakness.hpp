@@ -1,4 +1,5 @@
 // The weakness that an assessment would name first, for commands that cannot afford a whole one.
+// It covers the loss of a node or rack, and not the rolling restart.
 #pragma once
 
 #include <functional>

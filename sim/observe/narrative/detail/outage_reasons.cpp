@@ -74,8 +74,8 @@ class Delays {
               reason.key == keys::kSyncLimit.name || reason.key == keys::kInitLimit.name);
     };
     for (const auto& each : log().between(std::max(outage.from, wait_.from), end, is_of_election)) {
-      const bool is_retried = each.reason->key == keys::kQuorumElectionTimeout.name || !each.reason->error.empty();
-      add_timer(each, is_retried);
+      // Voters without a majority time out again and again.
+      add_timer(each, /*is_dependent=*/!is_session_expiry(*each.reason));
     }
     for (const Failover& failover : narrative_.measures().failovers) {
       if (!failover.at(Phase::kElected) || !failover.at(Phase::kActive)) continue;
@@ -209,8 +209,9 @@ class Delays {
         break;
       case Blocked::kMessageHeld:
         if (cause.kind == Kind::kFault && cause.index) {
-          const std::optional<Time>& healed = narrative_.seen().faults[*cause.index].ended;
-          if (healed && to > *healed + kNoticed) add({.kind = Why::kRetransmission}, *healed, to);
+          const FaultSeen& fault = narrative_.seen().faults[*cause.index];
+          if (fault.ended && to > *fault.ended + kNoticed && !fault.sets(Mechanism::kPause))
+            add({.kind = Why::kRetransmission}, *fault.ended, to);
         }
         break;
       default: break;
@@ -248,7 +249,7 @@ std::vector<Reason> client_conditions(const ReasonLog& log, std::int32_t client,
 void precede_sleep_by_timeout(const ReasonLog& log, const PartitionWait& wait, std::vector<Reason>& path) {
   const auto found = std::ranges::find(path, Why::kAsleep, &Reason::kind);
   if (found == path.end()) return;
-  const Reason asleep = *found;
+  const Reason& asleep = *found;
   std::vector<Reason> ordered = log.distinct(wait.from, wait.to, [&](NodeId, const Reason& reason) {
     return reason.kind == Why::kTimeout && reason.client == asleep.client && reason.peer == asleep.peer;
   });

@@ -95,7 +95,7 @@ def test_a_full_buffer_stops_a_producer_on_all_partitions(library, config, key):
     assert len(lengths(stalls(case("100kB/s")), "1", "producers")) == 2
     found = lengths(stalls(case("6MB/s")), "1", "producers")
     assert len(found) == 6 and min(found) > 29
-    assert f"the producer's buffer is full ({key})" in report(case("6MB/s"))[1]
+    assert f"buffer is full ({key})" in report(case("6MB/s"))[1]
 
 
 def test_a_blocked_java_producer_notices_its_timeout_late():

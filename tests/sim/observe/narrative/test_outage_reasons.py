@@ -121,8 +121,11 @@ def test_a_failover_waits_for_the_timeout_that_detects_the_failure(mode):
 
 
 def test_elections_without_a_majority_are_not_the_reason_for_its_absence():
-    outage = longest(run(cluster({"crash": {"node": "majority", "restart_after": "40s"}})), "controller_lost")
-    assert (kinds(outage), named(outage)) == (["down"], [])
+    stop = {"at": "5s", "stop": {"node": "controller:1", "restart_after": "40s"}}
+    scenario = cluster(stop, {"crash": {"node": "active_controller"}})
+    for seed in range(1, 9):
+        outage = longest(run(scenario, "--seed", str(seed)), "controller_lost")
+        assert (kinds(outage), named(outage)) == (["down"], []), seed
 
 
 def test_a_lossy_link_is_the_cause_of_the_acks_all_outages_that_it_brings():
