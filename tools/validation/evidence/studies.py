@@ -33,6 +33,7 @@ STUDIES: dict[str, list[str]] = {
     "engine_failover": ["engine_failover"],
     "replication": ["replication_agreement --first 12001"],
     "explain": ["explain_oracle --scenarios 100", "explained --faults 300 --settings 50 --splits 50"],
+    "reasons": ["named_settings --first 200001"],
     "statistics": ["null_check", "plan_check", "forecasts coverage", "forecasts brute-force", "forecasts background"],
     "assess": [
         "assess_oracle",
