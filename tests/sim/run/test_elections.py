@@ -68,8 +68,10 @@ def test_a_leader_that_removes_itself_from_two_voters_outlasts_a_network_partiti
     assert result["tables"]["controllers"][-1]["to_ns"] is None
 
 
-def test_the_check_quorum_timeout_is_not_shown_as_the_value_of_the_fetch_timeout():
+def test_the_check_quorum_timeout_of_an_isolated_leader_is_no_reason_for_the_outage():
     fault = {"at": "1s", "partition": {"isolate": "active_controller"}}
     scenario = {"duration": "15s", "cluster": {"uptime": "0s"}, "faults": [fault]}
-    texts = " ".join(entry["text"] for seed in "1234" for entry in run(scenario, "--seed", seed)["timeline"])
-    assert "check-quorum timeout: 3 s" in texts and "fetch.timeout.ms: 3 s" not in texts
+    for seed in "1234":
+        [outage] = [entry for entry in run(scenario, "--seed", seed)["timeline"] if entry["kind"] == "controller_lost"]
+        assert (outage["timeouts"][0]["request"], outage["timeouts"][0]["timeout_ns"]) == ("Fetch", 2_000_000_000)
+        assert "fetch.timeout.ms: 3 s" not in outage["text"]
