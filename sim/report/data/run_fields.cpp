@@ -26,7 +26,7 @@ scenario::Document phase_sets() {
 
 Fields timeout_fields() {
   using cluster::Reason;
-  return {field("kind", "timeout, rejection, unreachable or exit", &Reason::kind),
+  return {field("kind", "a stable name, such as timeout, rejection or down", &Reason::kind),
           field("request", "the request that failed", &Reason::request),
           field("key", "the configuration key of the timeout", &Reason::key),
           field("error", "Kafka's name of the error", &Reason::error),

@@ -48,6 +48,8 @@ doc::Bars downtime_bars(const Report& report) {
 /// The weakness of the configuration, and the largest cause of its downtime.
 void add_lead(const Report& report, std::size_t configuration, doc::Page& page) {
   const std::string prefix = report.result.years.size() > 1 ? label_of(report, configuration) + ": " : "";
+  if (const std::string& weakness = report.plan->configurations[configuration].weakness; !weakness.empty())
+    page.lead.push_back({.label = "Weakness", .text = prefix + weakness + "; 'kraftsim assess' tests a fix.", .rank = static_cast<doc::Rank>(configuration)});
   const forecast::YearlyEstimates& estimates = report.result.years[configuration].estimates;
   const forecast::Quantity quantity = estimates[kAcksAll].causes.empty() ? kController : kAcksAll;
   if (estimates[quantity].causes.empty()) return;

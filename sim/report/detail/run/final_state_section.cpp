@@ -84,6 +84,11 @@ void add_final_state(const measure::Measures& measures, doc::Section& section) {
                      .rank = 2 * std::ssize(items)});
   }
   doc::Items facts = final_section::member_items(state, measures);
+  if (const std::int64_t moved = state.without_preferred_leader(); moved > 0) {
+    facts.push_back({.label = "leaders",
+                     .text = support::plural(moved, "partition is not led by its", "partitions are not led by their") + " preferred replica",
+                     .rank = doc::kVerbose});
+  }
   for (const std::int64_t index : state.lasting_faults) {
     facts.push_back(
         {.label = "still in effect", .text = measures.faults.at(static_cast<std::size_t>(index)).fault, .rank = 4});

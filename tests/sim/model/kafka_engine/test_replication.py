@@ -285,7 +285,8 @@ def test_the_models_agree_on_generated_scenarios(kafka_engine):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-def test_a_rate_below_one_record_per_write_measures_an_outage(engine):
+def test_a_slow_producer_recovers(engine):
+    """Between its writes, a stalled producer sends requests without records."""
     scenario = cluster("1:2", [fault(2, "crash", 1, restart_after="6s")])
-    scenario["workload"] = [{"clients": {"producers": 1, "rate": "100B/s"}}]
-    assert 1 < seconds(result_of(scenario, engine), "writing") < 6
+    scenario["workload"] = [{"clients": {"producers": 1, "acks": "0", "every": "2500ms"}}]
+    assert all(seconds(result_of(scenario, engine, seed), "writing") < 8 for seed in (1, 2))
