@@ -17,7 +17,8 @@ namespace doc = report::doc;
 constexpr std::string_view kCellStyle =
     "<style>.kraftsim ul{list-style:none;padding:0!important;margin:0}.kraftsim li{display:flex;gap:1em}"
     ".kraftsim li>b{flex:0 0 7em}.kraftsim h2{font-size:1em!important;margin:.8em 0 .2em!important}"
-    ".kraftsim td:not(.number),.kraftsim th:not(.number){text-align:left!important}.kraftsim .tail{margin-top:.8em}</style>";
+    ".kraftsim td:not(.number),.kraftsim th:not(.number){text-align:left!important}.kraftsim "
+    ".tail{margin-top:.8em}</style>";
 
 doc::Page without_commands(doc::Page page) {
   std::erase_if(page.tail, [](const doc::Item& item) { return item.style == doc::Item::Style::kCommand; });
@@ -38,7 +39,9 @@ std::string excerpt(doc::Page page) {
 }  // namespace page_forms
 
 Pages::Pages(const report::Result& result, bool with_charts) : heading_(result.heading), page_(result.page()) {
-  forms_["charts"] = with_charts && result.chart_data ? result.chart_data().dump(-1, ' ', false, scenario::Document::error_handler_t::replace) : "[]";
+  forms_["charts"] = with_charts && result.chart_data
+                         ? result.chart_data().dump(-1, ' ', false, scenario::Document::error_handler_t::replace)
+                         : "[]";
   if (result.own_junit) forms_["junit"] = result.own_junit();
 }
 
@@ -65,11 +68,13 @@ const std::string& Pages::form(const std::string& name) {
 }
 
 std::string Pages::html(const std::optional<std::string>& chart_data) {
-  return report::doc::html_file(form("title"), form("body"), scenario::parse_document(chart_data.value_or(form("charts"))));
+  return report::doc::html_file(form("title"), form("body"),
+                                scenario::parse_document(chart_data.value_or(form("charts"))));
 }
 
 const Pages::Forms& Pages::all() {
-  for (const char* const name : {"title", "body", "junit", "excerpt", "markdown", "verbose", "text", "cell"}) form(name);
+  for (const char* const name : {"title", "body", "junit", "excerpt", "markdown", "verbose", "text", "cell"})
+    form(name);
   return forms_;
 }
 
@@ -77,7 +82,8 @@ void bind_pages(pybind11::module_& module) {
   pybind11::class_<Pages>(module, "Pages", "The report of a result in each format.")
       .def("form", &Pages::form)
       .def("html", &Pages::html, pybind11::arg("chart_data") = std::nullopt)
-      .def(pybind11::pickle([](Pages& pages) { return pages.all(); }, [](Pages::Forms all) { return Pages(std::move(all)); }));
+      .def(pybind11::pickle([](Pages& pages) { return pages.all(); },
+                            [](Pages::Forms all) { return Pages(std::move(all)); }));
 }
 
 }  // namespace kraftsim::python

@@ -54,7 +54,8 @@ void bind_run(py::module_& module) {
   module.def(
       "chart_data",
       [](const ScenarioPtr& scenario, std::uint64_t seed, const std::string& run, const std::string& events) {
-        return '[' + report::timeline_data(*scenario, seed, scenario::parse_document(run), /*with_series=*/true, events).dump() + ']';
+        const scenario::Document parsed = scenario::parse_document(run);
+        return '[' + report::timeline_data(*scenario, seed, parsed, /*with_series=*/true, events).dump() + ']';
       },
       py::arg("scenario"), py::arg("seed"), py::arg("run"), py::arg("events"), "For Pages.html of a run.");
 }

@@ -23,7 +23,8 @@ void add_output_options(Options& options, std::size_t formats) {
                         "print this table of the result as CSV instead of the report");
   add_html_option(options);
   options.add_options()("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
-  options.add_options()("verbose,v", po::bool_switch(), "print the whole report instead of its most important 30 lines");
+  options.add_options()("verbose,v", po::bool_switch(),
+                        "print the whole report instead of its most important 30 lines");
   add_result_options(options, formats);
 }
 
@@ -36,7 +37,8 @@ Outputs::Outputs(const Arguments& arguments, const report::Layout& layout, bool 
     : arguments_(&arguments), page_(html(arguments)), junit_(output(arguments, "junit")) {
   if (!arguments.contains("table")) return;
   if (format(arguments) == Format::kJson || format(arguments) == Format::kMarkdown) {
-    throw UsageError(fmt::format("--table: expected no --format {}, because a table is printed as CSV", text_option(arguments, "format")));
+    throw UsageError(fmt::format("--table: expected no --format {}, because a table is printed as CSV",
+                                 text_option(arguments, "format")));
   }
   std::vector<std::string> names;
   for (const measure::TableCard& table : measure::tables()) {
@@ -51,9 +53,7 @@ Outputs::Outputs(const Arguments& arguments, const report::Layout& layout, bool 
                                did_you_mean(scenario::nearest(name, names)), fmt::join(names, ", ")));
 }
 
-bool Outputs::prints_text() const {
-  return format(*arguments_) == Format::kText && !arguments_->contains("table");
-}
+bool Outputs::prints_text() const { return format(*arguments_) == Format::kText && !arguments_->contains("table"); }
 
 int Outputs::write(report::Result result, const std::optional<std::string>& instead) const {
   const Arguments& arguments = *arguments_;

@@ -1,5 +1,5 @@
-// The results of `explain` and `explain sweep`: the symptom and its causes first, then what would have prevented it, then
-// the evidence.
+// The results of `explain` and `explain sweep`: the symptom and its causes first, then what would have prevented it,
+// then the evidence.
 #pragma once
 
 #include <string>

@@ -45,10 +45,12 @@ doc::Items change_items(const scenario::Scenario& scenario, const Explanation& e
                         const std::string& command) {
   doc::Items items;
   for (const explaining::Fix& fix : explaining::fixes(scenario, explanation, effect)) {
-    items.push_back(doc::command("Change", effect.limit ? command + " " + fix.arguments : fix.arguments, 3 * std::ssize(items)));
+    items.push_back(
+        doc::command("Change", effect.limit ? command + " " + fix.arguments : fix.arguments, 3 * std::ssize(items)));
     items.back().details = {{.text = fix.result}};
   }
-  if (items.empty()) items.push_back({.label = "Change", .text = explaining::no_fix_text(explanation, effect), .rank = 0});
+  if (items.empty())
+    items.push_back({.label = "Change", .text = explaining::no_fix_text(explanation, effect), .rank = 0});
   return items;
 }
 
@@ -74,8 +76,8 @@ doc::Plot probability_plot(const std::vector<ProbabilityPoint>& points) {
         {.x = x,
          .y = y_of(estimate.mean),
          .text = fmt::format("{}: {} in {}{}{}", at, explaining::probability_text(estimate),
-                             count_text(points[i].severe.trials, "run", "runs"), points[i].next_events.empty() ? "" : "; next: ",
-                             points[i].next_events),
+                             count_text(points[i].severe.trials, "run", "runs"),
+                             points[i].next_events.empty() ? "" : "; next: ", points[i].next_events),
          .is_hollow = estimate.mean == 0,
          .interval = std::pair(y_of(estimate.low), y_of(estimate.high))});
   }
@@ -89,7 +91,8 @@ void add_probability(const Explanation& explanation, const Effect& effect, doc::
   for (std::size_t i = 0; i + 1 < points.size(); ++i) {
     if (!points[i].jumps) continue;
     jumps.push_back({.text = fmt::format("{} to {}: {} -> {}", explaining::instant_text(points[i].at),
-                                         explaining::instant_text(points[i + 1].at), explaining::probability_text(points[i].estimate),
+                                         explaining::instant_text(points[i + 1].at),
+                                         explaining::probability_text(points[i].estimate),
                                          explaining::probability_text(points[i + 1].estimate)),
                      .details = {{.text = points[i].next_events}}});
   }
@@ -126,7 +129,8 @@ void add_explanation(const scenario::Scenario& scenario, const scenario::Explana
   const Effect& effect = *explanation.effect;
   page.answer = doc::sentence(effect.text);
   doc::Items lead;
-  for (const std::string& cause : explanation.causes) lead.push_back({.label = "Cause", .text = cause, .rank = std::ssize(lead)});
+  for (const std::string& cause : explanation.causes)
+    lead.push_back({.label = "Cause", .text = cause, .rank = std::ssize(lead)});
   if (lead.empty()) lead.push_back({.label = "Cause", .text = explaining::no_cause_text(explanation), .rank = 0});
   lead.append_range(change_items(scenario, explanation, effect, command));
   page.lead.insert_range(page.lead.begin(), lead);
@@ -135,7 +139,8 @@ void add_explanation(const scenario::Scenario& scenario, const scenario::Explana
   page.section("Not a fix", 8).add(doc::items_of(explaining::search_notes(scenario, explanation, effect)));
   page.section("Causal chain", 4).add(chain_items(explanation, effect));
   if (!explanation.steps.empty())
-    page.sections.back().add(doc::Paragraph{"[#N] is the event's number in the output of --trace FILE.", doc::kVerbose});
+    page.sections.back().add(
+        doc::Paragraph{"[#N] is the event's number in the output of --trace FILE.", doc::kVerbose});
   add_probability(explanation, effect, page.section("Probability over time", 7));
   if (explanation.luck.runs > 0) {
     page.section("Counterfactual reruns")
@@ -170,17 +175,21 @@ void add_in_common(const scenario::InCommon& found, const std::string& command, 
   if (found.open > 0) {
     page.tail.push_back(
         {.label = "Caveat",
-         .text = fmt::format("The interval was still open at the end of {} of the runs, so these figures are lower bounds.",
-                             found.open == found.runs ? "all" : count_text(found.open))});
+         .text =
+             fmt::format("The interval was still open at the end of {} of the runs, so these figures are lower bounds.",
+                         found.open == found.runs ? "all" : count_text(found.open))});
   }
   doc::Table table{"lrr", {"feature", "worst", "others"}};
   for (const scenario::Trait& trait : found.traits)
-    table.add({trait.text, share_text(trait.worst, found.worst.size()), share_text(trait.rest, found.runs - found.worst.size())});
+    table.add({trait.text, share_text(trait.worst, found.worst.size()),
+               share_text(trait.rest, found.runs - found.worst.size())});
   if (found.open < found.runs) {
     doc::Section& section = page.section("Common features of the worst runs", 1).add(std::move(table));
-    if (found.traits.empty()) section.add(doc::Paragraph{"No feature is more common in the worst runs than in the others."});
+    if (found.traits.empty())
+      section.add(doc::Paragraph{"No feature is more common in the worst runs than in the others."});
   }
-  page.tail.push_back(doc::command("Next", fmt::format("{} --seed {} --metric {}", command, found.worst.front(), found.metric), 0));
+  page.tail.push_back(
+      doc::command("Next", fmt::format("{} --seed {} --metric {}", command, found.worst.front(), found.metric), 0));
 }
 
 }  // namespace kraftsim::report

@@ -225,11 +225,10 @@ Result explanation_result(const scenario::Scenario& scenario, const scenario::Ex
   for (const measure::NotModelled& gap : explanation.run.measures.not_modelled)
     heading.caveats.push_back("Not modelled: " + gap.text);
   const std::string run = explanation_declaration::for_command("run", request).text();
-  return {
-      .layout = explanation_layout,
-      .heading = std::move(heading),
-      .body = body_of(scenario, explanation, explanation.run, explanation.run.measures),
-      .content = [&, run](doc::Page& page) { add_explanation(scenario, explanation, run, page); }};
+  return {.layout = explanation_layout,
+          .heading = std::move(heading),
+          .body = body_of(scenario, explanation, explanation.run, explanation.run.measures),
+          .content = [&, run](doc::Page& page) { add_explanation(scenario, explanation, run, page); }};
 }
 
 Layout in_common_layout() {

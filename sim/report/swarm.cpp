@@ -9,8 +9,8 @@
 #include <map>
 
 #include "core/base/digest.hpp"
-#include "sim/observe/check/known_bugs.hpp"
 #include "sim/analysis/experiment/summary.hpp"
+#include "sim/observe/check/known_bugs.hpp"
 #include "sim/report/data/run_fields.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/junit.hpp"
@@ -67,7 +67,8 @@ doc::Items failure_items(const SwarmFacts& facts, const SwarmResult& result, con
   doc::Items items{{"detail", failure.detail}};
   if (result.of_file) items.push_back({.label = "mode", .text = line(failure.coordination), .rank = doc::kVerbose});
   const Kept* const files = kept(facts, failure.seed);
-  if (files != nullptr) items.push_back({.label = "scenario", .text = files->path, .rank = files->result ? doc::kVerbose : 0});
+  if (files != nullptr)
+    items.push_back({.label = "scenario", .text = files->path, .rank = files->result ? doc::kVerbose : 0});
   if (files != nullptr && files->result) {
     const scenario::RunResult& run = files->result->run;
     items.push_back({"shrunk", shrunk_text(*files->result)});
@@ -78,7 +79,8 @@ doc::Items failure_items(const SwarmFacts& facts, const SwarmResult& result, con
       items.push_back({"impact", impact_phrase(run.measures)});
     }
     for (const char* const verb : {"replay", "explain"})
-      items.push_back(doc::command(verb, fmt::format("{} {} {}", command_name(facts.engine_program), verb, shrunk_operand(facts, *files))));
+      items.push_back(doc::command(
+          verb, fmt::format("{} {} {}", command_name(facts.engine_program), verb, shrunk_operand(facts, *files))));
     if (!files->page.empty()) items.push_back({"report", files->page});
   }
   items.push_back(doc::command("reproduce", reproduce_line(facts, result, failure)));
@@ -133,7 +135,8 @@ void add_failures(const SwarmFacts& facts, const SwarmResult& result, doc::Page&
     const bool is_first = runs[failure->kind()]++ == 0;
     if (is_first) firsts.push_back(failure);
     if (!is_first && (result.of_file || items.size() >= kMostShown)) continue;
-    items.push_back({.text = fmt::format("seed {} at t={}: {}", failure->seed, line(failure->violated_at), violation_text(*failure)),
+    items.push_back({.text = fmt::format("seed {} at t={}: {}", failure->seed, line(failure->violated_at),
+                                         violation_text(*failure)),
                      .rank = 4 * std::ssize(items),
                      .details = failure_items(facts, result, *failure)});
   }
@@ -142,10 +145,13 @@ void add_failures(const SwarmFacts& facts, const SwarmResult& result, doc::Page&
   if (first != nullptr && first->result) {
     const measure::Measures& measures = first->result->run.measures;
     if (const measure::Entry* const event = result.of_file ? leading_event(measures) : nullptr)
-      page.lead.push_back({.label = "Cause", .text = fmt::format("Seed {}, shrunk: {}", first->seed, cause_of(measures, *event)), .rank = 0});
+      page.lead.push_back({.label = "Cause",
+                           .text = fmt::format("Seed {}, shrunk: {}", first->seed, cause_of(measures, *event)),
+                           .rank = 0});
   }
   doc::Table kinds{"lrr", {"failed expectation or invariant", "runs", "first seed"}};
-  for (const SwarmFailure* each : firsts) kinds.add({kind_text(*each), count_text(runs[each->kind()]), std::to_string(each->seed)}, 1);
+  for (const SwarmFailure* each : firsts)
+    kinds.add({kind_text(*each), count_text(runs[each->kind()]), std::to_string(each->seed)}, 1);
   page.section("Failures", 1).add(std::move(items)).add(std::move(kinds));
 }
 
@@ -166,14 +172,17 @@ void add_coverage(const SwarmResult& result, doc::Page& page) {
   page.section("Known Kafka bugs", 2).add(std::move(bugs));
   doc::Items open;
   for (const auto& [reason, alike] : result.inconclusive)
-    open.push_back({.text = fmt::format("{}: {} (for example, seed {})", count_text(alike.runs, "run", "runs"), reason.text(), alike.seed)});
+    open.push_back({.text = fmt::format("{}: {} (for example, seed {})", count_text(alike.runs, "run", "runs"),
+                                        reason.text(), alike.seed)});
   page.section("Inconclusive runs", 2).add(std::move(open));
   doc::Table faults{"lr", {"fault type", "runs"}};
   for (const auto& [kind, runs] : result.faults) faults.add({kind, count_text(runs)});
-  doc::Section& section = page.section("Coverage").add(std::move(faults)).add(doc::Paragraph{inputs_text(result.inputs)});
+  doc::Section& section =
+      page.section("Coverage").add(std::move(faults)).add(doc::Paragraph{inputs_text(result.inputs)});
   if (result.of_file || result.coordination != scenario::Coordination::kKraft) return;
   doc::Table markers{"lr", {"coverage marker", "runs"}};
-  for (std::size_t i = 0; i < check::kMarkers; ++i) markers.add({std::string(check::marker_names()[i].name), count_text(result.markers[i])});
+  for (std::size_t i = 0; i < check::kMarkers; ++i)
+    markers.add({std::string(check::marker_names()[i].name), count_text(result.markers[i])});
   section.add(std::move(markers));
 }
 
@@ -194,8 +203,10 @@ std::string engine_summary(const SwarmFacts& facts, const SwarmResult& result) {
 
 std::string scope_text(const SwarmFacts& facts, const SwarmResult& result) {
   const std::uint64_t new_runs = result.runs() - std::min(facts.saved_runs, result.runs());
-  const double rate = 1e9 * static_cast<double>(new_runs) / static_cast<double>(std::max<std::int64_t>(facts.wall_ns, 1));
-  const std::string speed = facts.is_merged ? "" : fmt::format("{}, {:.{}f} runs/s, ", duration_text(facts.wall_ns), rate, rate < 10 ? 2 : 0);
+  const double rate =
+      1e9 * static_cast<double>(new_runs) / static_cast<double>(std::max<std::int64_t>(facts.wall_ns, 1));
+  const std::string speed =
+      facts.is_merged ? "" : fmt::format("{}, {:.{}f} runs/s, ", duration_text(facts.wall_ns), rate, rate < 10 ? 2 : 0);
   return fmt::format("{}, {} simulated, {}digest {}", count_text(result.events, "event", "events"),
                      duration_text(result.simulated.count()), speed, kraft::hex(result.digest));
 }
@@ -205,7 +216,8 @@ void add_swarm(const SwarmFacts& facts, const SwarmResult& result, doc::Page& pa
     if (files.result) embed(page, files.shrunk, files.result->document.dump(2) + '\n');
   }
   add_failures(facts, result, page);
-  if (std::string engine = engine_summary(facts, result); !engine.empty()) page.lead.push_back({.label = "Engine", .text = std::move(engine), .rank = 0});
+  if (std::string engine = engine_summary(facts, result); !engine.empty())
+    page.lead.push_back({.label = "Engine", .text = std::move(engine), .rank = 0});
   page.lead.push_back({.label = "Run", .text = scope_text(facts, result), .rank = 0});
   add_coverage(result, page);
   page.section("Notes", 3).add(doc::items_of(facts.notes));
@@ -213,10 +225,12 @@ void add_swarm(const SwarmFacts& facts, const SwarmResult& result, doc::Page& pa
 
 std::string swarm_summary(const SwarmFacts& facts, const SwarmResult& result) {
   const std::vector<const SwarmFailure*> failures = unexplained_first(result);
-  return fmt::format("Seeds {}: {}, {} {}, {} failed, {} inconclusive.{}", line(facts.seeds), count_text(result.runs(), "run", "runs"),
-                     count_text(result.held), passed_text(result), count_text(result.violated),
-                     count_text(result.runs() - result.held - result.violated),
-                     failures.empty() ? "" : fmt::format(" Seed {} fails first: {}.", failures.front()->seed, kind_text(*failures.front())));
+  return fmt::format("Seeds {}: {}, {} {}, {} failed, {} inconclusive.{}", line(facts.seeds),
+                     count_text(result.runs(), "run", "runs"), count_text(result.held), passed_text(result),
+                     count_text(result.violated), count_text(result.runs() - result.held - result.violated),
+                     failures.empty() ? ""
+                                      : fmt::format(" Seed {} fails first: {}.", failures.front()->seed,
+                                                    kind_text(*failures.front())));
 }
 
 /// The key "interrupted" is also set for a merge that lacks seeds.
@@ -404,7 +418,8 @@ Layout swarm_layout() {
 Result swarm_result(const SwarmFacts& facts, const SwarmResult& result) {
   scenario::Conclusion conclusion = result.conclusion(facts.rule);
   Heading heading{.command = facts.command.empty() ? "" : facts.command + " --seeds " + line(facts.seeds),
-                  .scenario = only_if(result.of_file, ScenarioIdentity{.name = std::filesystem::path(facts.path).stem(), .files = facts.files}),
+                  .scenario = only_if(result.of_file, ScenarioIdentity{.name = std::filesystem::path(facts.path).stem(),
+                                                                       .files = facts.files}),
                   .seeds = line(facts.seeds),
                   .summary = swarm_summary(facts, result),
                   .caveats = swarm_caveats(result),

@@ -36,7 +36,9 @@ std::string length_text(kraft::Duration duration) { return kraft::line(duration)
 
 /// The brief form keeps the rows around the selected timeout.
 doc::Table curve_table(const Tuned& tuned) {
-  doc::Table table{"rrrrrrl", {"timeout", "false failovers", "hours", "per hour, at most", "detection p50, p99", "failover p50, p99", ""}};
+  doc::Table table{
+      "rrrrrrl",
+      {"timeout", "false failovers", "hours", "per hour, at most", "detection p50, p99", "failover p50, p99", ""}};
   const auto chosen = std::ranges::find(tuned.curve, tuned.chosen, &Trade::timeout) - tuned.curve.begin();
   for (const Trade& trade : tuned.curve) {
     const auto quantiles = [](const measure::Censored& samples) {
@@ -96,17 +98,19 @@ void add_influences(const Tuned& tuned, const measure::Metric& metric, doc::Sect
   section.add(std::move(table));
   if (marks_a_key) section.add(doc::Paragraph{"* Only kraftsim has this key; Kafka and ZooKeeper use a constant."});
   if (undecided > 0) {
-    section.add(doc::Paragraph{fmt::format("The effect of {} is unknown, because {} is only a lower bound in some runs.",
-                                           count_text(undecided, "change", "changes"), metric.name)});
+    section.add(
+        doc::Paragraph{fmt::format("The effect of {} is unknown, because {} is only a lower bound in some runs.",
+                                   count_text(undecided, "change", "changes"), metric.name)});
   } else if (shown == 0) {
     section.add(doc::Paragraph{"No setting has a significant effect when halved or doubled."});
   }
-  section.add(doc::Paragraph{fmt::format("Each of {} was halved and doubled separately, using the selected timeouts. A "
-                                         "controller was killed in each run. Only statistically significant effects are listed "
-                                         "(Holm 1979). False failovers are counted over {} runs of {}.",
-                                         count_text(tuned.influences.size() / 2, "setting", "settings"), tuned.influence_runs,
-                                         length_text(tuned.influence_length)),
-                             doc::kVerbose});
+  section.add(
+      doc::Paragraph{fmt::format("Each of {} was halved and doubled separately, using the selected timeouts. A "
+                                 "controller was killed in each run. Only statistically significant effects are listed "
+                                 "(Holm 1979). False failovers are counted over {} runs of {}.",
+                                 count_text(tuned.influences.size() / 2, "setting", "settings"), tuned.influence_runs,
+                                 length_text(tuned.influence_length)),
+                     doc::kVerbose});
 }
 
 std::string tuning_summary(const Tuned& tuned, const scenario::TuneOptions& how) {
@@ -120,17 +124,21 @@ std::string tuning_summary(const Tuned& tuned, const scenario::TuneOptions& how)
              : fmt::format("{}, the lowest timeout tested, keeps false failovers below {} per hour.", chosen, wanted);
 }
 
-void add_tuning(const scenario::Scenario& scenario, const Tuned& tuned, const scenario::TuneOptions& how, doc::Page& page) {
-  if (!tuned.engine_builds.empty()) page.lead.push_back({"Engine", engine_text(scenario.clusters.front(), tuned.engine_builds)});
+void add_tuning(const scenario::Scenario& scenario, const Tuned& tuned, const scenario::TuneOptions& how,
+                doc::Page& page) {
+  if (!tuned.engine_builds.empty())
+    page.lead.push_back({"Engine", engine_text(scenario.clusters.front(), tuned.engine_builds)});
   page.lead.push_back({.label = "Scenario", .text = scenario.description, .rank = doc::kVerbose});
   page.section("Timeouts", 2).add(curve_table(tuned));
   if (page.verdict != scenario::Verdict::kHeld) return;
-  for (const std::string& setting : settings_of(tuned.fresh->settings)) page.lead.push_back(doc::command("Change", "--set " + setting, 0));
+  for (const std::string& setting : settings_of(tuned.fresh->settings))
+    page.lead.push_back(doc::command("Change", "--set " + setting, 0));
   doc::Items checks;
   if (tuned.fresh_smaller) checks.push_back(check_item(*tuned.fresh_smaller, how.wanted_per_hour));
   checks.push_back(check_item(*tuned.fresh, how.wanted_per_hour));
   page.section("Confirmation with new seeds (95 % upper confidence bounds)", 1).add(std::move(checks));
-  add_influences(tuned, *how.metric, page.section(fmt::format("Settings with the largest effect on {}", how.metric->name), 3));
+  add_influences(tuned, *how.metric,
+                 page.section(fmt::format("Settings with the largest effect on {}", how.metric->name), 3));
 }
 
 }  // namespace
@@ -163,7 +171,8 @@ Layout tuning_layout() {
   const Fields influence =
       Fields{field("setting", "the key", &Influence::setting),
              field("simulator_only", "whether Kafka has no such key", &Influence::simulator_only),
-             field("from", "its value", &Influence::usual), field("to", "the value that was tried", &Influence::tried),
+             field("from", "its value", &Influence::usual),
+             field("to", "the value that was tried", &Influence::tried),
              field("false_failovers_from", "false failovers with its value", &Influence::false_usual),
              field("false_failovers_to", "those with the other", &Influence::false_tried)} +
       with(&Influence::judged,

@@ -41,8 +41,7 @@ std::string markers_text(const check::MarkerCounts& counts) {
   std::string text;
   for (std::size_t i = 0; i < check::kMarkers; ++i) {
     if (counts[i] == 0) continue;
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", check::marker_names()[i].name,
-                        count_text(counts[i]));
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", check::marker_names()[i].name, count_text(counts[i]));
   }
   return text;
 }

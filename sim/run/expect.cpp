@@ -290,8 +290,9 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
                                                                        : judged.text + ": " + judged.observed);
     } else if (!*judged.held) {
       const std::string observed = !judged.observed.empty() ? (expected.most ? "observed " : "") + judged.observed
-                                   : judged.observed_ns     ? "observed " + observed_text(expected, Duration(*judged.observed_ns))
-                                                            : "never observed";
+                                   : judged.observed_ns
+                                       ? "observed " + observed_text(expected, Duration(*judged.observed_ns))
+                                       : "never observed";
       result.set_violated("Expectation", "expected " + judged.text + ", " + observed);
     }
   }

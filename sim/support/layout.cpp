@@ -1,4 +1,4 @@
-// Rounding and padding, and nothing else.
+// Rounding and wrapping, and nothing else.
 // Durations are rounded in integers, so that a report is the same text wherever it is printed.
 #include "sim/support/layout.hpp"
 
@@ -6,16 +6,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <utility>
 
-#include "core/base/check.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::report {
-
-std::string Paint::wrap(std::string_view code, std::string_view text) const {
-  return colour_ ? fmt::format("\x1b[{}m{}\x1b[0m", code, text) : std::string(text);
-}
 
 std::string duration_text(std::int64_t ns) { return support::about(std::chrono::nanoseconds(ns)); }
 
@@ -66,35 +60,6 @@ std::string paragraph(std::string_view text, std::size_t indent) {
     current += word;
   }
   flush();
-  return lines;
-}
-
-std::string heading(std::string_view title, const Paint& paint) {
-  return paint.bold(title) + '\n' + std::string(title.size(), '-') + '\n';
-}
-
-void Table::row(std::vector<std::string> cells) {
-  ENSURE_LE(cells.size(), columns_.size());
-  cells.resize(columns_.size());
-  rows_.push_back(std::move(cells));
-}
-
-std::string Table::text(std::size_t indent) const {
-  std::vector<std::size_t> widths(columns_.size());
-  for (const auto& cells : rows_) {
-    for (std::size_t i = 0; i < cells.size(); ++i) widths[i] = std::max(widths[i], cells[i].size());
-  }
-  std::string lines;
-  for (const auto& cells : rows_) {
-    std::string current(indent, ' ');
-    for (std::size_t i = 0; i < cells.size(); ++i) {
-      if (i > 0) current += "  ";
-      current += columns_[i] == Align::kLeft ? fmt::format("{:<{}}", cells[i], widths[i])
-                                             : fmt::format("{:>{}}", cells[i], widths[i]);
-    }
-    current.erase(current.find_last_not_of(' ') + 1);
-    lines += current + '\n';
-  }
   return lines;
 }
 

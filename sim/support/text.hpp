@@ -25,8 +25,10 @@ namespace kraftsim::support {
 /// The one form of a rounded duration: "160 us", "26.2 ms", "250 ms", "3.2 s", "5 min 3 s", "6 h 54 min", "40 days".
 [[nodiscard]] inline std::string about(std::chrono::nanoseconds length) {
   using namespace std::chrono_literals;
-  if (length < 0ns) return "-" + about(-length);
-  const auto rounded = [&](std::chrono::nanoseconds unit) { return length / unit + (length % unit >= (unit + 1ns) / 2); };
+  if (length < 0ns) return "-" + about(length == length.min() ? length.max() : -length);
+  const auto rounded = [&](std::chrono::nanoseconds unit) {
+    return length / unit + (length % unit >= (unit + 1ns) / 2);
+  };
   const auto tenths = [](std::int64_t count) {
     return std::to_string(count / 10) + (count % 10 == 0 ? "" : "." + std::to_string(count % 10));
   };
@@ -45,7 +47,8 @@ namespace kraftsim::support {
 
 /// The same text with a capital letter at its start.
 [[nodiscard]] inline std::string capitalised(std::string text) {
-  if (!text.empty() && text.front() >= 'a' && text.front() <= 'z') text.front() = static_cast<char>(text.front() - 'a' + 'A');
+  if (!text.empty() && text.front() >= 'a' && text.front() <= 'z')
+    text.front() = static_cast<char>(text.front() - 'a' + 'A');
   return text;
 }
 

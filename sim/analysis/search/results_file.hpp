@@ -32,10 +32,10 @@ struct Header {
   std::string source;  // the file, or how errors refer to results that are in none
   Document json;       // in today's format
   Kind kind = Kind::kSweep;
-  int format = 0;         // of the file
-  std::string build;      // "0.1.0 b66ebc8e770b"
-  std::string simulator;  // report::simulator_id()
-  std::string command;    // that repeats the search
+  int format = 0;           // of the file
+  std::string build;        // "0.1.0 b66ebc8e770b"
+  std::string simulator;    // report::simulator_id()
+  std::string command;      // that repeats the search
   scenario::Files files{};  // of the given scenario; they are not saved
 
   /// With the keys that every header has, followed by `keys`.

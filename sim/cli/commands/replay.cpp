@@ -17,8 +17,8 @@
 #include "sim/report/data/file_results.hpp"
 #include "sim/report/document/render.hpp"
 #include "sim/report/engine_notes.hpp"
-#include "sim/report/saved_digest.hpp"
 #include "sim/report/run_diff.hpp"
+#include "sim/report/saved_digest.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -69,23 +69,27 @@ bool lacks_saved_build(const Arguments& arguments, const Scenario& scenario, con
          !has_custom(run.engine_builds) && !arguments.contains("engine") && !arguments.contains("kafka");
 }
 
-report::doc::Items notes_of(const Arguments& arguments, const Scenario& scenario, const RunResult& last, bool needs_python,
-                            bool needs_build) {
+report::doc::Items notes_of(const Arguments& arguments, const Scenario& scenario, const RunResult& last,
+                            bool needs_python, bool needs_build) {
   const std::string path = scenario::shell_word(scenario.path);
   report::doc::Items notes;
   const bool has_other_builds = report::has_other_builds(scenario, last);
   if (has_other_builds) {
-    notes = {{"Saved with", build_identities(scenario.replay.builds)}, {"Ran with", build_identities(last.engine_builds)}};
+    notes = {{"Saved with", build_identities(scenario.replay.builds)},
+             {"Ran with", build_identities(last.engine_builds)}};
   }
-  if (needs_build) notes.push_back({"Change", "select that code again, or pass --engine kafka to test the installed release"});
+  if (needs_build)
+    notes.push_back({"Change", "select that code again, or pass --engine kafka to test the installed release"});
   if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
     const std::string given = engine_arguments(arguments);
     notes.push_back({"Caveat", change + (given.empty() || has_other_builds ? "" : " or changed by" + given)});
   }
-  if (needs_python) notes.push_back({"Change", "to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY=" + path});
+  if (needs_python)
+    notes.push_back({"Change", "to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY=" + path});
   const std::string& saved = scenario.replay.invariant;
   if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved && scenario.replay.builds.empty()) {
-    notes.push_back({"Caveat", "the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again"});
+    notes.push_back(
+        {"Caveat", "the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again"});
   }
   notes.append_range(report::engine_items(scenario, last));
   if (last.verdict == scenario::Verdict::kViolated) {

@@ -29,7 +29,9 @@ void add_checks(doc::Page& page, const PlannedMigration& plan) {
     const bool is_problem = check.state == PlanCheck::State::kProblem;
     all.push_back({.label = fmt::format("[{}]", is_unknown ? "unknown" : word(check.state)),
                    .text = check.what + " " + check.how,
-                   .tone = is_problem ? doc::Tone::kBad : is_unknown ? doc::Tone::kWarning : doc::Tone::kGood});
+                   .tone = is_problem   ? doc::Tone::kBad
+                           : is_unknown ? doc::Tone::kWarning
+                                        : doc::Tone::kGood});
     if (is_problem) page.lead.push_back({.label = "Change", .text = all.back().text, .rank = std::ssize(page.lead)});
   }
   page.section("Prerequisites").add(std::move(all));
@@ -65,10 +67,11 @@ void add_timeline(doc::Section& section, const PlannedMigration& plan) {
     const PlanStep& step = plan.steps[i];
     const std::string none = step.is_simulated ? "not simulated" : "-";
     table.add({std::to_string(i + 1), step.title, step.length ? duration_text(step.length->middle.count()) : none,
-                    step.length && plan.runs > 1 ? fmt::format("{} to {}", duration_text(step.length->low.count()),
-                                                               duration_text(step.length->high.count()))
-                                                 : "",
-                    step.back.empty() ? "no" : "yes"}, 0);
+               step.length && plan.runs > 1 ? fmt::format("{} to {}", duration_text(step.length->low.count()),
+                                                          duration_text(step.length->high.count()))
+                                            : "",
+               step.back.empty() ? "no" : "yes"},
+              0);
   }
   section.add(std::move(table));
   if (plan.runs == 0) return;
@@ -76,7 +79,8 @@ void add_timeline(doc::Section& section, const PlannedMigration& plan) {
       fmt::format("Durations are based on {}, with {} of downtime per node restart (set yours with --restart). They "
                   "exclude waiting between phases and the time that restarted brokers need to catch up, so a rolling "
                   "restart takes longer under heavier write load.",
-                  count_text(plan.runs, "simulated run", "simulated runs"), restart_text(plan.restart)), 1});
+                  count_text(plan.runs, "simulated run", "simulated runs"), restart_text(plan.restart)),
+      1});
   if (!plan.trials.empty()) section.add(doc::Paragraph{basis(plan.trials), doc::kVerbose});
 }
 
@@ -104,15 +108,14 @@ void add_step(doc::Section& section, const PlanStep& step) {
   doc::Items back = doc::items_of(step.back);
   for (std::size_t i = 0; i < back.size() && back.size() > 1; ++i) back[i].label = fmt::format("{}.", i + 1);
   const cluster::Advice& rollback = step.rollback;
-  list(rollback.empty() ? "Rollback:"
-                        : fmt::format("Rollback [{}], only if {}; {}:", rollback.name(), rollback.precondition(), rollback.action()),
+  list(rollback.empty()
+           ? "Rollback:"
+           : fmt::format("Rollback [{}], only if {}; {}:", rollback.name(), rollback.precondition(), rollback.action()),
        std::move(back));
 }
 
 std::string summary_of(const PlannedMigration& plan) {
-  const auto checks = [&](PlanCheck::State state) {
-    return std::ranges::count(plan.checks, state, &PlanCheck::state);
-  };
+  const auto checks = [&](PlanCheck::State state) { return std::ranges::count(plan.checks, state, &PlanCheck::state); };
   cluster::Duration total{};
   cluster::Duration no_writes{};
   for (const PlanStep& step : plan.steps) {
@@ -120,10 +123,11 @@ std::string summary_of(const PlannedMigration& plan) {
     no_writes = std::max(no_writes, step.no_writes.value_or(no_writes));
   }
   std::string text = fmt::format("Prerequisites: {} not met, {} unknown, of {}. The migration has {} phases",
-                                 checks(PlanCheck::State::kProblem), checks(PlanCheck::State::kUnknown), plan.checks.size(), plan.steps.size());
+                                 checks(PlanCheck::State::kProblem), checks(PlanCheck::State::kUnknown),
+                                 plan.checks.size(), plan.steps.size());
   if (total == cluster::Duration{}) return text + ".";
-  return text + fmt::format(", which take about {}; partitions reject writes for up to {}.", duration_text(total.count()),
-                            duration_text(no_writes.count()));
+  return text + fmt::format(", which take about {}; partitions reject writes for up to {}.",
+                            duration_text(total.count()), duration_text(no_writes.count()));
 }
 
 void add_plan(const PlannedMigration& plan, const std::string& command, doc::Page& page) {
@@ -139,7 +143,8 @@ void add_plan(const PlannedMigration& plan, const std::string& command, doc::Pag
   page.section("Controller hardware", 4).add(doc::items_of(plan.hardware));
   add_timeline(page.section("Timeline", 1), plan);
   std::ranges::rotate(page.sections, page.sections.end() - 1);
-  for (std::size_t number = 0; const PlanStep& step : plan.steps) add_step(page.section(fmt::format("Phase {}: {}", ++number, step.title)), step);
+  for (std::size_t number = 0; const PlanStep& step : plan.steps)
+    add_step(page.section(fmt::format("Phase {}: {}", ++number, step.title)), step);
   page.tail.push_back(doc::command("Next", command + " --format markdown > plan.md", 0));
 }
 

@@ -18,8 +18,7 @@ using junit::suite_xml;
 using junit::TestCase;
 
 TestCase row_case(const AssessmentReport& report, const assess::ModeAssessment& mode, const assess::Row& row) {
-  TestCase test{.name = fmt::format("{} [{}]", row.title, row.id),
-                .body = as_text(row_details(report, mode, row))};
+  TestCase test{.name = fmt::format("{} [{}]", row.title, row.id), .body = as_text(row_details(report, mode, row))};
   switch (status_of(row)) {
     case RowStatus::kPassed: break;
     case RowStatus::kNotCounted: test.body += "This failure does not count towards the verdict.\n"; break;
@@ -55,8 +54,7 @@ std::vector<TestCase> mode_cases(const AssessmentReport& report, const assess::M
 std::string mode_output(const AssessmentReport& report, const assess::ModeAssessment& mode) {
   std::string text = scope_text(report.result, mode) + "\n";
   for (const assess::Suggestion& suggestion : mode.suggestions) {
-    text += fmt::format("\nSuggestion: {}\n{}", suggestion.title,
-                        as_text(suggestion_details(report, suggestion)));
+    text += fmt::format("\nSuggestion: {}\n{}", suggestion.title, as_text(suggestion_details(report, suggestion)));
   }
   for (const NoteSection& section : note_sections(report)) {
     text += fmt::format("\n{}\n- {}\n", section.title, fmt::join(section.items, "\n- "));

@@ -70,7 +70,8 @@ std::string pairs_text(const ModeAssessment& mode) {
 doc::Items finding_items(const AssessmentReport& report, const ModeAssessment& mode) {
   doc::Items items;
   for (const Finding& finding : findings(mode)) {
-    doc::Item item{.text = finding.cause, .rank = 4 * std::ssize(items), .details = finding_details(report, mode, finding)};
+    doc::Item item{
+        .text = finding.cause, .rank = 4 * std::ssize(items), .details = finding_details(report, mode, finding)};
     for (doc::Item& detail : item.details) detail.rank = items.empty() ? 0 : doc::kVerbose;
     items.push_back(std::move(item));
   }
@@ -80,10 +81,12 @@ doc::Items finding_items(const AssessmentReport& report, const ModeAssessment& m
 doc::Items suggestion_items(const AssessmentReport& report, const ModeAssessment& mode) {
   doc::Items items;
   for (const assess::Suggestion& suggestion : mode.suggestions)
-    items.push_back({.text = suggestion.title, .rank = 10 * std::ssize(items), .details = suggestion_details(report, suggestion)});
+    items.push_back(
+        {.text = suggestion.title, .rank = 10 * std::ssize(items), .details = suggestion_details(report, suggestion)});
   if (items.empty() && mode.suggestions_tried > 0) {
-    items.push_back({.text = fmt::format("No rerun showed an improvement ({} tried).",
-                                         count_text(static_cast<std::uint64_t>(mode.suggestions_tried), "change", "changes"))});
+    items.push_back(
+        {.text = fmt::format("No rerun showed an improvement ({} tried).",
+                             count_text(static_cast<std::uint64_t>(mode.suggestions_tried), "change", "changes"))});
   }
   return items;
 }
@@ -92,10 +95,12 @@ void add_mode(const AssessmentReport& report, const ModeAssessment& mode, doc::P
   const bool has_several = report.result.modes.size() > 1;
   const std::string prefix = has_several ? mode_title(mode) + ": " : "";
   const std::string verdict = has_several ? " (" + doc::verdict_word(common_verdict(mode.verdict)) + ")" : "";
-  page.lead.push_back({.label = "Cluster", .text = mode_title(mode) + verdict + ": " + scope_text(report.result, mode), .rank = 0});
+  page.lead.push_back(
+      {.label = "Cluster", .text = mode_title(mode) + verdict + ": " + scope_text(report.result, mode), .rank = 0});
   if (mode.rows.empty()) {
     doc::Items reasons = doc::items_of(mode.reasons);
-    if (!mode.baseline_command.empty()) reasons.push_back(doc::command("reproduce", runnable(report, mode.baseline_command), 0));
+    if (!mode.baseline_command.empty())
+      reasons.push_back(doc::command("reproduce", runnable(report, mode.baseline_command), 0));
     page.section(prefix + "Without any failure", 1).add(std::move(reasons));
     return;
   }
@@ -106,7 +111,8 @@ void add_mode(const AssessmentReport& report, const ModeAssessment& mode, doc::P
     return;
   }
   const auto failing = static_cast<std::size_t>(std::ranges::count(mode.rows, false, &Row::passes));
-  page.section(prefix + count_text(failing, "failure does not pass", "failures do not pass"), 1).add(finding_items(report, mode));
+  page.section(prefix + count_text(failing, "failure does not pass", "failures do not pass"), 1)
+      .add(finding_items(report, mode));
   page.section(prefix + std::string(kWeaknessesTitle), 2).add(doc::items_of(mode.weaknesses));
   page.section(prefix + "Suggestions", 2).add(suggestion_items(report, mode));
   add_outages(mode, page.section(prefix + "Outages", mode.verdict == assess::Verdict::kPass ? 1 : doc::kVerbose));
@@ -123,11 +129,14 @@ void add_assessment(const AssessmentReport& report, doc::Page& page) {
   page.subject = subject_name(report);
   page.tail.clear();  // the main assumptions include the caveats
   name_import(page, report.input);
-  if (report.result.interrupted) page.lead.push_back({.label = "Caveat", .text = "Interrupted: only the completed failures are shown.", .rank = 0});
+  if (report.result.interrupted)
+    page.lead.push_back({.label = "Caveat", .text = "Interrupted: only the completed failures are shown.", .rank = 0});
   for (const assess::ModeAssessment& mode : report.result.modes) assessment_page::add_mode(report, mode, page);
   for (const NoteSection& section : note_sections(report)) {
     if (section.title == kWeaknessesTitle && report.only.empty()) continue;
-    page.section(section.title, report.only.empty() ? doc::kVerbose : 2).add(doc::items_of(section.items)).is_collapsed = true;
+    page.section(section.title, report.only.empty() ? doc::kVerbose : 2)
+        .add(doc::items_of(section.items))
+        .is_collapsed = true;
   }
   if (!report.only.empty()) return;
   for (const std::string& assumption : main_assumptions(report))

@@ -229,12 +229,11 @@ Result assessment_result(const AssessmentReport& report) {
     }
   }
   if (heading.reasons.empty()) heading.conclude(heading.verdict, "runs_missing");
-  return {
-      .layout = assessment_layout,
-      .heading = std::move(heading),
-      .body = body_of(report, found, found.thresholds),
-      .content = [&](doc::Page& page) { add_assessment(report, page); },
-      .own_junit = [&] { return assessment_junit(report); }};
+  return {.layout = assessment_layout,
+          .heading = std::move(heading),
+          .body = body_of(report, found, found.thresholds),
+          .content = [&](doc::Page& page) { add_assessment(report, page); },
+          .own_junit = [&] { return assessment_junit(report); }};
 }
 
 }  // namespace kraftsim::report

@@ -58,7 +58,8 @@ Result replay_result(const std::vector<Replayed>& files, const std::string& comm
     heading.seeds = std::to_string(file.run->seed);
   }
   if (!heading.scenario) {
-    heading.summary = fmt::format("{} of {} passed.", files.size() - heading.reasons.size(), count_text(files.size(), "file", "files"));
+    heading.summary = fmt::format("{} of {} passed.", files.size() - heading.reasons.size(),
+                                  count_text(files.size(), "file", "files"));
     return {replay_layout, std::move(heading), body_of(files), [&](doc::Page& page) {
               doc::Items items;
               for (const Replayed& file : files) items.push_back(file.item());
@@ -78,7 +79,8 @@ Result replay_result(const std::vector<Replayed>& files, const std::string& comm
   };
   return {replay_layout, std::move(heading), body_of(files), content, [&file] {
             const scenario::RunResult& run = file.run.value();
-            return scenario::Document::array({timeline_data(file.scenario.value(), run, /*with_series=*/true, !run.trace.entries().empty())});
+            return scenario::Document::array(
+                {timeline_data(file.scenario.value(), run, /*with_series=*/true, !run.trace.entries().empty())});
           }};
 }
 
@@ -99,7 +101,8 @@ Result diff_result(const scenario::Scenario& first, std::uint64_t seed, const Ru
                   .seeds = std::to_string(seed),
                   .summary = found.same ? "The runs are identical." : "The runs differ."};
   heading.conclude(found.same ? scenario::Verdict::kHeld : scenario::Verdict::kViolated, "runs_differ");
-  return {diff_layout, std::move(heading), body_of(found), [&](doc::Page& page) { page.section({}, 0).add(doc::Code{.text = found.text}); }};
+  return {diff_layout, std::move(heading), body_of(found),
+          [&](doc::Page& page) { page.section({}, 0).add(doc::Code{.text = found.text}); }};
 }
 
 Layout check_layout() {
@@ -124,8 +127,7 @@ Result check_result(const std::vector<scenario::Diagnostic>& diagnostics, const 
   const auto errors = std::ssize(diagnostics) - warnings;
   Heading heading{.command = command, .summary = fmt::format("Errors: {}. Warnings: {}.", errors, warnings)};
   heading.conclude(errors == 0 ? scenario::Verdict::kHeld : scenario::Verdict::kViolated, "invalid");
-  return {check_layout, std::move(heading), body_of(diagnostics),
-          [&](doc::Page& page) {
+  return {check_layout, std::move(heading), body_of(diagnostics), [&](doc::Page& page) {
             doc::Items items;
             for (const scenario::Diagnostic& diagnostic : diagnostics) items.push_back({.text = line(diagnostic)});
             page.section("Diagnostics", 1).add(std::move(items));

@@ -145,7 +145,8 @@ doc::Page Result::page() const {
   if (heading.scenario && heading.scenario->files) result_frame::embed_scenario(page, *heading.scenario->files);
   content(page);
   const auto is_the_command = [&](const doc::Item& item) { return item.text == heading.command; };
-  if (!heading.command.empty() && std::ranges::none_of(page.tail, is_the_command)) page.tail.push_back(doc::command("Repeat", heading.command, doc::kVerbose));
+  if (!heading.command.empty() && std::ranges::none_of(page.tail, is_the_command))
+    page.tail.push_back(doc::command("Repeat", heading.command, doc::kVerbose));
   const Build build = this_build();
   page.tail.push_back({.label = "Build",
                        .text = fmt::format("kraftsim {} ({}, {})", build.version, build.commit, build.compiler),

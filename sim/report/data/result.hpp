@@ -1,5 +1,5 @@
-// Result: what any command has found, as both front ends receive it. It is a common heading, declared tables, and a page.
-// It knows neither options nor files.
+// Result: what any command has found, as both front ends receive it. It is a common heading, declared tables, and
+// a page. It knows neither options nor files.
 #pragma once
 
 #include <functional>
@@ -82,7 +82,7 @@ struct Result {
 /// Embeds a file that the page's commands name by this path.
 void embed(doc::Page& page, const std::string& path, std::string content);
 
-/// The files of a real cluster can have secrets, so the commands name the embedded scenario that was imported from them.
+/// The files of a real cluster can have secrets, so the commands name the scenario that was imported from them.
 void name_import(doc::Page& page, const scenario::ScenarioInput& input);
 
 /// Result::body for a scope with these objects. It refers to those that are lvalues, and keeps the others.

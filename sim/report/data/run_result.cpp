@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <regex>
 #include "sim/analysis/experiment/summary.hpp"
 #include "sim/model/faults/obstacle_names.hpp"
 #include "sim/observe/measure/catalogue/queries.hpp"
@@ -12,9 +13,8 @@
 #include "sim/observe/narrative/availability_effects.hpp"
 #include "sim/observe/narrative/impact.hpp"
 #include "sim/report/data/run_fields.hpp"
-#include "sim/report/html/events.hpp"
-#include <regex>
 #include "sim/report/document/render.hpp"
+#include "sim/report/html/events.hpp"
 #include "sim/report/run/elections.hpp"
 #include "sim/report/run/page.hpp"
 #include "sim/report/sweep_notes.hpp"
@@ -274,11 +274,13 @@ Result run_result(const scenario::Scenario& scenario, const std::vector<scenario
           .heading = std::move(heading),
           .body = body_of(scenario, runs),
           .content = [&](doc::Page& page) { add_runs(scenario, runs, page); },
-          .chart_data = [&, with_events] {
-            scenario::Document all = scenario::Document::array();
-            for (const scenario::RunResult& run : runs) all.push_back(timeline_data(scenario, run, /*with_series=*/true, with_events));
-            return all;
-          }};
+          .chart_data =
+              [&, with_events] {
+                scenario::Document all = scenario::Document::array();
+                for (const scenario::RunResult& run : runs)
+                  all.push_back(timeline_data(scenario, run, /*with_series=*/true, with_events));
+                return all;
+              }};
 }
 
 scenario::Document timeline_data(const scenario::Scenario& scenario, const scenario::RunResult& run, bool with_series,
@@ -287,16 +289,19 @@ scenario::Document timeline_data(const scenario::Scenario& scenario, const scena
                        with_events ? packed_events(run) : "");
 }
 
-scenario::Document live_timeline(const scenario::Scenario& scenario, const scenario::RunResult& run, std::int64_t now_ns) {
+scenario::Document live_timeline(const scenario::Scenario& scenario, const scenario::RunResult& run,
+                                 std::int64_t now_ns) {
   scenario::Document chart = timeline_data(scenario, run, /*with_series=*/false, /*with_events=*/false);
   chart["ended_ns"] = now_ns;
   doc::Viewer viewer = timeline_viewer(run.measures, 0);
   static const std::regex kOpenEnd("(any more, )?until the end( of the run)?");
   for (doc::Item& event : viewer.events) event.text = std::regex_replace(event.text, kOpenEnd, "so far");
   doc::Page page;
-  if (run.verdict == scenario::Verdict::kViolated) page.section("Violation").add(doc::Paragraph{doc::sentence(failure_phrase(run))});
+  if (run.verdict == scenario::Verdict::kViolated)
+    page.section("Violation").add(doc::Paragraph{doc::sentence(failure_phrase(run))});
   doc::Items gaps;
-  for (const measure::NotModelled& gap : run.measures.not_modelled) gaps.push_back({.text = gap.text, .tone = doc::Tone::kWarning});
+  for (const measure::NotModelled& gap : run.measures.not_modelled)
+    gaps.push_back({.text = gap.text, .tone = doc::Tone::kWarning});
   page.section("Not modelled").add(std::move(gaps));
   page.section(title(run.coordination)).add(std::move(viewer));
   page.section("Elections").add(election_items(run.measures));

@@ -22,7 +22,8 @@ namespace kraftsim::report {
 [[nodiscard]] scenario::Document timeline_data(const scenario::Scenario& scenario, const scenario::RunResult& run,
                                                bool with_series, bool with_events);
 /// For `tell` in page.js: the sections "html" of a run that has reached this time, and their "charts".
-[[nodiscard]] scenario::Document live_timeline(const scenario::Scenario& scenario, const scenario::RunResult& run, std::int64_t now_ns);
+[[nodiscard]] scenario::Document live_timeline(const scenario::Scenario& scenario, const scenario::RunResult& run,
+                                               std::int64_t now_ns);
 /// Why this run did not pass.
 [[nodiscard]] VerdictReason reason_of(const scenario::RunResult& run);
 

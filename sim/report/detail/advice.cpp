@@ -23,9 +23,11 @@ std::string advice_for(std::string_view code) {
     case kPropertyOnLowerBound:
       return "Raise /duration, so that the outage can end within the run. If it never ends, give the fault an end, or "
              "restart the node with \"restart_after\" or /cluster/supervision.";
-    case kNotModelled: return "Remove the fault or setting that the caveat names, or limit a metric that it does not affect.";
+    case kNotModelled:
+      return "Remove the fault or setting that the caveat names, or limit a metric that it does not affect.";
     case kIncompleteRun: return "Raise /duration, or relax the condition of the fault that was never injected.";
-    case kUntilFailureEnds: return "Correct the cause of the outage, or use a scenario whose fault has a stated duration.";
+    case kUntilFailureEnds:
+      return "Correct the cause of the outage, or use a scenario whose fault has a stated duration.";
     case kFaultInEffect: return "Give the fault an end with \"for\" or \"restart_after\", or raise /duration.";
     case kActionNotDone: return "Correct the action or its time; the timeline has its error.";
     case kRunsMissing: return "Repeat the command with more time, or merge all shards. With --save FILE, it resumes.";

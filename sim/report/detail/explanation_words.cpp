@@ -207,9 +207,8 @@ std::string rarity_text(const Explanation& explanation, const Effect& effect) {
   if (effect.limit) return "The expectation fails " + frequency;
   const auto threshold = static_cast<double>(explanation.probability.threshold);
   const bool has_size = effect.is_time || threshold > 1;
-  const std::string severity =
-      fmt::format("reaches {} ({} of its size in this run)", amount(effect, threshold),
-                  percent_text(threshold / static_cast<double>(effect.full_size)));
+  const std::string severity = fmt::format("reaches {} ({} of its size in this run)", amount(effect, threshold),
+                                           percent_text(threshold / static_cast<double>(effect.full_size)));
   return fmt::format("The symptom {} {}", has_size ? severity : "occurs", frequency);
 }
 
@@ -263,7 +262,7 @@ std::string no_fix_text(const Explanation& explanation, const Effect& effect) {
       return tried->what == Tried::What::kSetting && (tried->verdict == Tried::Verdict::kUnknown || tried->is_cause());
     };
     return std::ranges::any_of(all, is_open) || explanation.interrupted ? "No change of a setting is confirmed to help."
-                                                                       : "No setting that was tried helps.";
+                                                                        : "No setting that was tried helps.";
   }
   if (std::ranges::none_of(all, [](const Tried* tried) { return tried->search.has_value(); })) {
     return "No setting was searched for a value that passes.";
@@ -308,8 +307,8 @@ doc::Table rerun_table(const Explanation& explanation, const Effect& effect) {
     }
     const bool has_runs = tried->runs > 0;
     table.add({row_name(items, *tried), has_runs ? recurs(tried->still, tried->runs) : "",
-                    has_runs ? amount(effect, tried->mean) : "", difference,
-                    verdict_text(effect, *tried) + (tried->uses_forks && has_runs ? ", in forks" : "")});
+               has_runs ? amount(effect, tried->mean) : "", difference,
+               verdict_text(effect, *tried) + (tried->uses_forks && has_runs ? ", in forks" : "")});
   }
   return table;
 }

@@ -87,18 +87,24 @@ void add_repairs(const scenario::Explanation& explanation, const std::string& co
       if (!is_new) item = {.text = fmt::format("[{}] as in repair {}", step.advice.name(), first->second)};
       details.push_back(std::move(item));
     }
-    details.push_back(doc::command("simulate", command + " " + explaining::set_arguments(explaining::set_values(repair.changes))));
-    found.push_back({.label = fmt::format("{}.", number), .text = title(repair), .rank = 5 * std::ssize(found), .details = std::move(details)});
+    details.push_back(
+        doc::command("simulate", command + " " + explaining::set_arguments(explaining::set_values(repair.changes))));
+    found.push_back({.label = fmt::format("{}.", number),
+                     .text = title(repair),
+                     .rank = 5 * std::ssize(found),
+                     .details = std::move(details)});
     for (const measure::NotModelled& gap : repair.gaps)
       gaps[gap.general_text.empty() ? gap.text : gap.general_text].insert(number);
   }
   doc::Section& section = page.section("Repairs", 1);
   section.add(doc::Paragraph{fmt::format("At {} the cluster is {}.{}", measure::moment(measures.end),
-                                         measure::final_state_summary(measures), found.empty() ? " No repair was found." : "")});
+                                         measure::final_state_summary(measures),
+                                         found.empty() ? " No repair was found." : "")});
   section.add(std::move(found));
   for (const auto& [gap, numbers] : gaps) {
-    section.add(doc::Paragraph{
-        fmt::format("Not modelled in {} {}: {}", numbers.size() == 1 ? "repair" : "repairs", fmt::join(numbers, ", "), gap), 2});
+    section.add(doc::Paragraph{fmt::format("Not modelled in {} {}: {}", numbers.size() == 1 ? "repair" : "repairs",
+                                           fmt::join(numbers, ", "), gap),
+                               2});
   }
   if (!repairs.limitation.empty()) section.add(doc::Paragraph{"Note: " + repairs.limitation + ".", 2});
   doc::Items failed;

@@ -35,7 +35,8 @@ Row shortened(Row row) { return row; }
 std::size_t uncounted_lines(const Items& items) {
   std::size_t lines = 0;
   for (const Item& item : items) {
-    if (item.style == Item::Style::kKafkaCommand) lines += 1 + static_cast<std::size_t>(std::ranges::count(item.text, '\n'));
+    if (item.style == Item::Style::kKafkaCommand)
+      lines += 1 + static_cast<std::size_t>(std::ranges::count(item.text, '\n'));
     lines += uncounted_lines(item.details);
   }
   return lines;

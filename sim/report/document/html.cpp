@@ -44,15 +44,17 @@ std::string of(const Table& table) {
   const auto align = [&](std::size_t column) { return table.align[column] == 'r' ? R"( class="number")" : ""; };
   std::string html = R"(<div class="wide" tabindex="0"><table><thead><tr>)";
   for (std::size_t i = 0; i < table.header.size(); ++i) {
-    html += fmt::format("<{0}{1}>{2}</{0}>", table.header[i].empty() ? "td" : "th", align(i), markup_text(table.header[i]));
+    html +=
+        fmt::format("<{0}{1}>{2}</{0}>", table.header[i].empty() ? "td" : "th", align(i), markup_text(table.header[i]));
   }
   html += "</tr></thead><tbody>\n";
   for (const Row& row : table.rows) {
     html += "<tr>";
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
       const Cell& cell = row.cells[i];
-      html += fmt::format("<td{}{}{}>{}</td>", align(i), tone_attribute(cell.tone),
-                          cell.heat ? fmt::format(R"( style="--heat: {:.2f}")", *cell.heat) : "", markup_text(cell.text));
+      html +=
+          fmt::format("<td{}{}{}>{}</td>", align(i), tone_attribute(cell.tone),
+                      cell.heat ? fmt::format(R"( style="--heat: {:.2f}")", *cell.heat) : "", markup_text(cell.text));
     }
     html += "</tr>\n";
   }
@@ -81,8 +83,9 @@ std::string files_html(const std::vector<File>& files) {
       const bool is_plain = c > ' ' && c <= '~' && !std::string_view("%#\"&<>").contains(c);
       url += is_plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
     }
-    links += fmt::format(R"({}<a download="{}" href="data:application/octet-stream,{}">{}</a>)", links.empty() ? "" : ", ",
-                         markup_text(file.name.substr(file.name.rfind('/') + 1)), url, markup_text(file.name));
+    links +=
+        fmt::format(R"({}<a download="{}" href="data:application/octet-stream,{}">{}</a>)", links.empty() ? "" : ", ",
+                    markup_text(file.name.substr(file.name.rfind('/') + 1)), url, markup_text(file.name));
   }
   if (links.empty()) return links;
   return "<p class=\"files\">The commands of this report use these files, which it contains: " + links + "</p>\n";
@@ -110,8 +113,8 @@ std::string as_html(const Page& page) {
   return fmt::format(
       "<section class=\"card verdict\" data-verdict=\"{}\">\n<p{}><b class=\"badge\">{}</b> {}</p>\n{}</section>\n{}"
       "<section class=\"card tail\">\n{}{}</section>\n",
-      line(page.verdict), html::tone_attribute(page.tone()), page.label(), markup_text(page.answer), html::of(page.lead),
-      as_html(page.sections), html::of(page.tail), html::files_html(page.files));
+      line(page.verdict), html::tone_attribute(page.tone()), page.label(), markup_text(page.answer),
+      html::of(page.lead), as_html(page.sections), html::of(page.tail), html::files_html(page.files));
 }
 
 std::string html_file(const std::string& title, const std::string& body, const scenario::Document& chart_data) {

@@ -50,7 +50,8 @@ std::string of(const Items& items, std::size_t indent = 0) {
     } else if (label.empty()) {
       text += code_block(item.text, "sh", indent);
     } else {
-      text += fmt::format("{:{}}- {}\n{}", "", indent, label.substr(0, label.size() - 1), code_block(item.text, "sh", indent + 2));
+      text += fmt::format("{:{}}- {}\n{}", "", indent, label.substr(0, label.size() - 1),
+                          code_block(item.text, "sh", indent + 2));
     }
     text += of(item.details, indent + 2);
   }

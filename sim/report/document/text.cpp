@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <ranges>
 
@@ -16,7 +17,7 @@ namespace {
 /// Collects the lines of one page.
 class Writer {
  public:
-  explicit Writer(bool colour) : paint_(colour) {}
+  explicit Writer(bool colour) : colour_(colour) {}
 
   void write(const Page& page) {
     const std::string label = page.label();
@@ -26,7 +27,7 @@ class Writer {
     write(page.lead, 0);
     for (const Section& section : page.sections) {
       if (section.blocks.empty()) continue;
-      text_ += section.title.empty() ? "\n" : "\n" + paint_.bold(one_line(section.title)) + "\n";
+      text_ += section.title.empty() ? "\n" : "\n" + styled(one_line(section.title), "1") + "\n";
       for (const Block& block : section.blocks) std::visit([this](const auto& its) { write(its, kIndent); }, block);
     }
     if (!page.tail.empty()) text_ += '\n';
@@ -46,8 +47,9 @@ class Writer {
         return has_bullet ? "- " : item.span && !label.empty() ? gap.substr(2) + shown + "  " : shown + gap;
       };
       const std::size_t inner = indent + lead(label).size();
-      std::string lines = item.style == Item::Style::kProse ? wrapped(item.text, inner)
-                                                            : std::string(inner, ' ') + printable_text(item.text) + '\n';
+      std::string lines = item.style == Item::Style::kProse
+                              ? wrapped(item.text, inner)
+                              : std::string(inner, ' ') + printable_text(item.text) + '\n';
       if (lines.empty()) lines = std::string(inner, ' ') + '\n';
       text_ += lines.replace(indent, inner - indent, lead(painted(label, item.tone)));
       write(item.details, item.span ? inner : indent + (has_bullet ? 4 : 2));
@@ -67,18 +69,18 @@ class Writer {
 
   static std::string wrapped(const std::string& text, std::size_t indent) {
     std::string lines;
-    for (const auto part : std::views::split(printable_text(text), '\n')) lines += paragraph(std::string_view(part), indent);
+    for (const auto part : std::views::split(printable_text(text), '\n'))
+      lines += paragraph(std::string_view(part), indent);
     return lines;
   }
 
+  /// `code`: the parameters of an ANSI sequence.
+  [[nodiscard]] std::string styled(const std::string& text, std::string_view code) const {
+    return colour_ && !code.empty() ? fmt::format("\x1b[{}m{}\x1b[0m", code, text) : text;
+  }
+
   [[nodiscard]] std::string painted(const std::string& text, Tone tone) const {
-    switch (tone) {
-      case Tone::kPlain: break;
-      case Tone::kGood: return paint_.good(text);
-      case Tone::kWarning: return paint_.doubtful(text);
-      case Tone::kBad: return paint_.bad(text);
-    }
-    return text;
+    return styled(text, std::array{"", "32", "33", "1;31"}.at(static_cast<std::size_t>(tone)));
   }
 
   void write(const Paragraph& its, std::size_t indent) { text_ += wrapped(its.text, indent); }
@@ -125,11 +127,13 @@ class Writer {
     write(table, indent);
   }
 
-  void write(const Plot& chart, std::size_t indent) { text_ += wrapped("Chart in the HTML report: " + chart.title, indent); }
+  void write(const Plot& chart, std::size_t indent) {
+    text_ += wrapped("Chart in the HTML report: " + chart.title, indent);
+  }
 
   void write(const Viewer& viewer, std::size_t indent) { write(viewer.events, indent); }
 
-  Paint paint_;
+  bool colour_;
   std::string text_;
 };
 

@@ -21,8 +21,9 @@ void add_command(const Report& report, const char* verb, const std::string& scen
   const std::string file = report.file_of(scenario);
   if (file.empty()) return;
   const auto& builds = report.plan.engine_builds;
-  items.push_back(doc::command(verb, fmt::format("{} {} {}{}", command_name(builds.empty() ? "" : builds.front().program), verb,
-                                                 scenario::shell_word(file), report.kafka_home_argument)));
+  items.push_back(
+      doc::command(verb, fmt::format("{} {} {}{}", command_name(builds.empty() ? "" : builds.front().program), verb,
+                                     scenario::shell_word(file), report.kafka_home_argument)));
 }
 
 doc::Items failure_items(const Report& report, const explore::FailureGroup& group) {
@@ -49,13 +50,15 @@ doc::Plot plot_of(const explore::Plan& plan, const std::string& metric, std::int
         {.x = share(point.at_ns - plan.from_ns, plan.to_ns - plan.from_ns),
          .y = share(point.value, highest),
          .text = fmt::format("{} at {}: {}{}", point.fault, kraft::line(kraft::Duration(point.at_ns)),
-                             value_text(metric, point.value, point.is_lower_bound), point.lasts ? ", until the failure ends" : ""),
+                             value_text(metric, point.value, point.is_lower_bound),
+                             point.lasts ? ", until the failure ends" : ""),
          .is_hollow = point.is_lower_bound || point.lasts});
   }
   return plot;
 }
 
-void add_plots(const explore::Plan& plan, const std::string& metric, const explore::Worst& worst, doc::Section& section) {
+void add_plots(const explore::Plan& plan, const std::string& metric, const explore::Worst& worst,
+               doc::Section& section) {
   std::int64_t highest = 1;
   for (const auto& [type, points] : worst.series) {
     for (const auto& [interval, point] : points) highest = std::max(highest, point.is_lower_bound ? 0 : point.value);
@@ -65,10 +68,13 @@ void add_plots(const explore::Plan& plan, const std::string& metric, const explo
       section.add(plot_of(plan, metric, highest, type, points));
   }
   if (section.blocks.empty()) return;
-  section.add(doc::Paragraph{fmt::format(
-      "Each point is the largest value after a single fault in 1/{} of the window. Until the next point, the worst fault "
-      "would find the same state. Types without an effect are omitted. A hollow point is a lower bound or lasts until the failure ends, and may lie above the axis.",
-      explore::Worst::kIntervals), doc::kVerbose});
+  section.add(
+      doc::Paragraph{fmt::format("Each point is the largest value after a single fault in 1/{} of the window. Until "
+                                 "the next point, the worst fault "
+                                 "would find the same state. Types without an effect are omitted. A hollow point is a "
+                                 "lower bound or lasts until the failure ends, and may lie above the axis.",
+                                 explore::Worst::kIntervals),
+                     doc::kVerbose});
 }
 
 doc::Items worst_items(const Report& report, const explore::Worst& worst) {
@@ -87,7 +93,8 @@ void add_worst(const Report& report, doc::Page& page) {
   std::vector<doc::Section> plots;
   for (const std::string& metric : report.plan.metrics) {
     for (const std::string& mode : report.plan.modes) {
-      const std::string title = fmt::format("{} ({}{})", metric_title(metric), metric, report.plan.modes.size() > 1 ? ", " + mode : "");
+      const std::string title =
+          fmt::format("{} ({}{})", metric_title(metric), metric, report.plan.modes.size() > 1 ? ", " + mode : "");
       const auto of_mode = report.result.worst.find(mode);
       if (of_mode == report.result.worst.end() || !of_mode->second.contains(metric)) {
         if (!report.plan.has_default_metrics) all.push_back({.text = title + ": no run has a value"});
@@ -95,9 +102,13 @@ void add_worst(const Report& report, doc::Page& page) {
       }
       const explore::Worst& worst = of_mode->second.at(metric);
       all.push_back({.text = title + ": " + worst_value_text(metric, worst),
-                     .rank = worst.value == 0 ? 20 : &worst == longest_of(report).second ? 0 : 2 + std::ssize(all),
+                     .rank = worst.value == 0                      ? 20
+                             : &worst == longest_of(report).second ? 0
+                                                                   : 2 + std::ssize(all),
                      .details = worst.value == 0 ? doc::Items() : worst_items(report, worst)});
-      if (worst.value > 0) add_plots(report.plan, metric, worst, plots.emplace_back(doc::Section{.title = "By the time of the fault: " + title}));
+      if (worst.value > 0)
+        add_plots(report.plan, metric, worst,
+                  plots.emplace_back(doc::Section{.title = "By the time of the fault: " + title}));
     }
   }
   page.section("Worst instants", 2).add(std::move(all));
@@ -130,7 +141,8 @@ void add_exploration(const Report& report, doc::Page& page) {
   page.section("Coverage", 1).add(std::move(covered));
   page.tail.push_back({.label = "Run",
                        .text = fmt::format("{}, {}digest {}", count_text(report.result.events, "event", "events"),
-                                           report.wall_ns > 0 ? duration_text(report.wall_ns) + ", " : "", kraft::hex(report.result.digest)),
+                                           report.wall_ns > 0 ? duration_text(report.wall_ns) + ", " : "",
+                                           kraft::hex(report.result.digest)),
                        .rank = 0});
 }
 

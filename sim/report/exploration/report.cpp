@@ -217,7 +217,7 @@ doc::Table window_table(const explore::FailureGroup& group) {
   for (const auto& [label, fault] : faults) {
     const explore::FailingWindow& first = fault.windows.at(0);
     table.add({(first.after.empty() ? "" : "second: ") + label, count_text(fault.placements),
-                    fault.width_ns > 0 ? duration_text(fault.width_ns) : "-", window_text(first)});
+               fault.width_ns > 0 ? duration_text(fault.width_ns) : "-", window_text(first)});
   }
   return table;
 }

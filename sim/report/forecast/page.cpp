@@ -17,11 +17,17 @@ doc::Table estimates_table(const Report& report, std::size_t first) {
   const std::size_t end = std::min(first + 2, report.result.years.size());
   doc::Table table{std::string(1 + end - first, 'l'), {""}};
   for (std::size_t i = first; i < end; ++i) table.header.push_back(label_of(report, i));
-  for (const auto& [quantity, rank] : {std::pair<forecast::Quantity, doc::Rank>{kController, 0}, {kAcksAll, 0}, {kWriting, 1},
-                                       {kLeaderless, doc::kVerbose}, {kLateWrites, 1}, {kLongOutages, 2}, {kLoss, 0},
+  for (const auto& [quantity, rank] : {std::pair<forecast::Quantity, doc::Rank>{kController, 0},
+                                       {kAcksAll, 0},
+                                       {kWriting, 1},
+                                       {kLeaderless, doc::kVerbose},
+                                       {kLateWrites, 1},
+                                       {kLongOutages, 2},
+                                       {kLoss, 0},
                                        {kPartitionsWithLoss, doc::kVerbose}}) {
     std::vector<doc::Cell> cells{title_of(quantity, report.plan->settings)};
-    for (std::size_t i = first; i < end; ++i) cells.emplace_back(estimate_text(quantity, report.result.years[i].estimates[quantity]));
+    for (std::size_t i = first; i < end; ++i)
+      cells.emplace_back(estimate_text(quantity, report.result.years[i].estimates[quantity]));
     table.add(std::move(cells), rank);
     for (const Detail& detail : details_of(report, quantity)) {
       cells = {"  " + detail.title};
@@ -49,7 +55,9 @@ doc::Bars downtime_bars(const Report& report) {
 void add_lead(const Report& report, std::size_t configuration, doc::Page& page) {
   const std::string prefix = report.result.years.size() > 1 ? label_of(report, configuration) + ": " : "";
   if (const std::string& weakness = report.plan->configurations[configuration].weakness; !weakness.empty())
-    page.lead.push_back({.label = "Weakness", .text = prefix + weakness + "; 'kraftsim assess' tests a fix.", .rank = static_cast<doc::Rank>(configuration)});
+    page.lead.push_back({.label = "Weakness",
+                         .text = prefix + weakness + "; 'kraftsim assess' tests a fix.",
+                         .rank = static_cast<doc::Rank>(configuration)});
   const forecast::YearlyEstimates& estimates = report.result.years[configuration].estimates;
   const forecast::Quantity quantity = estimates[kAcksAll].causes.empty() ? kController : kAcksAll;
   if (estimates[quantity].causes.empty()) return;
@@ -80,9 +88,10 @@ void add_forecast(const Report& report, doc::Page& page) {
   for (std::size_t i = 0; i < count; ++i) add_lead(report, i, page);
   page.lead.push_back({.label = "Run", .text = scope_text(report), .rank = 0});
   if (report.outcomes->size() < report.plan->episodes.size()) {
-    page.lead.push_back({.label = "Caveat",
-                         .text = "This is a part of the forecast. Limits are checked only when it is complete or merged.",
-                         .rank = 0});
+    page.lead.push_back(
+        {.label = "Caveat",
+         .text = "This is a part of the forecast. Limits are checked only when it is complete or merged.",
+         .rank = 0});
   }
   doc::Items limits;
   for (const forecast::LimitResult& limit : report.result.limits) {
@@ -93,12 +102,14 @@ void add_forecast(const Report& report, doc::Page& page) {
   }
   page.section("Limits", 1).add(std::move(limits));
   for (std::size_t first = 0; first < count; first += 2)
-    page.section("Per year, with 95 % confidence intervals", 1 + static_cast<doc::Rank>(first)).add(estimates_table(report, first));
+    page.section("Per year, with 95 % confidence intervals", 1 + static_cast<doc::Rank>(first))
+        .add(estimates_table(report, first));
   if (count > 0) page.sections.back().add(downtime_bars(report));
   for (std::size_t i = 0; i < count; ++i) {
     page.section("Notes: " + label_of(report, i), 4).add(doc::items_of(remarks(report, i)));
     page.section("Causes: " + label_of(report, i), 8).add(cause_table(report, i));
-    if (!report.folder.empty()) page.sections.back().add(doc::Paragraph{"The examples are in " + report.folder + ".", doc::kVerbose});
+    if (!report.folder.empty())
+      page.sections.back().add(doc::Paragraph{"The examples are in " + report.folder + ".", doc::kVerbose});
   }
   page.section("Assumed rates").add(rate_table(report));
 }

@@ -178,7 +178,9 @@ Layout layout() {
 Result result_of(const Report& report) {
   Heading heading{.command = report.command,
                   .scenario = ScenarioIdentity{.name = report.plan->subject,
- .files = report.model != nullptr ? report.model->configurations.front().scenario.files : nullptr},
+                                               .files = report.model != nullptr
+                                                            ? report.model->configurations.front().scenario.files
+                                                            : nullptr},
                   .seeds = std::to_string(report.plan->settings.seed),
                   .summary = headline(report),
                   .interrupted = lacks_runs(report.rule.ending)};

@@ -69,9 +69,10 @@ std::string outage_phrase(const Measures& measures, const Outage& outage) {
   const Entry* const event = outage.event;
   const std::string length =
       (outage.length.open ? "for at least " : "for ") + measure::about(kraft::Duration(outage.length.value));
-  const std::string partitions = event != nullptr && event->count && event->total
-                                     ? measure::grouped(*event->count) + " of " + support::plural(*event->total, "partition", "partitions")
-                                     : "partitions";
+  const std::string partitions =
+      event != nullptr && event->count && event->total
+          ? measure::grouped(*event->count) + " of " + support::plural(*event->total, "partition", "partitions")
+          : "partitions";
   switch (outage.kind) {
     case Kind::kControllerLost: return "no active controller " + length;
     case Kind::kChangesStood: return "no metadata writes " + length;
@@ -113,10 +114,11 @@ std::string impact_phrase(const measure::Measures& measures) {
   constexpr std::size_t kMostOutages = 3;
   const std::vector<run_answer::Outage> outages = run_answer::outages_of(measures);
   // The summary words everything but outages with care, such as losses, unfinished operations and what is unknown.
-  const bool has_more = measure::data_loss(measures) || !measures.migration.empty() || measures.admin_changes_failed > 0 ||
-                        rolls_incomplete(measures, 0) > 0;
+  const bool has_more = measure::data_loss(measures) || !measures.migration.empty() ||
+                        measures.admin_changes_failed > 0 || rolls_incomplete(measures, 0) > 0;
   std::vector<std::string> parts;
-  if (outages.empty() || has_more) parts.push_back(outages.empty() ? measures.summary : measures.summary.substr(0, measures.summary.find("; ")));
+  if (outages.empty() || has_more)
+    parts.push_back(outages.empty() ? measures.summary : measures.summary.substr(0, measures.summary.find("; ")));
   for (const run_answer::Outage& outage : outages) {
     if (parts.size() < kMostOutages) parts.push_back(outage_phrase(measures, outage));
   }
@@ -159,7 +161,8 @@ const measure::Entry* leading_event(const scenario::Scenario& scenario, const sc
   const auto expected = failed == run.expect.end()
                             ? scenario.expect.end()
                             : std::ranges::find(scenario.expect, failed->text, scenario::expectation_text);
-  return leading_event(run.measures, expected == scenario.expect.end() ? nullptr : measure::find_metric(expected->metric));
+  return leading_event(run.measures,
+                       expected == scenario.expect.end() ? nullptr : measure::find_metric(expected->metric));
 }
 
 std::string cause_of(const measure::Measures& measures, const measure::Entry& event) {

@@ -22,7 +22,8 @@ enum class Harm : std::uint8_t { kNone, kOutage, kDegraded, kPossibleLoss, kLoss
 [[nodiscard]] std::string finding_of(Harm harm);
 
 /// The event that accounts for the metric, or else for the worst harm of the run. Null if there is none.
-[[nodiscard]] const measure::Entry* leading_event(const measure::Measures& measures, const measure::Metric* metric = nullptr);
+[[nodiscard]] const measure::Entry* leading_event(const measure::Measures& measures,
+                                                  const measure::Metric* metric = nullptr);
 /// That of the first expectation that failed, if there is one.
 [[nodiscard]] const measure::Entry* leading_event(const scenario::Scenario& scenario, const scenario::RunResult& run);
 /// The faults behind an event and its mechanism, as sentences.

@@ -38,8 +38,8 @@ doc::Table latency_table(const measure::Measures& measures) {
     const auto cell = [&](std::uint32_t millionths) {
       return sample_text(samples.quantile(millionths), measure::Unit::kNanoseconds);
     };
-    table.add({std::string(name), count_text(samples.count()), cell(500'000), cell(900'000), cell(990'000),
-               cell(1'000'000)});
+    table.add(
+        {std::string(name), count_text(samples.count()), cell(500'000), cell(900'000), cell(990'000), cell(1'000'000)});
   };
   for (const measure::Metric* latency : measure::latency_metrics()) {
     if (latency->clients != measure::ClientRole::kNone) continue;  // see client_latency_items
@@ -104,12 +104,16 @@ doc::Items longest_outages(const measure::Measures& measures) {
   doc::Items items;
   for (const measure::PartitionOutage* outage : std::span(outages).first(std::min(kMost, outages.size()))) {
     const measure::PartitionGroup& group = outage->group;
-    items.push_back({.label = measure::moment(outage->from),
-                     .text = fmt::format("{}{} waited {} {}: {}", support::plural(group.partitions, "partition", "partitions"),
-                                         group.topics.empty() ? "" : fmt::format(" of {}{}", fmt::join(group.topics, ", "), group.has_more_topics ? " and other topics" : ""),
-                                         outage->open ? "at least" : "up to", measure::about(outage->longest), title(outage->condition)),
-                     .rank = items.empty() ? 0 : doc::kVerbose,
-                     .span = doc::Span{kraft::nanos(outage->from), kraft::nanos(outage->from + outage->longest)}});
+    items.push_back(
+        {.label = measure::moment(outage->from),
+         .text = fmt::format("{}{} waited {} {}: {}", support::plural(group.partitions, "partition", "partitions"),
+                             group.topics.empty() ? ""
+                                                  : fmt::format(" of {}{}", fmt::join(group.topics, ", "),
+                                                                group.has_more_topics ? " and other topics" : ""),
+                             outage->open ? "at least" : "up to", measure::about(outage->longest),
+                             title(outage->condition)),
+         .rank = items.empty() ? 0 : doc::kVerbose,
+         .span = doc::Span{kraft::nanos(outage->from), kraft::nanos(outage->from + outage->longest)}});
   }
   return items;
 }
@@ -125,16 +129,16 @@ std::string terms_text(const RunResult& run) {
   }
   std::string text;
   for (const auto& [node, length] : led) {
-    text += fmt::format("{}{} for {}", text.empty() ? "" : ", ",
-                        cluster::name(node, run.measures.naming()), duration_text(length.count()));
+    text += fmt::format("{}{} for {}", text.empty() ? "" : ", ", cluster::name(node, run.measures.naming()),
+                        duration_text(length.count()));
   }
   return text;
 }
 
 std::string liveness_text(const scenario::LivenessResult& liveness, cluster::Naming naming) {
   if (liveness.core.empty()) return {};
-  const std::string how = liveness.took ? "recovered after " + duration_text(liveness.took->count())
-                                        : "did not recover";
+  const std::string how =
+      liveness.took ? "recovered after " + duration_text(liveness.took->count()) : "did not recover";
   return fmt::format("{} healed at {}; {} (bound {})", cluster::names(liveness.core, naming),
                      measure::moment(liveness.began), how, duration_text(liveness.bound.count()));
 }
@@ -150,8 +154,8 @@ std::string skipped_text(const scenario::Scenario& scenario, const RunResult& ru
     return gains && !obstacle ? "none; --set /skip_settled=true skips the settled time of such a long run" : "";
   }
   if (obstacle) return "none, because of " + *obstacle;
-  return fmt::format("{} of the whole cluster, {} of clients and replication{}", duration_text(measures.skipped.count()),
-                     duration_text(measures.skipped_data.count()),
+  return fmt::format("{} of the whole cluster, {} of clients and replication{}",
+                     duration_text(measures.skipped.count()), duration_text(measures.skipped_data.count()),
                      measures.skipped_data > kraft::Duration{} ? "; the highest latencies are lower bounds" : "");
 }
 
@@ -173,19 +177,18 @@ doc::Items expectation_items(const RunResult& run) {
 doc::Items detail_items(const scenario::Scenario& scenario, const RunResult& run) {
   const measure::Measures& measures = run.measures;
   const auto behind = static_cast<std::uint64_t>(measures.zookeeper_behind);
-  doc::Items items{
-      {"controller role", terms_text(run)},
-      {"metadata operations", operations_text(measures.operations)},
-      {"dual-write mode", behind == 0 ? "" : "ZooKeeper lagged KRaft by up to " + count_text(behind, "record", "records")},
-      {"clients", clients_text(measures.data.clients)}};
+  doc::Items items{{"controller role", terms_text(run)},
+                   {"metadata operations", operations_text(measures.operations)},
+                   {"dual-write mode",
+                    behind == 0 ? "" : "ZooKeeper lagged KRaft by up to " + count_text(behind, "record", "records")},
+                   {"clients", clients_text(measures.data.clients)}};
   std::ranges::move(client_latency_items(measures), std::back_inserter(items));
-  items.insert(items.end(),
-               {{"errors retried", data_errors_text(measures.data)},
-                {"liveness", run.liveness ? liveness_text(*run.liveness, measures.naming()) : ""},
-                {"coverage markers", markers_text(run.markers)},
-                {"skipped as settled", skipped_text(scenario, run)},
-                {"simulated", fmt::format("{} with the warm-up, {}", duration_text(run.simulated.count()),
-                                          count_text(run.events, "event", "events"))}});
+  items.insert(items.end(), {{"errors retried", data_errors_text(measures.data)},
+                             {"liveness", run.liveness ? liveness_text(*run.liveness, measures.naming()) : ""},
+                             {"coverage markers", markers_text(run.markers)},
+                             {"skipped as settled", skipped_text(scenario, run)},
+                             {"simulated", fmt::format("{} with the warm-up, {}", duration_text(run.simulated.count()),
+                                                       count_text(run.events, "event", "events"))}});
   std::erase_if(items, [](const doc::Item& item) { return item.text.empty(); });
   return items;
 }
@@ -195,7 +198,8 @@ std::string mode_prefix(const std::vector<RunResult>& runs, const RunResult& run
   return runs.size() > 1 ? title(run.coordination) + ": " : "";
 }
 
-void add_sections(const scenario::Scenario& scenario, const std::vector<RunResult>& runs, std::size_t index, doc::Page& page) {
+void add_sections(const scenario::Scenario& scenario, const std::vector<RunResult>& runs, std::size_t index,
+                  doc::Page& page) {
   const RunResult& run = runs[index];
   const measure::Measures& measures = run.measures;
   const auto section = [&](const char* name, doc::Rank rank) -> doc::Section& {
@@ -208,14 +212,18 @@ void add_sections(const scenario::Scenario& scenario, const std::vector<RunResul
   section("Elections", 22).add(election_items(measures));
   add_final_state(measures, section("Final state", 12));
   page.sections.back().is_collapsed = !measures.ends_degraded();
-  section("Details", doc::kVerbose).add(harm_table(measures)).add(latency_table(measures)).add(detail_items(scenario, run));
+  section("Details", doc::kVerbose)
+      .add(harm_table(measures))
+      .add(latency_table(measures))
+      .add(detail_items(scenario, run));
   page.sections.back().is_collapsed = true;
 }
 
 /// "pause, seed 1; KRaft digest 0123456789abcdef".
 std::string scope_text(const scenario::Scenario& scenario, const std::vector<RunResult>& runs) {
   std::vector<std::string> digests;
-  for (const RunResult& run : runs) digests.push_back(fmt::format("{} digest {}", title(run.coordination), kraft::hex(run.digest)));
+  for (const RunResult& run : runs)
+    digests.push_back(fmt::format("{} digest {}", title(run.coordination), kraft::hex(run.digest)));
   return fmt::format("{}, seed {}; {}", scenario.name, runs.front().seed, fmt::join(digests, ", "));
 }
 
@@ -236,8 +244,12 @@ doc::Items impact_items(const scenario::Scenario& scenario, const scenario::RunR
     const doc::Rank of_affected = is_loss ? 0 : 1 + std::ssize(items);
     items.push_back({.label = title(row.area),
                      .text = row.text,
-                     .tone = row.status != kAffected ? doc::Tone::kPlain : is_loss ? doc::Tone::kBad : doc::Tone::kWarning,
-                     .rank = row.status == kAffected ? of_affected : row.status == kOk ? 9 : 14});
+                     .tone = row.status != kAffected ? doc::Tone::kPlain
+                             : is_loss               ? doc::Tone::kBad
+                                                     : doc::Tone::kWarning,
+                     .rank = row.status == kAffected ? of_affected
+                             : row.status == kOk     ? 9
+                                                     : 14});
   }
   return items;
 }
@@ -247,11 +259,12 @@ doc::Viewer timeline_viewer(const measure::Measures& measures, std::size_t chart
   const std::vector<doc::Rank> ranks = timeline_ranks(measures.story);
   for (const measure::Entry& entry : measures.story) {
     const std::int64_t from = kraft::nanos(start_of(entry));
-    viewer.events.push_back({.label = measure::moment(entry.at),
-                             .text = entry.text,
-                             .tone = entry.kind == measure::Kind::kFault ? doc::Tone::kBad : doc::Tone::kPlain,
-                             .rank = ranks[viewer.events.size()],
-                             .span = doc::Span{from, from + entry.duration.value_or(kraft::Duration{}).count(), entry.cause}});
+    viewer.events.push_back(
+        {.label = measure::moment(entry.at),
+         .text = entry.text,
+         .tone = entry.kind == measure::Kind::kFault ? doc::Tone::kBad : doc::Tone::kPlain,
+         .rank = ranks[viewer.events.size()],
+         .span = doc::Span{from, from + entry.duration.value_or(kraft::Duration{}).count(), entry.cause}});
   }
   return viewer;
 }
@@ -281,7 +294,8 @@ std::string run_summary(const std::vector<scenario::RunResult>& runs) {
 
 void add_runs(const scenario::Scenario& scenario, const std::vector<scenario::RunResult>& runs, doc::Page& page) {
   const auto severity = [](const scenario::RunResult& run) {
-    return std::tuple(run.verdict == scenario::Verdict::kViolated, run.verdict != scenario::Verdict::kHeld, harm_of(run.measures));
+    return std::tuple(run.verdict == scenario::Verdict::kViolated, run.verdict != scenario::Verdict::kHeld,
+                      harm_of(run.measures));
   };
   const scenario::RunResult& worst = *std::ranges::max_element(runs, {}, severity);
   qualify_pass(page, harm_of(worst.measures),
@@ -291,30 +305,40 @@ void add_runs(const scenario::Scenario& scenario, const std::vector<scenario::Ru
     const measure::Entry* const event = leading_event(scenario, run);
     if (event == nullptr) continue;
     const std::string prefix = run_page::mode_prefix(runs, run);
-    page.lead.push_back({.label = "Cause", .text = prefix + cause_of(run.measures, *event), .rank = &run == &worst ? 0 : 1});
+    page.lead.push_back(
+        {.label = "Cause", .text = prefix + cause_of(run.measures, *event), .rank = &run == &worst ? 0 : 1});
     if (const std::string timeouts = timeouts_of(*event); !timeouts.empty())
       changes.push_back({.label = "Change", .text = prefix + timeouts, .rank = runs.size() == 1 ? 2 : 12});
   }
   std::ranges::move(changes, std::back_inserter(page.lead));
-  for (const scenario::RunResult& run : runs) std::ranges::move(engine_items(scenario, run), std::back_inserter(page.lead));
+  for (const scenario::RunResult& run : runs)
+    std::ranges::move(engine_items(scenario, run), std::back_inserter(page.lead));
   page.lead.push_back({.label = "Run", .text = run_page::scope_text(scenario, runs), .rank = doc::kEssential});
   page.lead.push_back({.label = "Scenario", .text = scenario.description, .rank = doc::kVerbose});
   for (std::size_t i = 0; i < runs.size(); ++i) run_page::add_sections(scenario, runs, i, page);
 
   page.tail.clear();  // the caveats of the heading count runs, and its losses are in the answer
-  for (const SidesDiffer& roles : different_roles(scenario, runs)) page.tail.push_back({.label = "Caveat", .text = roles.text, .rank = 1});
+  for (const SidesDiffer& roles : different_roles(scenario, runs))
+    page.tail.push_back({.label = "Caveat", .text = roles.text, .rank = 1});
   for (const scenario::RunResult& run : runs) {
     for (const measure::NotModelled& gap : run.measures.not_modelled) {
       if (std::ranges::count(page.tail, gap.text, &doc::Item::text) == 0)
-        page.tail.push_back({.label = "Not modelled", .text = gap.text, .tone = doc::Tone::kWarning, .rank = 1 + std::ssize(page.tail)});
+        page.tail.push_back({.label = "Not modelled",
+                             .text = gap.text,
+                             .tone = doc::Tone::kWarning,
+                             .rank = 1 + std::ssize(page.tail)});
     }
   }
   if (std::string assumed = assumptions_of(scenario).text; !assumed.empty())
     page.tail.push_back({.label = "Assumed", .text = doc::sentence(std::move(assumed)), .rank = 5});
-  if (worst.verdict != scenario::Verdict::kHeld) page.tail.push_back(doc::command("Repeat", reproduce_line(scenario, worst), 0));
+  if (worst.verdict != scenario::Verdict::kHeld)
+    page.tail.push_back(doc::command("Repeat", reproduce_line(scenario, worst), 0));
   const bool has_symptom = worst.verdict == scenario::Verdict::kViolated || harm_of(worst.measures) != Harm::kNone;
-  page.tail.push_back(doc::command(
-      "Next", has_symptom ? explain_command(scenario, worst) : "kraftsim sweep " + scenario::shell_word(scenario.path) + scenario.arguments, 0));
+  page.tail.push_back(doc::command("Next",
+                                   has_symptom
+                                       ? explain_command(scenario, worst)
+                                       : "kraftsim sweep " + scenario::shell_word(scenario.path) + scenario.arguments,
+                                   0));
 }
 
 scenario::Document timeline_data(const scenario::Scenario& scenario, std::uint64_t seed, const scenario::Document& run,

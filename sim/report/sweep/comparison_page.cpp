@@ -45,7 +45,9 @@ Means means_of(const Sides& sides, const Versus& versus) {
   const auto mean = [](const std::vector<double>& values) {
     return std::accumulate(values.begin(), values.end(), 0.0) / static_cast<double>(values.size());
   };
-  const auto text = [&](double value, std::uint64_t open) { return (open > 0 ? ">= " : "") + mean_text(value, versus.metric->unit); };
+  const auto text = [&](double value, std::uint64_t open) {
+    return (open > 0 ? ">= " : "") + mean_text(value, versus.metric->unit);
+  };
   const double baseline = mean(pairs.baseline);
   const double variant = mean(pairs.design);
   return {baseline, variant, text(baseline, versus.judged.baseline_open), text(variant, versus.judged.design_open)};
@@ -112,15 +114,20 @@ std::string variant_summary(const Sides& sides, const Comparison& comparison, st
   const auto count = [&](Finding finding) {
     return std::ranges::count(rows, finding, [](const Versus* versus) { return versus->judged.finding; });
   };
-  if (rows.size() >= comparison.metrics.size() && std::ranges::all_of(rows, [&](const Versus* versus) { return is_identical(comparison, *versus); })) {
-    return subject + ": " + (count(Finding::kOpen) > 0 ? "No run differs in the compared metrics, but there are too few runs to show equivalence."
-                                                       : no_difference_sentence(sides, comparison, side));
+  if (rows.size() >= comparison.metrics.size() &&
+      std::ranges::all_of(rows, [&](const Versus* versus) { return is_identical(comparison, *versus); })) {
+    return subject + ": " +
+           (count(Finding::kOpen) > 0
+                ? "No run differs in the compared metrics, but there are too few runs to show equivalence."
+                : no_difference_sentence(sides, comparison, side));
   }
-  const std::string counts = fmt::format("It is worse in {} of {}, better in {}, and inconclusive in {}.", count(Finding::kWorse),
-                                         count_text(rows.size(), "metric", "metrics"), count(Finding::kBetter), count(Finding::kOpen));
+  const std::string counts =
+      fmt::format("It is worse in {} of {}, better in {}, and inconclusive in {}.", count(Finding::kWorse),
+                  count_text(rows.size(), "metric", "metrics"), count(Finding::kBetter), count(Finding::kOpen));
   std::erase_if(rows, std::not_fn(is_decided));
   if (rows.empty()) return fmt::format("{}: no difference is shown. {}", subject, counts);
-  std::ranges::stable_partition(rows, [](const Versus* versus) { return versus->metric->subject == measure::Subject::kRecords; });
+  std::ranges::stable_partition(
+      rows, [](const Versus* versus) { return versus->metric->subject == measure::Subject::kRecords; });
   const auto contrary = std::ranges::find_if(rows, [&](const Versus* versus) {
     return versus->judged.finding != rows.front()->judged.finding && versus->metric->is_outage_duration();
   });
@@ -128,7 +135,8 @@ std::string variant_summary(const Sides& sides, const Comparison& comparison, st
   std::vector<std::string> parts;
   for (const Versus* versus : std::span(rows).first(std::min<std::size_t>(sides.size() > 2 ? 1 : 2, rows.size()))) {
     const Means means = means_of(sides, *versus);
-    parts.push_back(fmt::format("{} {} instead of {}", of_entry(versus->metric->title, versus->entry), means.variant_text, means.baseline_text));
+    parts.push_back(fmt::format("{} {} instead of {}", of_entry(versus->metric->title, versus->entry),
+                                means.variant_text, means.baseline_text));
   }
   return fmt::format("{}: {}.{}", subject, fmt::join(parts, "; "), sides.size() > 2 ? "" : " " + counts);
 }
@@ -141,8 +149,9 @@ std::string seeds_advice(const Sides& sides, const Comparison& comparison) {
     if (judged.finding != Finding::kOpen || judged.pairs == 0 || judged.has_lower_bounds()) continue;
     const double seeds = std::ceil(static_cast<double>(judged.wanted) * runs / static_cast<double>(judged.pairs));
     if (seeds <= runs) continue;
-    return fmt::format("Detecting a difference of {} in {} requires about {} seeds.", percent_text(comparison.question.matters),
-                       of_entry(versus.metric->title, versus.entry), count_text(static_cast<std::uint64_t>(seeds)));
+    return fmt::format("Detecting a difference of {} in {} requires about {} seeds.",
+                       percent_text(comparison.question.matters), of_entry(versus.metric->title, versus.entry),
+                       count_text(static_cast<std::uint64_t>(seeds)));
   }
   return {};
 }
@@ -151,14 +160,17 @@ void add_variant(const Sides& sides, const Comparison& comparison, std::size_t s
   constexpr std::size_t kLongestName = 14;
   const std::vector<std::string> names = names_of(sides);
   const bool fit = std::max(names.front().size(), names[side].size()) <= kLongestName;
-  doc::Table table{"lrrll", {"mean", fit ? names.front() : "baseline", fit ? names[side] : "variant", "difference [95 % CI]", "finding"}};
+  doc::Table table{
+      "lrrll",
+      {"mean", fit ? names.front() : "baseline", fit ? names[side] : "variant", "difference [95 % CI]", "finding"}};
   doc::Bars bars{.title = "Mean outage"};
   for (const Versus* versus : findings_of(comparison, side)) {
     const Metric& metric = *versus->metric;
     const std::string title = of_entry(metric.title, versus->entry);
     const Means means = means_of(sides, *versus);
     const bool is_routine = comparison.question.metrics.empty() && is_identical(comparison, *versus);
-    table.add({title, means.baseline_text, means.variant_text, difference_text(versus->judged, metric.unit), finding_cell(versus->judged.finding)},
+    table.add({title, means.baseline_text, means.variant_text, difference_text(versus->judged, metric.unit),
+               finding_cell(versus->judged.finding)},
               is_routine ? doc::kVerbose : std::ssize(table.rows) + (is_decided(versus) ? 0 : 6));
     if (!metric.is_outage_duration() || metric.unit != Unit::kNanoseconds) continue;
     bars.bars.push_back({title + ", " + table.header[1], means.baseline, means.baseline_text});
@@ -168,7 +180,9 @@ void add_variant(const Sides& sides, const Comparison& comparison, std::size_t s
     if (find_versus(comparison, side, *metric) == nullptr)
       table.add({std::string(metric->title), "-", "-", "-", {"not compared", doc::Tone::kWarning}});
   }
-  page.section(fmt::format("{} compared with {}", names[side], baseline_of(names)), 3).add(std::move(table)).add(std::move(bars));
+  page.section(fmt::format("{} compared with {}", names[side], baseline_of(names)), 3)
+      .add(std::move(table))
+      .add(std::move(bars));
 }
 
 doc::Table quantile_table(const Comparison& comparison, const std::vector<std::string>& names) {
@@ -177,7 +191,8 @@ doc::Table quantile_table(const Comparison& comparison, const std::vector<std::s
     const Metric& metric = *row.metric;
     const Versus* const versus = find_versus(comparison, row.side, metric, row.entry);
     const bool has_wins = versus != nullptr && versus->judged.better && !versus->judged.has_lower_bounds();
-    table.add({of_entry(metric.title, row.entry), names[row.side], row.missing ? missing_label(*row.missing) : sample_text(row.p50, metric.unit),
+    table.add({of_entry(metric.title, row.entry), names[row.side],
+               row.missing ? missing_label(*row.missing) : sample_text(row.p50, metric.unit),
                sample_text(row.p99, metric.unit), has_wins ? percent_text(*versus->judged.better) : ""});
   }
   return table;
@@ -186,13 +201,15 @@ doc::Table quantile_table(const Comparison& comparison, const std::vector<std::s
 doc::Items outcome_items(const Comparison& comparison, const std::vector<std::string>& names) {
   const auto always_fails_over = [](const Outcomes& outcomes) { return outcomes.none + outcomes.unfinished == 0; };
   const auto never_fails_over = [](const Outcomes& outcomes) { return outcomes.failovers + outcomes.unfinished == 0; };
-  if (std::ranges::all_of(comparison.outcomes, always_fails_over) || std::ranges::all_of(comparison.outcomes, never_fails_over)) return {};
+  if (std::ranges::all_of(comparison.outcomes, always_fails_over) ||
+      std::ranges::all_of(comparison.outcomes, never_fails_over))
+    return {};
   std::vector<std::string> items;
   for (std::size_t i = 0; i < names.size(); ++i) {
     const Outcomes& outcomes = comparison.outcomes[i];
     const std::uint64_t runs = outcomes.failovers + outcomes.none + outcomes.unfinished;
-    items.push_back(fmt::format("{}: {} of {}", names[i], count_text(outcomes.failovers + outcomes.unfinished),
-                                count_text(runs)));
+    items.push_back(
+        fmt::format("{}: {} of {}", names[i], count_text(outcomes.failovers + outcomes.unfinished), count_text(runs)));
     if (outcomes.unfinished > 0) {
       items.back() += fmt::format(" ({} unfinished at the end of the run, so times are at least those shown)",
                                   count_text(outcomes.unfinished));
@@ -213,8 +230,8 @@ doc::Items other_differences(const Comparison& comparison, const std::vector<std
   for (std::size_t i = 1; i < names.size(); ++i) {
     for (const scenario::Contrast& each : comparison.also_different[i]) {
       items.push_back({.label = "Differs",
-                       .text = fmt::format("{}: {} in {}, {} in {}", each.what, setting_text(each.b, each.key_b), names[i],
-                                           setting_text(each.a, each.key_a), baseline_of(names)),
+                       .text = fmt::format("{}: {} in {}, {} in {}", each.what, setting_text(each.b, each.key_b),
+                                           names[i], setting_text(each.a, each.key_a), baseline_of(names)),
                        .rank = 1 + 5 * std::ssize(items)});
     }
   }
@@ -223,7 +240,10 @@ doc::Items other_differences(const Comparison& comparison, const std::vector<std
 
 std::string limit_text(const LimitKept& kept, const std::vector<std::string>& names) {
   const std::string undecided = "inconclusive (" + scenario::InconclusiveReason{kept.why_undecided}.text() + ")";
-  return fmt::format("Limit {} for {}: {}{}", kept.limit, names[kept.side], !kept.held ? undecided : *kept.held ? "passed" : "exceeded",
+  return fmt::format("Limit {} for {}: {}{}", kept.limit, names[kept.side],
+                     !kept.held   ? undecided
+                     : *kept.held ? "passed"
+                                  : "exceeded",
                      kept.entries_text());
 }
 
@@ -245,9 +265,10 @@ std::string method_text(const std::vector<Summary>& sides, const Comparison& com
     text += " Failovers that were not caused by a fault are excluded.";
   }
   if (comparison.versus.size() > 1) {
-    text += fmt::format(" The family-wise error rate of the {} findings is at most 5 % (Holm 1979), so a finding can be "
-                        "inconclusive although its interval excludes 0.",
-                        comparison.versus.size());
+    text += fmt::format(
+        " The family-wise error rate of the {} findings is at most 5 % (Holm 1979), so a finding can be "
+        "inconclusive although its interval excludes 0.",
+        comparison.versus.size());
   }
   if (comparison.looks.size() > 1) {
     std::string seeds;
@@ -269,9 +290,11 @@ std::string method_text(const std::vector<Summary>& sides, const Comparison& com
 std::string findings_summary(const std::vector<Summary>& sides, const Comparison& comparison) {
   std::vector<std::string> sentences;
   for (const LimitKept& kept : comparison.limits) {
-    if (kept.held == false) sentences.push_back(comparison_page::limit_text(kept, comparison_page::names_of(sides)) + ".");
+    if (kept.held == false)
+      sentences.push_back(comparison_page::limit_text(kept, comparison_page::names_of(sides)) + ".");
   }
-  for (std::size_t side = 1; side < sides.size(); ++side) sentences.push_back(comparison_page::variant_summary(sides, comparison, side));
+  for (std::size_t side = 1; side < sides.size(); ++side)
+    sentences.push_back(comparison_page::variant_summary(sides, comparison, side));
   return fmt::format("{}", fmt::join(sentences, " "));
 }
 
@@ -285,7 +308,9 @@ void add_findings(const std::vector<Summary>& sides, const Comparison& compariso
   }
   std::ranges::move(other_differences(comparison, names), std::back_inserter(page.lead));
   if (std::string advice = seeds_advice(sides, comparison); !advice.empty())
-    page.tail.push_back({.label = "Seeds", .text = std::move(advice), .rank = page.verdict == scenario::Verdict::kInconclusive ? 1 : 14});
+    page.tail.push_back({.label = "Seeds",
+                         .text = std::move(advice),
+                         .rank = page.verdict == scenario::Verdict::kInconclusive ? 1 : 14});
   doc::Items limits;
   for (const LimitKept& kept : comparison.limits) {
     const scenario::Verdict verdict = !kept.held ? kInconclusive : *kept.held ? kHeld : kViolated;
@@ -296,9 +321,13 @@ void add_findings(const std::vector<Summary>& sides, const Comparison& compariso
   doc::Items worst;
   for (const WorstRun& run : worst_runs(sides, comparison))
     worst.push_back(doc::command("worst run", reproduce_line(*sides[run.side].side, run.seed)));
-  page.section("Quantiles and method").add(quantile_table(comparison, names)).add(doc::Paragraph{method_text(sides, comparison)}).add(std::move(worst));
-  for (const doc::Items& items : {doc::items_of(to_be_weighed(sides, names), "Trade-off", 4), outcome_items(comparison, names),
-                                  doc::items_of(comparison_notes(sides, comparison), "Note", 14)}) {
+  page.section("Quantiles and method")
+      .add(quantile_table(comparison, names))
+      .add(doc::Paragraph{method_text(sides, comparison)})
+      .add(std::move(worst));
+  for (const doc::Items& items :
+       {doc::items_of(to_be_weighed(sides, names), "Trade-off", 4), outcome_items(comparison, names),
+        doc::items_of(comparison_notes(sides, comparison), "Note", 14)}) {
     page.tail.insert(page.tail.end(), items.begin(), items.end());
   }
 }

@@ -28,7 +28,8 @@ struct Example {
 
 const measure::Metric& opening_metric(const SweepView& sweep) {
   const measure::Metrics shown = shown_metrics(sweep);
-  return shown.empty() || (sweep.facts->metrics.empty() && sweep.comparison == nullptr) ? varying_metric(*sweep.sides) : *shown.front();
+  return shown.empty() || (sweep.facts->metrics.empty() && sweep.comparison == nullptr) ? varying_metric(*sweep.sides)
+                                                                                        : *shown.front();
 }
 
 /// The positions of the runs that have a value, in ascending order of it.
@@ -52,8 +53,10 @@ std::vector<Example> examples_of(const SweepView& sweep) {
       const scenario::RunResult* const run = summary.side->runs[position];
       if (std::ranges::count(examples, run, &Example::run) == 0) examples.push_back({side, run, std::move(why)});
     };
-    const auto failed = std::ranges::find_if(summary.values, [](const RunValues& run) { return run.failure.has_value(); });
-    if (failed != summary.values.end()) add(static_cast<std::size_t>(failed - summary.values.begin()), "the first that did not pass");
+    const auto failed =
+        std::ranges::find_if(summary.values, [](const RunValues& run) { return run.failure.has_value(); });
+    if (failed != summary.values.end())
+      add(static_cast<std::size_t>(failed - summary.values.begin()), "the first that did not pass");
     const std::vector<std::size_t> order = ordered_by(summary.values, metric);
     if (order.empty()) continue;
     add(order[(order.size() - 1) / 2], fmt::format("the median of \"{}\"", metric.title));
@@ -67,7 +70,8 @@ Document side_data(const Summary& summary, const measure::Metrics& metrics) {
   const Side& side = *summary.side;
   Document data{{"label", shown_label(side)},
                 {"command", fmt::format("kraftsim run {} --coordination {}{} --seed {{seed}} --html run.html",
-                                        scenario::shell_word(side.scenario->path), line(side.coordination), side.scenario->arguments)},
+                                        scenario::shell_word(side.scenario->path), line(side.coordination),
+                                        side.scenario->arguments)},
                 {"seeds", Document::array()},
                 {"failed", Document::object()},
                 {"embedded", Document::object()}};
@@ -91,10 +95,12 @@ Document side_data(const Summary& summary, const measure::Metrics& metrics) {
 void add_examples(const SweepView& sweep, doc::Page& page) {
   page.section("Distribution over the seeds")
       .add(doc::Viewer{.kind = doc::Viewer::Kind::kDistribution})
-      .add(doc::Paragraph{"In the HTML report, each dot is one run, or the mean of its samples. Squares are runs that did not pass."});
+      .add(doc::Paragraph{
+          "In the HTML report, each dot is one run, or the mean of its samples. Squares are runs that did not pass."});
   for (std::size_t chart = 1; const sweep_examples::Example& example : sweep_examples::examples_of(sweep)) {
     const Side& side = *sweep.sides->at(example.side).side;
-    doc::Section& section = page.section(fmt::format("{}, seed {}: {}", shown_label(side), example.run->seed, example.why));
+    doc::Section& section =
+        page.section(fmt::format("{}, seed {}: {}", shown_label(side), example.run->seed, example.why));
     section.is_collapsed = true;
     section.anchor = example.anchor();
     doc::Items items = impact_items(*side.scenario, *example.run);
@@ -109,19 +115,23 @@ scenario::Document sweep_chart_data(const SweepView& sweep) {
   measure::Metrics metrics;
   Document distribution{{"shown", sweep_examples::opening_metric(sweep).name}, {"metrics", Document::array()}};
   for (const measure::Metric& metric : measure::metrics()) {
-    if (std::ranges::all_of(sides, [&](const Summary& side) { return why_missing(side, metric).has_value(); })) continue;
+    if (std::ranges::all_of(sides, [&](const Summary& side) { return why_missing(side, metric).has_value(); }))
+      continue;
     metrics.push_back(&metric);
-    distribution["metrics"].push_back({{"name", metric.name}, {"title", metric.title}, {"what", metric.what}, {"unit", line(metric.unit)}});
+    distribution["metrics"].push_back(
+        {{"name", metric.name}, {"title", metric.title}, {"what", metric.what}, {"unit", line(metric.unit)}});
   }
   for (const Summary& side : sides) distribution["sides"].push_back(sweep_examples::side_data(side, metrics));
-  for (std::size_t i = 0; i < sweep.facts->run_code.size(); ++i) distribution["sides"].at(i)["command"] = sweep.facts->run_code[i];
+  for (std::size_t i = 0; i < sweep.facts->run_code.size(); ++i)
+    distribution["sides"].at(i)["command"] = sweep.facts->run_code[i];
 
   Document all = Document::array({Document()});
   for (const sweep_examples::Example& example : sweep_examples::examples_of(sweep)) {
     const Side& side = *sides[example.side].side;
     distribution["sides"][example.side]["embedded"][std::to_string(example.run->seed)] = example.anchor();
     // After Ctrl-C, the process of a Kafka engine is gone.
-    const bool can_repeat = !lacks_runs(sweep.facts->rule.ending) || !uses_external_engine(side.scenario->spec(side.coordination));
+    const bool can_repeat =
+        !lacks_runs(sweep.facts->rule.ending) || !uses_external_engine(side.scenario->spec(side.coordination));
     all.push_back(timeline_data(*side.scenario, *example.run, can_repeat && example.run->began, /*with_events=*/false));
   }
   all[0] = std::move(distribution);

@@ -45,7 +45,8 @@ std::optional<measure::Sample> median_in(const Summary& summary, const GridColum
 
 double largest_median(const std::vector<Summary>& sides, const GridColumn& column) {
   std::int64_t most = 1;
-  for (const Summary& summary : sides) most = std::max(most, median_in(summary, column).value_or(measure::Sample{}).value);
+  for (const Summary& summary : sides)
+    most = std::max(most, median_in(summary, column).value_or(measure::Sample{}).value);
   return static_cast<double>(most);
 }
 
@@ -79,13 +80,15 @@ doc::Table grid_table(const std::vector<Summary>& sides, std::span<const GridCol
     const std::string losses = passes_with_loss({&summary, 1});
     const bool is_clean = summary.verdicts.held == summary.side->runs.size() && losses.empty();
     cells.emplace_back(title(summary.side->coordination));
-    cells.emplace_back(fmt::format("{} of {}{}", count_text(summary.verdicts.held), count_text(summary.side->runs.size()),
-                                   losses.empty() ? "" : " (" + losses + ")"),
+    cells.emplace_back(fmt::format("{} of {}{}", count_text(summary.verdicts.held),
+                                   count_text(summary.side->runs.size()), losses.empty() ? "" : " (" + losses + ")"),
                        is_clean ? doc::Tone::kPlain : doc::Tone::kBad);
     for (const GridColumn& column : shown) {
       const Samples* const samples = samples_in(summary, column);
       const bool is_unrecorded = why_missing(summary, *column.first) == Missing::kNotRecorded;
-      cells.emplace_back(samples != nullptr ? median_and_p99(*samples) : is_unrecorded ? missing_label(Missing::kNotRecorded) : "-");
+      cells.emplace_back(samples != nullptr ? median_and_p99(*samples)
+                         : is_unrecorded    ? missing_label(Missing::kNotRecorded)
+                                            : "-");
     }
     table.add(std::move(cells));
   }
@@ -97,10 +100,13 @@ doc::Plot line_plot(const std::vector<Summary>& sides, const GridColumn& column)
   const std::vector<std::string> values = values_of(sides, 0);
   const double top = largest_median(sides, column);
   const auto x_of = [&](const std::string& value) {
-    return (static_cast<double>(std::ranges::find(values, value) - values.begin()) + 0.5) / static_cast<double>(values.size());
+    return (static_cast<double>(std::ranges::find(values, value) - values.begin()) + 0.5) /
+           static_cast<double>(values.size());
   };
-  doc::Plot plot{.title = "Median of " + of_entry(column.first->title, column.second), .x_title = sides.front().side->point[0].name};
-  for (std::size_t i = 0; i < values.size(); i += 1 + values.size() / 7) plot.x_ticks.push_back({x_of(values[i]), values[i]});
+  doc::Plot plot{.title = "Median of " + of_entry(column.first->title, column.second),
+                 .x_title = sides.front().side->point[0].name};
+  for (std::size_t i = 0; i < values.size(); i += 1 + values.size() / 7)
+    plot.x_ticks.push_back({x_of(values[i]), values[i]});
   for (const double at : {0.0, 0.5, 1.0}) plot.y_ticks.push_back({at, mean_text(at * top, unit)});
   for (const cluster::Coordination mode : modes_of(sides)) {
     doc::Plot::Series& series = plot.series.emplace_back(title(mode), true);
@@ -118,7 +124,8 @@ doc::Table heat_map(const std::vector<Summary>& sides, const GridColumn& column,
   const std::vector<PointValue>& parameters = sides.front().side->point;
   const std::vector<std::string> across = values_of(sides, 1);
   const double top = largest_median(sides, column);
-  doc::Table table{'l' + std::string(across.size(), 'r'), {fmt::format("{}: {} by {}", title(mode), parameters[0].name, parameters[1].name)}};
+  doc::Table table{'l' + std::string(across.size(), 'r'),
+                   {fmt::format("{}: {} by {}", title(mode), parameters[0].name, parameters[1].name)}};
   table.header.insert(table.header.end(), across.begin(), across.end());
   for (const std::string& down : values_of(sides, 0)) {
     table.add({down});
@@ -126,7 +133,9 @@ doc::Table heat_map(const std::vector<Summary>& sides, const GridColumn& column,
       const Side& side = *summary.side;
       if (side.coordination != mode || side.point[0].value != down) continue;
       const auto median = median_in(summary, column);
-      doc::Cell& cell = table.rows.back().cells[1 + static_cast<std::size_t>(std::ranges::find(across, side.point[1].value) - across.begin())];
+      doc::Cell& cell =
+          table.rows.back()
+              .cells[1 + static_cast<std::size_t>(std::ranges::find(across, side.point[1].value) - across.begin())];
       cell.text = sample_text(median, column.first->unit);
       if (median) cell.heat = static_cast<double>(median->value) / top;
     }
@@ -143,7 +152,8 @@ void add_grid(const SweepView& sweep, doc::Page& page) {
   const std::vector<Summary>& sides = *sweep.sides;
   const std::vector<GridColumn> columns = grid_columns(sides, shown_metrics(sweep));
   for (std::size_t first = 0; first == 0 || first < columns.size(); first += kColumnsPerTable) {
-    page.section(first == 0 ? "Median (p99) by grid point" : "Median (p99) by grid point, continued", 4 + static_cast<doc::Rank>(first * sides.size()))
+    page.section(first == 0 ? "Median (p99) by grid point" : "Median (p99) by grid point, continued",
+                 4 + static_cast<doc::Rank>(first * sides.size()))
         .add(grid_table(sides, std::span(columns).subspan(first, std::min(kColumnsPerTable, columns.size() - first))));
   }
   const std::size_t parameters = sides.front().side->point.size();

@@ -102,7 +102,8 @@ measure::Metrics outages_of(std::span<const Summary> sides) {
 std::string outage_phrase(const Summary& summary, const Metric& metric) {
   const measure::Censored& samples = summary.of(metric.name).observed;
   return fmt::format("the {} is {} in the median run and {} in the worst", metric.title,
-                     sample_text(samples.quantile(kMedian), metric.unit), sample_text(samples.quantile(kMaximum), metric.unit));
+                     sample_text(samples.quantile(kMedian), metric.unit),
+                     sample_text(samples.quantile(kMaximum), metric.unit));
 }
 
 std::string outages_sentences(const SweepView& sweep) {
@@ -114,7 +115,8 @@ std::string outages_sentences(const SweepView& sweep) {
   if (sides.size() > 2) {
     const auto [least, most] = std::ranges::minmax_element(sides, {}, median);
     const auto at = [&](const Summary& summary) {
-      return fmt::format("{} ({})", sample_text(summary.of(first.name).observed.quantile(kMedian), first.unit), shown_label(*summary.side));
+      return fmt::format("{} ({})", sample_text(summary.of(first.name).observed.quantile(kMedian), first.unit),
+                         shown_label(*summary.side));
     };
     return fmt::format("The median of \"{}\" ranges from {} to {}.", first.title, at(*least), at(*most));
   }
@@ -122,7 +124,8 @@ std::string outages_sentences(const SweepView& sweep) {
   for (const Summary& summary : sides) {
     const std::string prefix = sides.size() > 1 ? shown_label(*summary.side) + ": " : "";
     if (!sweep.facts->metrics.empty()) {
-      sentences.push_back(doc::sentence(fmt::format("{}{}: median (p99) {}", prefix, first.title, median_and_p99(summary.of(first.name)))));
+      sentences.push_back(doc::sentence(
+          fmt::format("{}{}: median (p99) {}", prefix, first.title, median_and_p99(summary.of(first.name)))));
     } else {
       sentences.push_back(doc::sentence(prefix + outage_phrase(summary, first)));
     }
@@ -137,21 +140,24 @@ std::string failure_sentence(const SweepView& sweep) {
   const std::string runs = count_text(count_of(all), "run", "runs");
   if (all.violated > 0) {
     const Seed first = failures_of(sides).front();
-    return doc::sentence(fmt::format("{} of {} failed; {}: {}", count_text(all.violated), runs, seed_text(sides, first), failure_phrase(*first.run)));
+    return doc::sentence(fmt::format("{} of {} failed; {}: {}", count_text(all.violated), runs, seed_text(sides, first),
+                                     failure_phrase(*first.run)));
   }
   for (const Summary& summary : sides) {
     const auto failed = std::ranges::find(summary.expect, false, &scenario::ExpectationResult::held);
     if (failed != summary.expect.end()) return doc::sentence(expectation_sentence(summary, *failed));
   }
-  if (lacks_runs(sweep.facts->rule.ending)) return count_of(all) == 0 ? "No run completed." : fmt::format("Only {} completed.", runs);
+  if (lacks_runs(sweep.facts->rule.ending))
+    return count_of(all) == 0 ? "No run completed." : fmt::format("Only {} completed.", runs);
   return all.inconclusive == 0 ? "" : fmt::format("{} of {} are inconclusive.", count_text(all.inconclusive), runs);
 }
 
 std::string scope_text(const SweepFacts& facts, const Sides& sides) {
   const Verdicts all = verdicts_of(sides);
   const std::string losses = passes_with_loss(sides);
-  return fmt::format("{}, seeds {}{}: {} passed{}, {} failed, {} inconclusive; digest {}", sides.front().side->scenario->name,
-                     line(facts.seeds), facts.rule.ending == scenario::Ending::kShardComplete ? " (one shard)" : "", count_text(all.held),
+  return fmt::format("{}, seeds {}{}: {} passed{}, {} failed, {} inconclusive; digest {}",
+                     sides.front().side->scenario->name, line(facts.seeds),
+                     facts.rule.ending == scenario::Ending::kShardComplete ? " (one shard)" : "", count_text(all.held),
                      losses.empty() ? "" : " (" + losses + ")", count_text(all.violated), count_text(all.inconclusive),
                      kraft::hex(digest_of(sides)));
 }
@@ -177,7 +183,8 @@ void add_scenario_items(const SweepFacts& facts, const Sides& sides, doc::Items&
     clients.insert(clients.end(), these.begin(), these.end());
   }
   for (const cluster::Fault& fault : sides.front().side->scenario->faults)
-    add("Fault", scheduled_text(fault) + (fault.condition ? " or later, when " + line(*fault.condition) : ""), doc::kVerbose);
+    add("Fault", scheduled_text(fault) + (fault.condition ? " or later, when " + line(*fault.condition) : ""),
+        doc::kVerbose);
   add("Clients", clients_text(clients), doc::kVerbose);
 }
 
@@ -185,7 +192,9 @@ doc::Items expectation_items(const Sides& sides) {
   doc::Items items;
   for (const Summary& summary : sides) {
     for (const scenario::ExpectationResult& result : summary.expect) {
-      const Verdict verdict = !result.held ? Verdict::kInconclusive : *result.held ? Verdict::kHeld : Verdict::kViolated;
+      const Verdict verdict = !result.held   ? Verdict::kInconclusive
+                              : *result.held ? Verdict::kHeld
+                                             : Verdict::kViolated;
       items.push_back({doc::verdict_word(verdict), expectation_sentence(summary, result), doc::tone_of(verdict)});
     }
   }
@@ -204,8 +213,9 @@ doc::Items failure_items(const Sides& sides) {
                      .details = {doc::command("reproduce", reproduce_line(*seed.side->scenario, *seed.run))}});
   }
   if (failed.size() > kMost) {
-    items.push_back({.text = fmt::format("and {} more; --table failures lists them all", count_text(failed.size() - kMost)),
-                     .rank = doc::kVerbose});
+    items.push_back(
+        {.text = fmt::format("and {} more; --table failures lists them all", count_text(failed.size() - kMost)),
+         .rank = doc::kVerbose});
   }
   return items;
 }
@@ -217,13 +227,17 @@ doc::Table metric_table(const Sides& sides, const measure::Metrics& metrics, boo
       const Samples& all = summary.of(metric->name);
       const std::string side = sides.size() > 1 ? shown_label(*summary.side) : "";
       if (const std::optional<Missing> missing = why_missing(summary, *metric)) {
-        if (!with_counts || missing == Missing::kNotRecorded) table.add({std::string(metric->title), side, "-", "-", "-", "-", missing_label(*missing)});
+        if (!with_counts || missing == Missing::kNotRecorded)
+          table.add({std::string(metric->title), side, "-", "-", "-", "-", missing_label(*missing)});
         continue;
       }
       for (const Samples& row : all.entries.empty() ? std::span(&all, 1) : std::span(all.entries)) {
-        const auto cell = [&](std::uint32_t millionths) { return sample_text(row.observed.quantile(millionths), metric->unit); };
-        table.add({of_entry(with_counts ? metric->name : metric->title, row.entry), side, cell(kMedian), cell(900'000), cell(990'000),
-                   cell(kMaximum), with_counts ? count_text(row.observed.count()) : std::string(metric->name)});
+        const auto cell = [&](std::uint32_t millionths) {
+          return sample_text(row.observed.quantile(millionths), metric->unit);
+        };
+        table.add({of_entry(with_counts ? metric->name : metric->title, row.entry), side, cell(kMedian), cell(900'000),
+                   cell(990'000), cell(kMaximum),
+                   with_counts ? count_text(row.observed.count()) : std::string(metric->name)});
       }
     }
   }
@@ -236,7 +250,9 @@ doc::Table event_table(const Summary& summary) {
   for (const Happened& what : summary.happened) {
     table.add({title(what.kind), fmt::format("{} of {}", count_text(what.runs), count_text(summary.side->runs.size())),
                count_text(what.times),
-               what.longest ? sample_text(measure::Sample{what.longest->count(), what.open > 0}, measure::Unit::kNanoseconds) : "",
+               what.longest
+                   ? sample_text(measure::Sample{what.longest->count(), what.open > 0}, measure::Unit::kNanoseconds)
+                   : "",
                std::to_string(what.worst_seed)});
   }
   return table;
@@ -263,12 +279,14 @@ void add_details(const SweepView& sweep, doc::Page& page) {
 void add_tail(const SweepView& sweep, const Seed& worst, doc::Page& page) {
   const Sides& sides = *sweep.sides;
   const auto has_lower_bounds = [&](const Metric* metric) {
-    return std::ranges::any_of(sides, [&](const Summary& summary) { return summary.of(metric->name).observed.open() > 0; });
+    return std::ranges::any_of(sides,
+                               [&](const Summary& summary) { return summary.of(metric->name).observed.open() > 0; });
   };
   if (std::ranges::any_of(shown_metrics(sweep), has_lower_bounds))
     page.tail.push_back({.label = "Note", .text = std::string(kLowerBoundNote), .rank = 9});
   if (sweep.comparison == nullptr)
-    std::ranges::move(doc::items_of(missing_metric_sentences(sides, sweep.facts->metrics), "Note", 2), std::back_inserter(page.tail));
+    std::ranges::move(doc::items_of(missing_metric_sentences(sides, sweep.facts->metrics), "Note", 2),
+                      std::back_inserter(page.tail));
   if (std::string assumed = assumptions_sentence(sides); !assumed.empty())
     page.tail.push_back({.label = "Assumed", .text = doc::sentence(std::move(assumed)), .rank = 7});
   if (worst.run != nullptr && (worst.run->verdict == Verdict::kViolated || harm_of(worst.run->measures) != Harm::kNone))
@@ -292,9 +310,11 @@ std::string median_and_p99(const Samples& samples) {
 std::string sweep_summary(const SweepView& sweep) {
   const std::vector<Summary>& sides = *sweep.sides;
   const std::string losses = passes_with_loss(sides);
-  std::vector<std::string> sentences{sweep_page::failure_sentence(sweep), losses.empty() ? "" : "Runs that passed include " + losses + "."};
+  std::vector<std::string> sentences{sweep_page::failure_sentence(sweep),
+                                     losses.empty() ? "" : "Runs that passed include " + losses + "."};
   if (sweep_page::count_of(sweep_page::verdicts_of(sides)) > 0)
-    sentences.push_back(sweep.comparison != nullptr ? findings_summary(sides, *sweep.comparison) : sweep_page::outages_sentences(sweep));
+    sentences.push_back(sweep.comparison != nullptr ? findings_summary(sides, *sweep.comparison)
+                                                    : sweep_page::outages_sentences(sweep));
   std::erase(sentences, "");
   return fmt::format("{}", fmt::join(sentences, " "));
 }
@@ -303,16 +323,19 @@ void add_sweep(const SweepView& sweep, doc::Page& page) {
   using namespace sweep_page;
   const Sides& sides = *sweep.sides;
   const Seed worst = worst_of(sides);
-  const bool has_limits = (sweep.comparison != nullptr && !sweep.comparison->limits.empty()) ||
-                          std::ranges::any_of(sides, [](const Summary& summary) { return !summary.side->scenario->expect.empty(); });
+  const bool has_limits =
+      (sweep.comparison != nullptr && !sweep.comparison->limits.empty()) ||
+      std::ranges::any_of(sides, [](const Summary& summary) { return !summary.side->scenario->expect.empty(); });
   qualify_pass(page, worst.run != nullptr ? harm_of(worst.run->measures) : Harm::kNone, has_limits);
   for (const Summary& summary : sides) {
-    if (const scenario::Files& files = summary.side->scenario->files) embed(page, files->front().path, files->front().text);
+    if (const scenario::Files& files = summary.side->scenario->files)
+      embed(page, files->front().path, files->front().text);
   }
   const measure::Entry* const event = worst.run != nullptr ? leading_event(*worst.side->scenario, *worst.run) : nullptr;
   if (event != nullptr) {
     page.lead.push_back({.label = "Cause",
-                         .text = fmt::format("In the worst run ({}): {}", seed_text(sides, worst), cause_of(worst.run->measures, *event)),
+                         .text = fmt::format("In the worst run ({}): {}", seed_text(sides, worst),
+                                             cause_of(worst.run->measures, *event)),
                          .rank = sweep.comparison == nullptr || page.verdict == Verdict::kViolated ? 0 : 20});
   }
   page.section("Expectations over all seeds", 2).add(expectation_items(sides));

@@ -118,8 +118,9 @@ std::string scheduled_text(const cluster::Fault& fault) {
 void add_phases(const Summary& summary, doc::Page& page) {
   const cluster::Coordination mode = summary.side->coordination;
   for (const sweep_phases::Group& group : sweep_phases::groups_of(*summary.side)) {
-    doc::Section& section = page.section(fmt::format("{}: time after the fault, by phase ({}; {})", shown_label(*summary.side),
-                                                     group.fault, count_text(group.failovers.size(), "failover", "failovers")));
+    doc::Section& section =
+        page.section(fmt::format("{}: time after the fault, by phase ({}; {})", shown_label(*summary.side), group.fault,
+                                 count_text(group.failovers.size(), "failover", "failovers")));
     section.is_collapsed = true;
     section.add(phase_table(group, mode));
     if (mode == cluster::Coordination::kKraft) section.add(doc::Paragraph{rounds_text(group)});

@@ -8,8 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "sim/model/kraft/config_keys.hpp"
-#include "sim/support/layout.hpp"
 #include "sim/model/zookeeper/config.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -20,11 +20,10 @@ struct Rates {
   double design = 0;
 };
 /// None unless it happens more often under the design, and that is more than chance.
-template <class Count>
-std::optional<Rates> more_often(const Summary& baseline, const Summary& design, Count count) {
-  const measure::Pairs pairs = pairs_by(
-      baseline.values, design.values,
-      [&](const RunValues& run) { return measure::RunValue{static_cast<double>(run.*count)}; });
+template <class Count> std::optional<Rates> more_often(const Summary& baseline, const Summary& design, Count count) {
+  const measure::Pairs pairs = pairs_by(baseline.values, design.values, [&](const RunValues& run) {
+    return measure::RunValue{static_cast<double>(run.*count)};
+  });
   std::vector<double> more;
   Rates rates;
   for (std::size_t i = 0; i < pairs.baseline.size(); ++i) {
@@ -52,7 +51,7 @@ kraft::Duration patience_with_brokers(const Side& side) {
 
 struct Voters {
   std::int64_t all = 0;
-  std::string rack;           // that has the most of them
+  std::string rack;  // that has the most of them
   std::int64_t in_rack = 0;
   std::vector<std::string> to_the_limit{};  // racks: without one of these, no further voter may fail
   [[nodiscard]] std::int64_t to_spare() const { return (all - 1) / 2; }
@@ -109,8 +108,8 @@ std::vector<std::string> to_be_weighed(const std::vector<Summary>& sides, const 
     }
     const bool kraft = side.coordination == cluster::Coordination::kKraft;
     if (const auto rates = more_often(sides.front(), sides[i], &RunValues::failovers)) {
-      sentences.push_back(fmt::format("{} averages {} failovers per run ({}: {}).", names[i],
-                                      mean_text(rates->design), baseline_of(names), mean_text(rates->baseline)));
+      sentences.push_back(fmt::format("{} averages {} failovers per run ({}: {}).", names[i], mean_text(rates->design),
+                                      baseline_of(names), mean_text(rates->baseline)));
     }
     if (const auto rates = more_often(sides.front(), sides[i], &RunValues::live_brokers_fenced)) {
       sentences.push_back(fmt::format("{} {} an average of {} running brokers per run ({}: {}).", names[i],

@@ -211,7 +211,8 @@ void upgrade_sweep_header(Document& header, int format) {
   // A failover has had its rounds for as long as its epoch.
   const auto had = header.at("recorded").get<std::vector<std::string>>();
   for (const std::string& name : report::recorded_names()) {
-    if (name.starts_with("rounds.") && std::ranges::contains(had, "failovers.epoch") && !std::ranges::contains(had, name))
+    if (name.starts_with("rounds.") && std::ranges::contains(had, "failovers.epoch") &&
+        !std::ranges::contains(had, name))
       header.at("recorded").push_back(name);
   }
   if (header.contains("plan")) return;

@@ -168,8 +168,7 @@ Lead lead_of_verdict(const IncidentReport& report) {
     }
     case Verdict::kInconclusive: {
       const std::string errors = unexplained_text(incident);
-      return {fmt::format("No fault can be inferred, but {}{}",
-                          errors.empty() ? "the logs are incomplete. " : errors,
+      return {fmt::format("No fault can be inferred, but {}{}", errors.empty() ? "the logs are incomplete. " : errors,
                           errors.empty() ? logs.gaps.front() : "")};
     }
     case Verdict::kInconsistent: break;

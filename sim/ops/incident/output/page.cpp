@@ -46,17 +46,19 @@ doc::Viewer timeline(const IncidentReport& report) {
   const Observed& observed = report.incident.observed;
   doc::Viewer viewer{.kind = doc::Viewer::Kind::kTimeline};
   for (const measure::Entry& entry : observed.measures.story) {
-    viewer.events.push_back(cited(report, {observed.wall(entry.at), observed.sources[viewer.events.size()]}, entry.text));
+    viewer.events.push_back(
+        cited(report, {observed.wall(entry.at), observed.sources[viewer.events.size()]}, entry.text));
     viewer.events.back().span = doc::Span{kraft::nanos(entry.at), kraft::nanos(entry.at)};
   }
   return viewer;
 }
 
 void add_replay(const IncidentReport& report, const Replay& replay, doc::Page& page) {
-  page.lead.push_back({.label = "Replay",
-                       .text = wording::replay_verdict(replay),
-                       .tone = replay.verdict == Replay::Verdict::kNotReproduced ? doc::Tone::kWarning : doc::Tone::kPlain,
-                       .rank = 0});
+  page.lead.push_back(
+      {.label = "Replay",
+       .text = wording::replay_verdict(replay),
+       .tone = replay.verdict == Replay::Verdict::kNotReproduced ? doc::Tone::kWarning : doc::Tone::kPlain,
+       .rank = 0});
   page.section("Replay", 2)
       .add(wording::replay_table(report, replay))
       .add(doc::Paragraph{wording::replay_impact(replay), 2})
@@ -72,39 +74,49 @@ void add_incident(const IncidentReport& report, report::doc::Page& page) {
   const Incident& incident = report.incident;
   const bool is_broken = incident.final_state == FinalState::kBroken;
   const bool is_clear = incident.verdict == Verdict::kAllClear;
-  page.subject = (std::filesystem::path(report.request.paths.front()) / "").parent_path().filename().string() + (report.request.paths.size() > 1 ? ", ..." : "");
+  page.subject = (std::filesystem::path(report.request.paths.front()) / "").parent_path().filename().string() +
+                 (report.request.paths.size() > 1 ? ", ..." : "");
   page.checked = "analysis";
   page.finding = is_broken ? "STILL BROKEN" : is_clear ? "NO FAULT" : "INCIDENT";
   page.finding_tone = is_broken ? doc::Tone::kBad : is_clear ? doc::Tone::kGood : doc::Tone::kWarning;
   const auto [state, impact, cause] = wording::lead(report);
   // What has ended comes before the recovery from it.
-  const bool leads_with_impact = incident.final_state == FinalState::kWorking && !incident.disruptions.empty() && !impact.empty();
+  const bool leads_with_impact =
+      incident.final_state == FinalState::kWorking && !incident.disruptions.empty() && !impact.empty();
   page.answer = leads_with_impact ? doc::sentence(impact) : state;
-  page.lead = {{leads_with_impact ? "State" : "Impact", leads_with_impact ? state : impact}, {"Cause", cause}, {"Logs", wording::scope(report)}};
+  page.lead = {{leads_with_impact ? "State" : "Impact", leads_with_impact ? state : impact},
+               {"Cause", cause},
+               {"Logs", wording::scope(report)}};
   std::erase_if(page.lead, [](const doc::Item& item) { return item.text.empty(); });
   for (doc::Item& item : page.lead) item.rank = doc::kEssential;
   page.section("Inferred faults", 1).add(fault_items(report));
   doc::Items disruptions;
   for (const Disruption& each : incident.disruptions)
-    disruptions.push_back({.text = fmt::format("{} [{}]", wording::disruption_text(report, each), wording::source_text(report, each.from.source))});
+    disruptions.push_back({.text = fmt::format("{} [{}]", wording::disruption_text(report, each),
+                                               wording::source_text(report, each.from.source))});
   page.section("Disruptions", 5).add(std::move(disruptions));
   page.section("Errors", 3).add(error_items(report));
   page.section("Timeline").add(timeline(report));
   const auto clock = [&](kraft::Time at) { return wording::time_text(report, incident.observed.wall(at)); };
-  page.section("Elections").add(report::election_items(incident.observed.measures, {.time_text = clock, .from_logs = true}));
+  page.section("Elections")
+      .add(report::election_items(incident.observed.measures, {.time_text = clock, .from_logs = true}));
   if (report.replay) add_replay(report, *report.replay, page);
   page.section("Notes", 4).add(doc::items_of(wording::notes(report)));
   if (const std::optional<wording::NextStep> next = wording::next_step(report)) {
-    page.tail.push_back({.label = "Next", .text = next->purpose + ":", .rank = 0, .details = {doc::command({}, next->command)}});
+    page.tail.push_back(
+        {.label = "Next", .text = next->purpose + ":", .rank = 0, .details = {doc::command({}, next->command)}});
   }
 }
 
 scenario::Document incident_timeline(const IncidentReport& report) {
   using scenario::Document;
   const Incident& incident = report.incident;
-  const auto ns = [&](std::optional<Millis> at) { return at ? Document(kraft::nanos(incident.observed.time(*at))) : Document(); };
+  const auto ns = [&](std::optional<Millis> at) {
+    return at ? Document(kraft::nanos(incident.observed.time(*at))) : Document();
+  };
   Document tables;
-  for (const char* const name : {"faults", "roles", "controllers", "fencings", "processes", "unavailable"}) tables[name] = Document::array();
+  for (const char* const name : {"faults", "roles", "controllers", "fencings", "processes", "unavailable"})
+    tables[name] = Document::array();
   const auto add = [&](const char* table, std::optional<Millis> from, std::optional<Millis> to, Document row) {
     row.update({{"from_ns", ns(from.value_or(incident.observed.origin))}, {"to_ns", ns(to)}});
     tables[table].push_back(std::move(row));
@@ -113,17 +125,21 @@ scenario::Document incident_timeline(const IncidentReport& report) {
   for (const Terms* const terms : {&history.zookeeper_controllers, &history.quorum, &history.ensemble}) {
     for (auto term = terms->begin(); term != terms->end(); ++term) {
       std::optional<Millis> to = std::next(term) == terms->end() ? std::nullopt : std::next(term)->elected;
-      const auto lack = terms == &history.ensemble ? Disruption::Kind::kNoEnsembleLeader : Disruption::Kind::kNoController;
+      const auto lack =
+          terms == &history.ensemble ? Disruption::Kind::kNoEnsembleLeader : Disruption::Kind::kNoController;
       for (const Disruption& each : incident.disruptions) {
-        if (each.kind == lack && each.from.at >= term->elected.value_or(0)) to = std::min(to.value_or(each.from.at), each.from.at);
+        if (each.kind == lack && each.from.at >= term->elected.value_or(0))
+          to = std::min(to.value_or(each.from.at), each.from.at);
       }
-      add("roles", term->elected, to, {{"node", node_name(incident.logs, term->leader)}, {"role", "leader"}, {"epoch", term->epoch}});
+      add("roles", term->elected, to,
+          {{"node", node_name(incident.logs, term->leader)}, {"role", "leader"}, {"epoch", term->epoch}});
     }
   }
   for (const InferredFault& fault : incident.faults) {
     add("faults", fault.at, fault.until, {{"at_ns", ns(fault.at)}, {"fault", fault_title(incident.logs, fault)}});
     add("processes", fault.at, fault.until,
-        {{"node", node_name(incident.logs, fault.node)}, {"state", fault.types.front() <= FaultType::kStop ? "down" : "unresponsive"}});
+        {{"node", node_name(incident.logs, fault.node)},
+         {"state", fault.types.front() <= FaultType::kStop ? "down" : "unresponsive"}});
   }
   for (const Absence& absence : history.absences) {
     if (absence.left == nullptr) continue;
@@ -132,7 +148,8 @@ scenario::Document incident_timeline(const IncidentReport& report) {
   }
   for (const Disruption& each : incident.disruptions) {
     if (each.kind == Disruption::Kind::kNoController)
-      add("unavailable", each.from.at, each.is_lasting ? std::nullopt : std::optional(each.to), {{"type", "controller"}});
+      add("unavailable", each.from.at, each.is_lasting ? std::nullopt : std::optional(each.to),
+          {{"type", "controller"}});
   }
   Document nodes = Document::array();
   for (const auto& [node, log] : incident.logs.nodes) nodes.push_back(node_name(incident.logs, node));

@@ -170,12 +170,13 @@ report::doc::Table replay_table(const IncidentReport& report, const Replay& repl
     const auto at = [&](std::uint32_t quantile) {
       return length_text(simulated.quantile(quantile).value_or(0) / 1'000'000);
     };
-    table.add({fmt::format("{} {}", time_text(report, report.incident.faults[compared.fault].at),
-                           kConsequences.at(static_cast<std::size_t>(compared.quantity))),
-               compared.observed_ns ? length_text(*compared.observed_ns / 1'000'000) : "never",
-               simulated.count() == 0 ? "never" : fmt::format("{}, {}, {}", at(kLowQuantile), at(500'000), at(kHighQuantile)),
-               fmt::format("{} of {}", simulated.count(), replay.runs), compared.agrees ? "agrees" : "DIFFERS"},
-              compared.agrees ? 3 + std::ssize(table.rows) : 0);
+    table.add(
+        {fmt::format("{} {}", time_text(report, report.incident.faults[compared.fault].at),
+                     kConsequences.at(static_cast<std::size_t>(compared.quantity))),
+         compared.observed_ns ? length_text(*compared.observed_ns / 1'000'000) : "never",
+         simulated.count() == 0 ? "never" : fmt::format("{}, {}, {}", at(kLowQuantile), at(500'000), at(kHighQuantile)),
+         fmt::format("{} of {}", simulated.count(), replay.runs), compared.agrees ? "agrees" : "DIFFERS"},
+        compared.agrees ? 3 + std::ssize(table.rows) : 0);
   }
   return table;
 }

@@ -139,7 +139,9 @@ void add_effects(const std::string& label, const std::vector<assess::Effect>& ef
                                    {"after", outcome_text(effect.severity_after, effect.after)}}});
   }
   if (effects.size() > kMostEffects) {
-    details.push_back({.label = label, .text = count_text(effects.size() - kMostEffects, "more failure", "more failures"), .rank = doc::kVerbose});
+    details.push_back({.label = label,
+                       .text = count_text(effects.size() - kMostEffects, "more failure", "more failures"),
+                       .rank = doc::kVerbose});
   }
 }
 
@@ -326,15 +328,14 @@ doc::Items row_details(const AssessmentReport& report, const assess::ModeAssessm
   if (!row.topics.empty() && row.severity > Severity::kTransient) details.push_back({"topics", topics_text(row)});
   if (row.covers.size() > 1) details.push_back({"covers", shortened(row.covers, kMostCases)});
   for (const std::string& note : row.notes) details.push_back({"note", note});
-  details.push_back(doc::command("reproduce", report.only.empty() ? reproduce_command(report, mode, row) : runnable(report, row.command)));
+  details.push_back(doc::command(
+      "reproduce", report.only.empty() ? reproduce_command(report, mode, row) : runnable(report, row.command)));
   return details;
 }
 
-doc::Items finding_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
-                                    const Finding& finding) {
+doc::Items finding_details(const AssessmentReport& report, const assess::ModeAssessment& mode, const Finding& finding) {
   const Row& worst = *finding.rows.front();
-  doc::Items details{
-      {"worst", worst.title + (worst.breaches.empty() ? "" : ": " + joined(worst.breaches, "; "))}};
+  doc::Items details{{"worst", worst.title + (worst.breaches.empty() ? "" : ": " + joined(worst.breaches, "; "))}};
   std::vector<std::string> kinds;
   for (const Row* const row : std::span(finding.rows).subspan(1)) {
     add_new(std::array{row->failures.size() > 1 ? "pairs" : title(row->failures.front().kind)}, kinds);

@@ -46,12 +46,11 @@ inline constexpr std::string_view kTableLegend =
 [[nodiscard]] std::array<std::string, kFigureColumns.size()> figure_cells(const assess::Row& row);
 
 [[nodiscard]] doc::Items row_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
-                                              const assess::Row& row);
+                                     const assess::Row& row);
 [[nodiscard]] doc::Items finding_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
-                                                  const Finding& finding);
+                                         const Finding& finding);
 /// The changes, the verdict with them, their effects on single rows, and their trade-off.
-[[nodiscard]] doc::Items suggestion_details(const AssessmentReport& report,
-                                                     const assess::Suggestion& suggestion);
+[[nodiscard]] doc::Items suggestion_details(const AssessmentReport& report, const assess::Suggestion& suggestion);
 /// A row with the worst figures of those that count towards the verdict and begin with `kind`, if it is given. Its
 /// title is empty if there are none.
 [[nodiscard]] assess::Row worst_counted(const assess::ModeAssessment& mode, std::optional<assess::FailureKind> kind);

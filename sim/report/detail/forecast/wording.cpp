@@ -33,7 +33,8 @@ std::string number_text(double number) {
 /// A time beyond the range of Duration is about 292 years.
 std::string time_text(double nanoseconds) {
   constexpr double kLongest = 9e18;
-  return nanoseconds < kLongest ? duration_text(std::llround(nanoseconds)) : number_text(nanoseconds / 86'400e9) + " days";
+  return nanoseconds < kLongest ? duration_text(std::llround(nanoseconds))
+                                : number_text(nanoseconds / 86'400e9) + " days";
 }
 
 std::string time_text(kraft::Duration length) { return time_text(static_cast<double>(length.count())); }
@@ -170,7 +171,8 @@ std::string limit_text(const Report& report, const forecast::LimitResult& limit)
 
 std::string subject_of(const Report& report) {
   const bool is_imported = report.model != nullptr && report.model->input.import;
-  return is_imported ? std::filesystem::path(report.model->input.operands.front()).filename().string() : report.plan->subject;
+  return is_imported ? std::filesystem::path(report.model->input.operands.front()).filename().string()
+                     : report.plan->subject;
 }
 
 std::string label_of(const Report& report, std::size_t configuration) {
@@ -180,13 +182,16 @@ std::string label_of(const Report& report, std::size_t configuration) {
 
 std::string headline(const Report& report) {
   if (report.result.years.empty())
-    return fmt::format("{} of {} episodes are too few for estimates.", report.outcomes->size(), report.plan->episodes.size());
-  const auto failed = std::ranges::find(report.result.limits, scenario::Verdict::kViolated, &forecast::LimitResult::verdict);
+    return fmt::format("{} of {} episodes are too few for estimates.", report.outcomes->size(),
+                       report.plan->episodes.size());
+  const auto failed =
+      std::ranges::find(report.result.limits, scenario::Verdict::kViolated, &forecast::LimitResult::verdict);
   if (failed != report.result.limits.end()) return "A limit is exceeded: " + limit_text(report, *failed) + ".";
   const auto figure = [&](forecast::Quantity quantity) {
     const forecast::YearlyEstimate& estimate = report.result.years.front().estimates[quantity];
     const bool is_bound = !estimate.is_observed || is_vague(estimate.interval);
-    return (is_bound ? "less than " : "") + amount_text(kQuantities[quantity].scale, is_bound ? estimate.interval.high : estimate.interval.mean) +
+    return (is_bound ? "less than " : "") +
+           amount_text(kQuantities[quantity].scale, is_bound ? estimate.interval.high : estimate.interval.mean) +
            (estimate.gap.empty() ? "" : " *");
   };
   return fmt::format(
@@ -206,10 +211,9 @@ std::string scope_text(const Report& report) {
       skipped += outcome.skipped;
     }
   }
-  return fmt::format(
-      "{}, {}{} episodes, seed {}; {} simulated, {} of it skipped as settled", subject_of(report),
-      done, done < planned ? fmt::format(" of {}", planned) : "", report.plan->settings.seed, time_text(1e9 * covered),
-      time_text(1e9 * skipped));
+  return fmt::format("{}, {}{} episodes, seed {}; {} simulated, {} of it skipped as settled", subject_of(report), done,
+                     done < planned ? fmt::format(" of {}", planned) : "", report.plan->settings.seed,
+                     time_text(1e9 * covered), time_text(1e9 * skipped));
 }
 
 doc::Table cause_table(const Report& report, std::size_t configuration) {
@@ -235,8 +239,8 @@ doc::Table rate_table(const Report& report) {
     const std::string length = time_text(shortest) + (longest > shortest ? " to " + time_text(longest) : "");
     const scenario::Document racks = rate.value("racks", scenario::Document());
     table.add({rate.at("name").get<std::string>(), fmt::format("{:.6g}", rate.at("per_year").get<double>()),
-                    rate.at("each").get<std::string>() + (racks.is_null() ? "" : ", " + racks.dump() + " racks"),
-                    longest > 0 ? length : "-", rate.at("source").get<std::string>()});
+               rate.at("each").get<std::string>() + (racks.is_null() ? "" : ", " + racks.dump() + " racks"),
+               longest > 0 ? length : "-", rate.at("source").get<std::string>()});
   }
   return table;
 }

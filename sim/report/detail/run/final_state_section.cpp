@@ -77,16 +77,20 @@ void add_final_state(const measure::Measures& measures, doc::Section& section) {
   if (!measures.final_state) return;
   const measure::FinalState& state = *measures.final_state;
   const bool is_healthy = state.degraded.empty() && !measures.cut_short;
-  section.title += is_healthy ? ": healthy" : measures.cut_short ? ": unknown, because the run ended early" : ": degraded";
+  section.title += is_healthy           ? ": healthy"
+                   : measures.cut_short ? ": unknown, because the run ended early"
+                                        : ": degraded";
   doc::Items items;
   for (const measure::Pending& item : state.degraded) {
-    items.push_back({.text = item.text + measure::because(item.reasons, measures.naming()) + "; waits for " + item.waits_for,
-                     .rank = 2 * std::ssize(items)});
+    items.push_back(
+        {.text = item.text + measure::because(item.reasons, measures.naming()) + "; waits for " + item.waits_for,
+         .rank = 2 * std::ssize(items)});
   }
   doc::Items facts = final_section::member_items(state, measures);
   if (const std::int64_t moved = state.without_preferred_leader(); moved > 0) {
     facts.push_back({.label = "leaders",
-                     .text = support::plural(moved, "partition is not led by its", "partitions are not led by their") + " preferred replica",
+                     .text = support::plural(moved, "partition is not led by its", "partitions are not led by their") +
+                             " preferred replica",
                      .rank = doc::kVerbose});
   }
   for (const std::int64_t index : state.lasting_faults) {

@@ -72,7 +72,8 @@ std::vector<doc::Rank> timeline_ranks(const std::vector<Entry>& story) {
   for (doc::Rank rank = 0; const std::size_t i : landmarks(story)) ranks[i] = 2 * rank++;
   for (doc::Rank rank = 1; const std::size_t i : by_relevance(story)) {
     if (ranks[i] <= rank) continue;
-    for (std::optional<std::size_t> next = i; next && ranks[*next] > rank; next = story[*next].cause) ranks[*next] = rank;
+    for (std::optional<std::size_t> next = i; next && ranks[*next] > rank; next = story[*next].cause)
+      ranks[*next] = rank;
     rank += 2;
   }
   return ranks;

@@ -52,7 +52,8 @@ external::FieldWriter request_event(std::int64_t token, const data::Body& reques
     out = begin_event(ReplicationEvent::kProduce);
     out.i64(token).i16(required_acks(produce->acks)).i32(in_ms(produce->timeout)).count(produce->records.size());
     // A write without records only waits for the commit. Kafka rejects one, so it gets a record that nobody counts.
-    for (const auto& [partition, records] : produce->records) out.i32(partition.value()).i64(std::max<std::int64_t>(1, records));
+    for (const auto& [partition, records] : produce->records)
+      out.i32(partition.value()).i64(std::max<std::int64_t>(1, records));
   } else if (const auto* const fetch = get_if<data::FetchRequest>(&request)) {
     out = begin_event(ReplicationEvent::kConsume);
     out.i64(token).i32(in_ms(fetch->max_wait)).i32(in_ms(fetch->interim_every)).string(rack);
