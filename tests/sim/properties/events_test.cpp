@@ -7,7 +7,8 @@
 #include <set>
 
 #include "sim/analysis/experiment/kept_runs.hpp"
-#include "sim/report/text/story_text.hpp"
+#include "sim/report/document/render.hpp"
+#include "sim/report/run/page.hpp"
 #include "sim/run/run.hpp"
 #include "tests/sim/properties/generator.hpp"
 
@@ -79,7 +80,7 @@ TEST_CASE("the numbers of fault, restart and probe events equal the injected fau
   CHECK(probes > 0);
 }
 
-TEST_CASE("every fault of a scenario with at most ten is in the text timeline, and so is every new controller") {
+TEST_CASE("every fault of a scenario with at most ten is in the whole timeline, and so is every new controller") {
   const auto generate = [](std::uint64_t seed, Coordination mode) {
     if (seed % 2 == 0) return supervised_scenario(seed, mode);
     Document scenario = faulty_scenario(seed, mode);
@@ -90,8 +91,9 @@ TEST_CASE("every fault of a scenario with at most ten is in the text timeline, a
   };
   for_each_case(20, generate, [](const Document& document, Coordination mode, std::uint64_t seed) {
     const measure::Measures measures = scenario::run(read(document), mode, seed, {}).measures;
-    const std::string text = without_spaces(report::story_text(measures.story));
-    INFO(report::story_text(measures.story));
+    const std::string timeline = as_text(report::timeline_viewer(measures, 0).events);
+    const std::string text = without_spaces(timeline);
+    INFO(timeline);
     std::set<std::optional<std::size_t>> planned;
     for (const measure::Entry& event : measures.events) {
       const bool is_first = event.kind == Kind::kFault && planned.insert(event.planned).second;
@@ -99,7 +101,7 @@ TEST_CASE("every fault of a scenario with at most ten is in the text timeline, a
           (event.kind == Kind::kFault || event.kind == Kind::kController) && occurrences(measures, event.kind) <= 10;
       if (!is_first && !is_one_of_few) continue;
       INFO(event.text);
-      CHECK(text.contains(without_spaces(report::moment(event.at) + event.text)));
+      CHECK(text.contains(without_spaces(measure::moment(event.at) + event.text)));
     }
   });
 }

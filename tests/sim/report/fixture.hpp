@@ -6,6 +6,9 @@
 #include <vector>
 
 #include "sim/analysis/experiment/summary.hpp"
+#include "sim/report/data/result.hpp"
+#include "sim/report/document/render.hpp"
+#include "sim/report/sweep_facts.hpp"
 
 namespace kraftsim::report::fixture {
 
@@ -13,7 +16,14 @@ using cluster::Coordination;
 using cluster::Phase;
 using namespace kraft::literals;
 
-inline Build build() { return {.version = "0.1.0", .commit = "0123456789ab", .compiler = "GNU 12.2.0"}; }
+inline std::string text(const Result& result) { return as_text(brief(result.page())); }
+
+/// Without the build, which is the last item.
+inline std::string verbose(const Result& result) {
+  doc::Page page = result.page();
+  page.tail.pop_back();
+  return as_text(page);
+}
 
 inline scenario::Scenario scenario() {
   scenario::Scenario scenario;

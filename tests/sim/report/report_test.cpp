@@ -13,7 +13,7 @@
 #include "sim/report/data/csv.hpp"
 #include "sim/report/data/run_result.hpp"
 #include "sim/report/data/sweep_result.hpp"
-#include "sim/report/text/text.hpp"
+#include "sim/report/sweep/trade_offs.hpp"
 #include "sim/support/layout.hpp"
 #include "tests/sim/report/fixture.hpp"
 
@@ -53,8 +53,14 @@ struct Swept {
   }
 };
 
-std::string text_of(const Swept& swept, const SweepFacts& facts) {
-  return compare_text(fixture::build(), facts, swept.summaries, compare(swept.summaries, {}), {});
+std::string comparison_text(const Swept& swept, const SweepFacts& facts) {
+  const Comparison comparison = compare(swept.summaries, {});
+  return fixture::text(sweep_result(facts, swept.summaries, &comparison));
+}
+
+/// The default text, and then the whole.
+std::string both_texts(const Result& result) {
+  return fixture::text(result) + "\n---- with --verbose ----\n\n" + fixture::verbose(result);
 }
 
 /// Without the build, which a golden file must not depend on.
@@ -74,7 +80,7 @@ TEST_CASE("golden: one run, held and violated") {
   const scenario::Scenario scenario = fixture::scenario();
   std::vector<scenario::RunResult> runs{fixture::run(cluster::Coordination::kKraft, 4),
                                         fixture::run(cluster::Coordination::kZookeeper, 4)};
-  check_golden(golden("run.txt"), run_text(fixture::build(), scenario, runs, {}));
+  check_golden(golden("run.txt"), both_texts(run_result(scenario, runs)));
   check_golden(golden("run.json"), json_of(run_result(scenario, runs)));
 
   runs[0].verdict = scenario::Verdict::kViolated;
@@ -85,7 +91,7 @@ TEST_CASE("golden: one run, held and violated") {
   runs[1].verdict = scenario::Verdict::kInconclusive;
   runs[1].expect = {{.text = "commit_latency p99 below 1s", .observed_ns = {}, .held = {}},
                     {.text = "controller_failover p50 below 9s", .observed_ns = 7'504'000'000, .held = true}};
-  check_golden(golden("run_failed.txt"), run_text(fixture::build(), scenario, runs, {}));
+  check_golden(golden("run_failed.txt"), both_texts(run_result(scenario, runs)));
   check_golden(golden("run_failed.json"), json_of(run_result(scenario, runs)));
 }
 
@@ -96,9 +102,9 @@ TEST_CASE("golden: a sweep and a comparison") {
   swept.result.runs[6].detail = "n2 voted twice in epoch 2";
   swept.summarise_all();
   const SweepFacts facts = fixture::facts(kSeeds);
-  check_golden(golden("sweep.txt"), sweep_text(fixture::build(), facts, swept.summaries, {}));
-  check_golden(golden("compare.txt"), text_of(swept, facts));
+  check_golden(golden("sweep.txt"), both_texts(sweep_result(facts, swept.summaries)));
   const Comparison comparison = compare(swept.summaries, {});
+  check_golden(golden("compare.txt"), both_texts(sweep_result(facts, swept.summaries, &comparison)));
   check_golden(golden("compare.json"), json_of(sweep_result(facts, swept.summaries, &comparison)));
   check_golden(golden("sweep.csv"), csv_of(sweep_result(facts, swept.summaries)));
   check_golden(golden("compare.csv"), csv_of(sweep_result(facts, swept.summaries, &comparison)));
@@ -117,7 +123,7 @@ TEST_CASE("text fits the page and is plain ASCII") {
   Swept swept;
   swept.summarise_all();
   const SweepFacts facts = fixture::facts(kSeeds);
-  for (const std::string& page : {text_of(swept, facts), sweep_text(fixture::build(), facts, swept.summaries, {})}) {
+  for (const std::string& page : {comparison_text(swept, facts), fixture::text(sweep_result(facts, swept.summaries))}) {
     std::istringstream lines(page);
     for (std::string line; std::getline(lines, line);) {
       CAPTURE(line);
@@ -189,9 +195,10 @@ TEST_CASE("no failover is an outcome; one that the run's end cut short counts un
   CHECK(comparison.versus.at(0).judged.pairs == 15);
   // The run lasts 60 s, and the controller was killed at 30 s.
   CHECK(compared_on(swept.sides[0], failover).max() == measure::Sample{30'000'000'000, true});
-  const std::string page = compare_text(fixture::build(), fixture::facts(kSeeds), swept.summaries, comparison, {});
-  CHECK(page.find("Runs with a failover:\n  - KRaft: 15 of 20 (1 unfinished") != std::string::npos);
-  CHECK(page.find("> 30.000 s") != std::string::npos);
+  const SweepFacts facts = fixture::facts(kSeeds);
+  const Result result = sweep_result(facts, swept.summaries, &comparison);
+  CHECK(fixture::text(result).contains("Runs with a failover: KRaft: 15 of 20 (1 unfinished"));
+  CHECK(fixture::verbose(result).contains(">= 30 s"));
 }
 
 TEST_CASE("what a design does to nodes that live makes it no better, and is named") {
@@ -241,8 +248,9 @@ TEST_CASE("a limit is kept, broken or open") {
   Swept swept;
   swept.summarise_all();
   const measure::Metric& lost = *measure::find_metric("unavailable_controller");
-  const Comparison comparison = compare(swept.summaries, {.limits = {{.metric = &lost, .share = 0.1, .text = "a"},
-                                                                     {.metric = &lost, .share = 9.0, .text = "b"}}});
+  const Comparison comparison =
+      compare(swept.summaries,
+              {.limits = {{.metric = &lost, .share = 0.1, .text = "a"}, {.metric = &lost, .share = 9.0, .text = "b"}}});
   CHECK(comparison.limits.at(0).held == false);
   CHECK(comparison.limits.at(1).held == true);
 }
@@ -265,20 +273,20 @@ TEST_CASE("failovers of several faults are told apart by the moment of their fau
   second.fault_at = kraft::Time(std::chrono::seconds(50));
   swept.result.runs[0].measures.failovers.push_back(second);
   swept.summarise_all();
-  const std::string text = sweep_text(fixture::build(), fixture::facts(kSeeds), swept.summaries, {});
+  const std::string text = fixture::verbose(sweep_result(fixture::facts(kSeeds), swept.summaries));
   CHECK(text.find("(21 failovers)") != std::string::npos);
   CHECK(text.find("crash active_controller at 30s (20 failovers)") != std::string::npos);
   CHECK(text.find("crash active_controller at 50s (1 failover)") != std::string::npos);
 }
 
-TEST_CASE("sides with long names are letters in tables") {
+TEST_CASE("a long name of a side is in the title of its table, and not above a column") {
   Swept swept;
   swept.summarise_all();
   swept.sides[0].label = "baseline";
   swept.sides[1].label = "--set /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500";
-  const std::string page = text_of(swept, fixture::facts(kSeeds));
-  CHECK(page.find("\nA: baseline\nB: --set /cluster") != std::string::npos);
-  CHECK(page.find("\n  A  ") != std::string::npos);
+  const std::string page = comparison_text(swept, fixture::facts(kSeeds));
+  CHECK(page.contains("\n" + swept.sides[1].label + " compared with the baseline"));
+  CHECK(page.contains(" baseline  variant  "));
 }
 
 TEST_CASE("the line that reproduces a run has what the command line said of its scenario") {
@@ -303,9 +311,9 @@ TEST_CASE("nothing to chart, nobody to pair: empty sides still make a page and a
   swept.summarise_all();
   const SweepFacts facts{
       .seeds = {.first = 1, .last = 20}, .rule = {.ending = scenario::Ending::kInterrupted}, .samples = true};
-  const std::string page = text_of(swept, facts);
+  const std::string page = comparison_text(swept, facts);
   CHECK(page.find("No run completed.") != std::string::npos);
-  CHECK(page.find("All runs passed") == std::string::npos);
+  CHECK(page.starts_with("INCONCLUSIVE"));
   const Comparison comparison = compare(swept.summaries, {.metrics = {measure::find_metric("controller_failover")}});
   const auto json = sweep_result(facts, swept.summaries, &comparison).json();
   CHECK(json["findings"].at(0)["difference"].is_null());

@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "tests/sim/report/fixture.hpp"
+
 namespace {
 
 using namespace kraftsim;
@@ -40,9 +42,11 @@ TEST_CASE("a failure that was shrunk is told with its files") {
   SwarmFacts facts{.seeds = {1, 20}, .wall_ns = 1, .kept = {}};
   facts.kept.push_back(
       {17, "out/seed_17.json", "out/seed_17.shrunk.json", scenario::ShrinkResult{}, "out/seed_17.html"});
-  const std::string text = swarm_text({}, facts, failed(), {});
-  CHECK(has(text, "replay     kraftsim replay out/seed_17.shrunk.json\n  explain    kraftsim explain "
-                  "out/seed_17.shrunk.json\n  report     out/seed_17.html\n"));
+  const std::string text = fixture::text(swarm_result(facts, failed()));
+  for (const char* part : {"  kraftsim replay out/seed_17.shrunk.json\n", "  kraftsim explain out/seed_17.shrunk.json\n",
+                           "  out/seed_17.html\n"}) {
+    CHECK(has(text, part));
+  }
   CHECK(has(swarm_junit(facts, failed()),
             "\nreplay: kraftsim replay out/seed_17.shrunk.json\nHTML report: out/seed_17.html<"));
   CHECK(has(swarm_result(facts, failed()).json_text(), R"("page": "out/seed_17.html")"));

@@ -1,17 +1,16 @@
-// What reports of many runs state before their figures, and lower bounds in the report of tune.
+// What reports of many runs state beside their figures, and lower bounds in the report of tune.
 #include <doctest/doctest.h>
 
 #include "sim/analysis/experiment/kept_runs.hpp"
+#include "sim/report/data/run_result.hpp"
 #include "sim/report/data/sweep_result.hpp"
-#include "sim/report/html/page.hpp"
-#include "sim/report/text/text.hpp"
 #include "sim/report/tuning.hpp"
 #include "tests/sim/report/fixture.hpp"
 
 namespace kraftsim::report {
 namespace {
 
-TEST_CASE("lost metadata precedes what is not modelled, and both precede the figures, also after saving") {
+TEST_CASE("the default report begins with lost metadata, and has it before what is not modelled, also after saving") {
   const scenario::Scenario scenario = fixture::scenario();
   scenario::SweepResult result = fixture::sweep(3);
   result.runs[0].measures.not_modelled = {
@@ -24,14 +23,15 @@ TEST_CASE("lost metadata precedes what is not modelled, and both precede the fig
   const SweepFacts facts = fixture::facts(3);
   const std::string lost = "ZooKeeper: committed metadata lost in 2 of 3 runs, up to 7 (seed 3).";
   const std::string gap = "KRaft, not modelled in 1 of 3 runs: log recovery takes no time.";
-  for (const std::string& text : {sweep_text(fixture::build(), facts, summaries, {}),
-                                  compare_text(fixture::build(), facts, summaries, compare(summaries, {}), {})}) {
-    CAPTURE(text);
-    REQUIRE(text.contains("p50"));
-    CHECK(text.find(lost) < text.find(gap));
-    CHECK(text.find(gap) < text.find("p50"));
+  const Comparison comparison = compare(summaries, {});
+  for (const Result& each : {sweep_result(facts, summaries), sweep_result(facts, summaries, &comparison)}) {
+    CHECK(fixture::text(each).starts_with("DATA LOSS"));
+    for (const std::string& text : {fixture::text(each), as_html(each.page())}) {
+      CAPTURE(text);
+      CHECK(text.contains(gap));
+      CHECK(text.find(lost) < text.find(gap));
+    }
   }
-  CHECK(page(facts, summaries, nullptr).find(R"("notes":[")" + lost + R"(",")" + gap) != std::string::npos);
   const auto json = sweep_result(facts, summaries).json();
   CHECK(json["configurations"][0]["not_modelled"][0]["mechanism"] == "log_recovery");
   CHECK(json["configurations"][1]["losses"][0]["max"] == 7);
@@ -61,9 +61,9 @@ TEST_CASE("equal caveats of several configurations share a sentence, which names
 TEST_CASE("the report of a run in two modes states an equal caveat once") {
   std::vector<scenario::RunResult> runs = fixture::sweep(1).runs;
   for (scenario::RunResult& run : runs) run.measures.not_modelled = {{measure::GapId::kLogRecovery, "a shared gap"}};
-  const std::string text = run_text(fixture::build(), fixture::scenario(), runs, {});
+  const std::string text = fixture::text(run_result(fixture::scenario(), runs));
+  CHECK(text.contains("a shared gap"));
   CHECK(text.find("a shared gap") == text.rfind("a shared gap"));
-  CHECK(text.contains("Not modelled, as stated above: log recovery."));
 }
 
 TEST_CASE("tune shows a failover that did not end as a lower bound") {
@@ -71,7 +71,7 @@ TEST_CASE("tune shows a failover that did not end as a lower bound") {
   scenario::Tuned tuned;
   tuned.curve.push_back({.runs = 2, .back = measure::Censored(samples)});
   const scenario::TuneOptions how{.metric = measure::find_metric("active"), .keep_going = {}, .tell = {}};
-  CHECK(tuning_text(fixture::scenario(), tuned, how, {}).contains("1.000 s  > 90.000 s"));
+  CHECK(fixture::text(tuning_result(fixture::scenario(), tuned, how, {})).contains("1 s, >= 90 s"));
   const auto replaced = tuning_result(fixture::scenario(), tuned, how, {}).json()["curve"][0]["failover_ns"];
   CHECK(replaced["p50"] == 1'000'000'000);
   CHECK(replaced["p99"].is_null());
