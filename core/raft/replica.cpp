@@ -370,6 +370,16 @@ Time Replica::role_deadline() const {
   return kNever;
 }
 
+std::vector<Time> Replica::deadlines() const {
+  std::vector<Time> all{role_deadline(), requests_.deadline(), shutdown_deadline_.value_or(kNever),
+                        snapshots_.size() > 1 ? next_clean_ : kNever};
+  if (role() != Role::kLeader) return all;
+  const Leader& leader = quorum_.as<Leader>();
+  all.insert(all.end(), {leader.check_quorum_deadline, leader.begin_epoch_deadline, leader.purgatory.deadline(),
+                         leader.pending_change ? leader.pending_change->deadline : kNever});
+  return all;
+}
+
 // ---- what a step says, writes and commits ----
 
 std::vector<Message>& Replica::outbox(Turn& turn) {

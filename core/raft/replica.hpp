@@ -78,6 +78,8 @@ class Replica {
   /// Leader only: where its epoch starts in the log.
   [[nodiscard]] Offset epoch_start_offset() const { return quorum_.as<Leader>().epoch_start_offset; }
   [[nodiscard]] Time wake_at() const { return wake_at_; }
+  /// The deadlines of which `wake_at` is the earliest, in no particular order. Some may be kNever.
+  [[nodiscard]] std::vector<Time> deadlines() const;
 
  private:
   /// One step under way: when it is, what it yields, and whether the role changed since the last look.

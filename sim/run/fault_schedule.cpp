@@ -91,7 +91,11 @@ const cluster::Injected* FaultSchedule::strike(std::size_t index, cluster::Contr
   AppliedFault& applied = fault_schedule_.back();
   const cluster::Injected& injected = applied.injected;
   if (cluster::sets_machine(injected.action)) setting_.push_back(fault_schedule_.size() - 1);
-  if (world.trace().enabled()) world.note(cluster::NodeId(-1), injected.text);
+  const Duration length = cluster::length(injected.action);
+  if (world.trace().enabled()) {
+    const bool persists = length == Duration{} && traits(injected.action).persistence != cluster::Persistence::kNone;
+    world.note_fault(injected.nodes, injected.text, persists ? kraft::kNever : world.now() + length);
+  }
   if (traits(injected.action).is_roll() && !injected.nodes.empty()) {
     ++left_;
     watchers_.begin_roll(injected, index, world);
@@ -100,7 +104,7 @@ const cluster::Injected* FaultSchedule::strike(std::size_t index, cluster::Contr
   }
   if (!injected.nodes.empty()) note_executed(planned, injected, world.now());
   schedule_toggle(world, fault_schedule_.size() - 1);
-  if (const Duration length = cluster::length(injected.action); length > Duration{}) {
+  if (length > Duration{}) {
     ++left_;
     schedule(world, world.now() + length, Due::kFaultEnd, fault_schedule_.size() - 1);
   }

@@ -48,6 +48,12 @@ Time end_of_poll(const HostedReplica& replica, Time now, Time deadline) {
   return now + std::chrono::ceil<std::chrono::milliseconds>(deadline - now);
 }
 
+[[gnu::noinline]] void trace_raft_step(world::World& world, const Host& host, const raft::Effects& effects) {
+  world.note(host.id, line(effects, world.local_now(host.id)));
+  const raft::Replica* const replica = host.replica()->native_replica();
+  if (replica != nullptr) world.note_deadlines({host.id, kRaftThread}, replica->deadlines());
+}
+
 /// The JVM loads and links the code of a role when the process first enters it.
 [[gnu::always_inline]] inline void charge_first_use(world::World& world, Host& host) {
   const auto role = static_cast<std::uint8_t>(1U << static_cast<unsigned>(host.replica()->role()));
@@ -208,7 +214,7 @@ void KraftCluster::settle_raft(Host& host) {
     world_->die_of_disk(host.id);
     return end_process(host);
   }
-  if (world_->trace().enabled()) world_->note(host.id, line(effects, world_->local_now(host.id)));
+  if (world_->trace().enabled()) trace_raft_step(*world_, host, effects);
   // Kafka answers a waiting pre-vote before it sends its own, so the cost of that role must not hold back its requests.
   const bool sends_first = host.replica()->role() == raft::Role::kProspective;
   if (!sends_first) charge_first_use(*world_, host);

@@ -64,6 +64,30 @@ engine::TraceEntry World::describe(const Event& event) const {
       event);
 }
 
+TimerCauses::Origin World::origin() const {
+  const auto* const message = happening_.event == current_ ? get_if<Arrived>(&happening_.what) : nullptr;
+  return {current_, now_, message != nullptr ? std::optional(message->from) : std::nullopt};
+}
+
+void World::note_deadlines(ThreadOf thread, std::span<const Time> deadlines) {
+  timer_causes_.declare(thread, deadlines, origin());
+}
+
+void World::note_fault(const std::vector<NodeId>& nodes, const std::string& text, Time until) {
+  note(NodeId(-1), text);
+  timer_causes_.add({current_, until, nodes, text});
+}
+
+void World::trace_timer(ThreadOf who, Time time) { timer_causes_.set(who, time, local_now(who), origin()); }
+
+std::optional<TimerCauses::Origin> World::take_timer_origin(const Event& event) {
+  const auto* const due = get_if<TimerDue>(&event);
+  if (due == nullptr) return std::nullopt;
+  const ThreadOf who(due->node, due->thread);
+  const Time time = at(who.node).threads[who.thread].timer_at;
+  return time <= local_now(who) ? timer_causes_.expire(who, time) : std::nullopt;
+}
+
 std::string line(const Happening& happening) {
   const std::string what = visit(
       overloaded{

@@ -56,7 +56,6 @@ struct Thread {
   Duration skipped{};                 // by the suspensions that have ended
   engine::Handle timer_entry;
   std::uint32_t timer = 0;  // counts settings
-  EventId timer_set_by = 0;
   std::uint8_t timer_first_percent = 0;  // see World::check_timer_first; 0: in the order of arrival
   Time slowed_until{};       // see World::note_slowed
   Duration slowed_by{};

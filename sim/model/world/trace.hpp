@@ -1,8 +1,8 @@
 // Trace: the typed record of a run, one entry per processed event, and notes hung under it.
 //
-// An entry has the event's cause, so that a chain of causes can be walked back to a fault or to the start; "armed by"
-// is the same link for timers. Entries hold their text in the project's one notation. Off by default: a run that is not
-// traced pays one branch per event.
+// An entry has the event's cause, so that a chain of causes can be walked back to a fault or to the start. That of a
+// timer is the event that set its deadline. Entries hold their text in the project's one notation. Off by default: a
+// run that is not traced pays one branch per event.
 #pragma once
 
 #include <cstdint>

@@ -130,13 +130,20 @@ bool World::dispatch(Event& event) {
 
 bool World::dispatch_traced(Event& event) {
   engine::TraceEntry entry = describe(event);
+  const std::optional<TimerCauses::Origin> timer = take_timer_origin(event);
+  const NodeId node = entry.node;
   remark_ = nullptr;
   const bool told = dispatch(event);
   entry.at = now_;
   entry.event = current_;
-  entry.cause = cause_;
+  entry.cause = timer ? timer->event : cause_;
   if (remark_ != nullptr) entry.text += std::string(" [") + remark_ + "]";
   trace_.add(std::move(entry));
+  if (!timer) return told;
+  for (const TimerCauses::Fault& fault : timer_causes_.faults_since(*timer, node)) {
+    const std::string text = "fault while the timer ran: " + fault.text;
+    trace_.add({now_, current_, fault.event, node, engine::TraceEntry::Kind::kNote, text});
+  }
   return told;
 }
 
@@ -275,11 +282,12 @@ bool World::handle(HandOverDue& due) {
 // ---- timers ---------------------------------------------------------------------------------------------------------
 
 void World::set_timer(ThreadOf who, Time time) {
+  if (trace_.enabled()) [[unlikely]]
+    trace_timer(who, time);
   Process& process = running(who.node);
   Thread& thread = process.threads[who.thread];
   ++thread.timer;
   thread.timer_at = time;
-  thread.timer_set_by = current_;
   if (time == kNever || thread.timer_entry_at <= process.clock_of(thread).reads_at(time + thread.skipped, now_)) return;
   queue_.cancel(thread.timer_entry);
   arm_timer(process, thread);
@@ -314,7 +322,6 @@ bool World::handle(TimerDue& due) {
     return false;
   }
   thread.timer_at = kNever;
-  cause_ = thread.timer_set_by;
   if (process.is_idle(thread, now_)) return begin_turn(process, thread, TimerFired{process.node, due.thread});
   return offer(process, thread,
                {.event = current_, .what = TimerFired{process.node, due.thread}, .timer = thread.timer});

@@ -44,6 +44,7 @@
 #include "sim/model/world/process.hpp"
 #include "sim/model/world/process_table.hpp"
 #include "sim/model/world/profile.hpp"
+#include "sim/model/world/timer_causes.hpp"
 
 namespace kraftsim::world {
 
@@ -331,6 +332,10 @@ class World {
   [[nodiscard]] const engine::Trace& trace() const { return trace_; }
   /// Hangs a line under the present event, if tracing.
   void note(NodeId node, std::string text);
+  /// Only while tracing. The thread has these deadlines, and is about to set its timer for the earliest.
+  void note_deadlines(ThreadOf thread, std::span<const Time> deadlines);
+  /// Only while tracing. As `note`, for a fault that is injected on these nodes and is in effect until that time.
+  void note_fault(const std::vector<NodeId>& nodes, const std::string& text, Time until);
   /// The event being dealt with; 0 between two calls of `advance` the last of which returned nullptr.
   [[nodiscard]] EventId current_event() const { return current_; }
   void reseed(const engine::Reseed& reseed);
@@ -483,6 +488,10 @@ class World {
 
   // ---- what happened (describe.cpp) ----
   [[nodiscard]] engine::TraceEntry describe(const Event& event) const;
+  [[nodiscard]] TimerCauses::Origin origin() const;
+  [[gnu::noinline]] void trace_timer(ThreadOf who, Time time);
+  /// Of the timer that this event makes expire, if it does.
+  [[nodiscard]] std::optional<TimerCauses::Origin> take_timer_origin(const Event& event);
   /// What became of the present event, if not the usual.
   void remark(const char* text) { remark_ = text; }
 
@@ -518,6 +527,7 @@ class World {
   Happening happening_;
   Impairments impairments_;      // not taken yet
   std::vector<NodeId> stalled_;  // the disks whose latest report has a stall
+  TimerCauses timer_causes_;
 };
 
 }  // namespace kraftsim::world

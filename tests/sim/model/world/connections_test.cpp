@@ -548,7 +548,7 @@ TEST_CASE("each processed event is traced with its cause; what waited names what
   CHECK(lines == Log{"0.011000s #5<-0 n1 message 0->1 Vote [waits]", "0.011000001s #6<-0 n1 message 0->1 Fetch [waits]",
                      "0.015000s #8<-5 n1 process takes its next turn", "0.015000s #8<-8 n1 note looks at it",
                      "0.015000s #9<-6 n1 process takes its next turn", "0.015000s #9<-9 n1 note looks at it",
-                     "0.020000s #7<-0 n1 timer due [not yet]", "0.025000s #10<-9 n1 timer due"});
+                     "0.020000s #7<-0 n1 timer due [not yet]", "0.025000s #10<-8 n1 timer due"});
   CHECK(lab.world.events() == events + 6);  // each has one line, and there are two notes
 }
 
