@@ -293,9 +293,6 @@ scenario::Document live_timeline(const scenario::Scenario& scenario, const scena
                                  std::int64_t now_ns) {
   scenario::Document chart = timeline_data(scenario, run, /*with_series=*/false, /*with_events=*/false);
   chart["ended_ns"] = now_ns;
-  doc::Viewer viewer = timeline_viewer(run.measures, 0);
-  static const std::regex kOpenEnd("(any more, )?until the end( of the run)?");
-  for (doc::Item& event : viewer.events) event.text = std::regex_replace(event.text, kOpenEnd, "so far");
   doc::Page page;
   if (run.verdict == scenario::Verdict::kViolated)
     page.section("Violation").add(doc::Paragraph{doc::sentence(failure_phrase(run))});
@@ -303,7 +300,7 @@ scenario::Document live_timeline(const scenario::Scenario& scenario, const scena
   for (const measure::NotModelled& gap : run.measures.not_modelled)
     gaps.push_back({.text = gap.text, .tone = doc::Tone::kWarning});
   page.section("Not modelled").add(std::move(gaps));
-  page.section(title(run.coordination)).add(std::move(viewer));
+  page.section(title(run.coordination)).add(live_viewer(run.measures));
   page.section("Elections").add(election_items(run.measures));
   return {{"html", as_html(page.sections)}, {"charts", scenario::Document::array({std::move(chart)})}};
 }

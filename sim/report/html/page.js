@@ -36,7 +36,7 @@ function addTimeline(place, run, others, shared) {
       picture.layer?.element ?? null, keyOf(picture.looks), element("p", {className: "key"}, KEYS_HINT)));
   link([...items, ...others], picture);
   const outages = run.tables.unavailable.flatMap((row) => [row.from_ns, row.to_ns ?? run.ended_ns]);
-  view.fit(run.ended_ns, [...outages, ...items.map((item) => spanOf(item)[0])]);
+  view.fit(run.duration_ns ?? run.ended_ns, [...outages, ...items.map((item) => spanOf(item)[0])]);
   if (view.from === undefined) view.show(view.incident);
   new ResizeObserver(() => view.drawSoon()).observe(place);
 }

@@ -29,7 +29,10 @@ function lanesOf(run) {
     if (!lanes.has(name)) lanes.set(name, [[], [], [], []]);
     lanes.get(name)[layer].push({...bar, to: bar.to ?? end, open: bar.to === null});
   };
-  const faults = tables.faults.map((row) => ({from: row.at_ns, to: row.to_ns, text: row.fault}));
+  const faults = [
+    ...tables.faults.map((row) => ({from: row.at_ns, to: row.to_ns ?? end, open: row.to_ns === null, text: row.fault})),
+    ...(run.planned ?? []).map((row) => ({from: row.at_ns, to: row.to_ns, text: `${row.fault} (planned)`, isPlanned: true})),
+  ].sort((a, b) => a.from - b.from);
   for (const row of tables.roles) {
     const role = {leading: "leader", looking: "candidate"}[row.role] ?? row.role;
     add(row.node, ROLES, {from: row.from_ns, to: row.to_ns, look: LOOKS[role] ? role : "waiting",
@@ -139,7 +142,7 @@ function penOf(canvas, width, height) {
 }
 
 class Picture {
-  /// `run`: as report::timeline_data writes it.
+  /// `run`: as report::timeline_data writes it. One in progress also has `duration_ns`, and the `planned` faults.
   constructor(run, view) {
     const {faults, nodes, missed} = lanesOf(run);
     this.lanes = [["faults", [faults]], ...nodes, ...missed].map(([name, layers]) => ({name, layers}));
@@ -254,13 +257,13 @@ class Picture {
 
   drawFaults(pen, faults) {
     faults.forEach((fault, index) => {
-      const x = this.x(fault.from), to = this.x(fault.to ?? this.view.end);
+      const x = this.x(fault.from), to = this.x(fault.to);
       if (to < 0 || x > this.width) return;
-      pen.fillStyle = ink["--ink"];
+      pen.fillStyle = pen.strokeStyle = ink[fault.isPlanned ? "--faint" : "--ink"];
       pen.beginPath();
-      pen.moveTo(x - 5, 4); pen.lineTo(x + 5, 4); pen.lineTo(x, 14);
-      pen.fill();
-      pen.fillRect(x, 17, Math.max(1, Math.min(to, this.width) - x), 2);
+      pen.moveTo(x - 5, 4); pen.lineTo(x + 5, 4); pen.lineTo(x, 14); pen.closePath();
+      if (fault.isPlanned) pen.stroke(); else pen.fill();
+      pen.fillRect(x, 17, Math.max(1, Math.min(to, this.width) - x), fault.isPlanned ? 0.5 : 2);
       const at = Math.max(x + 8, 4), next = index + 1 < faults.length ? this.x(faults[index + 1].from) - 8 : this.width;
       const text = [fault.text, fault.text.split(" ")[0]].find((said) => at + pen.measureText(said).width < next);
       if (text) pen.fillText(text, at, 8);

@@ -269,6 +269,20 @@ doc::Viewer timeline_viewer(const measure::Measures& measures, std::size_t chart
   return viewer;
 }
 
+doc::Viewer live_viewer(const measure::Measures& measures) {
+  doc::Viewer viewer = timeline_viewer(measures, 0);
+  for (std::size_t i = viewer.events.size(); i-- > 0;) {
+    std::string& text = viewer.events[i].text;
+    for (const std::string_view end :
+         {"until the end of the run", "until the end", "by the end of the run"}) {
+      for (std::size_t at = text.find(end); at != std::string::npos; at = text.find(end)) text.replace(at, end.size(), "so far");
+    }
+    // These are the last, so no cause changes its position.
+    if (measures.story[i].kind == measure::Kind::kNeverStruck && i + 1 == viewer.events.size()) viewer.events.pop_back();
+  }
+  return viewer;
+}
+
 std::string explain_command(const scenario::Scenario& scenario, const scenario::RunResult& run) {
   std::string command = reproduce_line(scenario, run);
   constexpr std::string_view kRun = "kraftsim run";

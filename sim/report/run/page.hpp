@@ -23,6 +23,8 @@ void qualify_pass(doc::Page& page, Harm harm, bool has_limits);
 /// The rows of the impact table.
 [[nodiscard]] doc::Items impact_items(const scenario::Scenario& scenario, const scenario::RunResult& run);
 [[nodiscard]] doc::Viewer timeline_viewer(const measure::Measures& measures, std::size_t chart);
+/// The same as chart 0, for a run that has not ended: an interval that is open has lasted "so far".
+[[nodiscard]] doc::Viewer live_viewer(const measure::Measures& measures);
 /// "kraftsim explain FILE --coordination kraft --seed 7".
 [[nodiscard]] std::string explain_command(const scenario::Scenario& scenario, const scenario::RunResult& run);
 

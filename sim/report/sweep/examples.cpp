@@ -109,7 +109,7 @@ void add_examples(const SweepView& sweep, doc::Page& page) {
   }
 }
 
-scenario::Document sweep_chart_data(const SweepView& sweep) {
+scenario::Document distribution_data(const SweepView& sweep) {
   using scenario::Document;
   const std::vector<Summary>& sides = *sweep.sides;
   measure::Metrics metrics;
@@ -124,7 +124,13 @@ scenario::Document sweep_chart_data(const SweepView& sweep) {
   for (const Summary& side : sides) distribution["sides"].push_back(sweep_examples::side_data(side, metrics));
   for (std::size_t i = 0; i < sweep.facts->run_code.size(); ++i)
     distribution["sides"].at(i)["command"] = sweep.facts->run_code[i];
+  return distribution;
+}
 
+scenario::Document sweep_chart_data(const SweepView& sweep) {
+  using scenario::Document;
+  const std::vector<Summary>& sides = *sweep.sides;
+  Document distribution = distribution_data(sweep);
   Document all = Document::array({Document()});
   for (const sweep_examples::Example& example : sweep_examples::examples_of(sweep)) {
     const Side& side = *sides[example.side].side;

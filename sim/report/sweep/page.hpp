@@ -23,6 +23,8 @@ struct SweepView {
 [[nodiscard]] std::string sweep_summary(const SweepView& sweep);
 void add_sweep(const SweepView& sweep, doc::Page& page);
 [[nodiscard]] scenario::Document sweep_chart_data(const SweepView& sweep);
+/// Chart 0 alone, for a page that embeds no runs.
+[[nodiscard]] scenario::Document distribution_data(const SweepView& sweep);
 
 // ---- the parts that those functions combine ----
 
