@@ -137,7 +137,7 @@ include(cmake/SimulatorId.cmake)
 include(cmake/BuiltIn.cmake)
 
 if(KRAFTSIM_WEB OR KRAFTSIM_TESTS)
-  kraftsim_library(web LIBS kraftsim_sim)
+  kraftsim_library(web LIBS $<IF:$<BOOL:${KRAFTSIM_WEB}>,kraftsim_sim,kraftsim_ops>)  # for its sweep; see cmake/Web.cmake
   kraftsim_modules(web IN web COLD MODULES sim/web)
 endif()
 if(KRAFTSIM_WEB)

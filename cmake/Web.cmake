@@ -1,5 +1,11 @@
 # kraftsim.wasm: the simulator for a web page. tools/web puts into KRAFTSIM_LIBRARIES what it is made of.
 
+# The sweep of the command. The other searches and the results files need threads, files or zlib.
+set(search sweep_search sweep_header precision results_file detail/upgrade detail/format1)
+list(TRANSFORM search REPLACE ".+" "sim/analysis/search/\\0.cpp")
+kraftsim_objects(kraftsim_group_sweep kraftsim_web 0 ${search} sim/report/search/sweep_report.cpp)
+target_compile_options(kraftsim_group_sweep PRIVATE ${kraftsim_cold_options})
+
 # The C++ library, since Debian's for WebAssembly knows no exceptions.
 set(llvm ${KRAFTSIM_LIBRARIES}/llvm)
 if(NOT EXISTS ${llvm})

@@ -98,7 +98,7 @@ def test_the_help_and_the_tutorial_use_one_scenario(command: Path, repository: P
 
 
 def test_the_notebooks_and_the_playground_use_that_scenario(repository: Path) -> None:
-    files = [*repository.glob("notebooks/*.ipynb"), *repository.glob("sim/web/playground.mjs")]
+    files = [*repository.glob("notebooks/*.ipynb"), *repository.glob("sim/web/page/playground.mjs")]
     for path in [*files, repository / "sim/web/scenes.json"]:
         assert not re.search(r'"demo\\?"', path.read_text()), path
 

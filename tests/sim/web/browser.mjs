@@ -1,255 +1,214 @@
-// The playground in a real browser: a click kills the leader, another one is elected, and the scenario that is left gives
-// the same digest on the command line. Ends with 1 and says what is wrong.
-//   node tests/sim/web/browser.mjs build/web KRAFTSIM BROWSER FOLDER   screenshots go to FOLDER
-import {execFileSync} from "node:child_process";
-import {createServer} from "node:http";
-import {readFileSync, writeFileSync, existsSync, mkdirSync} from "node:fs";
-import {extname, join, normalize} from "node:path";
-import {start} from "../../support/browser.mjs";
+// The playground in a real browser: what its controls do, what it says, and whether it fits the window.
+// Screenshots go to the test's folder (driver.mjs).
+import {join} from "node:path";
+import {run} from "./driver.mjs";
 
-const [site, kraftsim, browserPath, folder] = process.argv.slice(2);
-mkdirSync(folder, {recursive: true});
+const PAUSE = {version: 1, description: "Broker 1 pauses for 12 s.", duration: "40s",
+               cluster: {topics: [{partitions: 12, replication: 3}]},
+               workload: [{clients: {producers: 4, consumers: 4, acks: "all"}}],
+               faults: [{at: "10s", pause: {node: "broker:1", for: "12s"}}]};
 
-const TYPES = {".html": "text/html", ".mjs": "text/javascript", ".js": "text/javascript", ".json": "application/json",
-               ".css": "text/css", ".wasm": "application/wasm"};
-const server = createServer((request, response) => {
-  const path = join(site, normalize(new URL(request.url, "http://x").pathname).replace(/\/$/, "/index.html"));
-  if (!existsSync(path)) return response.writeHead(404).end();
-  response.writeHead(200, {"content-type": TYPES[extname(path)] ?? "text/plain"}).end(readFileSync(path));
-});
-await new Promise((ready) => server.listen(0, "127.0.0.1", ready));
-const address = `http://127.0.0.1:${server.address().port}/`;
-
-const {isFirefox, expect, inspect, end, ...browser} = await start(browserPath);
-const DESKTOP = {width: 1440, height: 900};
-const open = async (options = {}, where = address) => {
-  const page = await browser.open(where, {viewport: DESKTOP, ...options});
-  await page.waitForSelector("#happened[data-kind]", {timeout: 60000});
-  return page;
-};
-/// Performs an action and waits for the status message of this kind that it causes.
-const until = async (page, kind, action) => {
-  await page.locator("#happened").evaluate((status) => { delete status.dataset.kind; });
-  await action();
-  await page.waitForSelector(`#happened[data-kind=${kind}]`, {timeout: 60000});
-};
-const select = (page, id, value) => until(page, "ready", () => page.locator(id).selectOption(value));
-const reaches = (page, seconds) => page.waitForSelector(`#now[data-seconds="${seconds.toFixed(1)}"]`, {timeout: 60000});
-const goTo = async (page, seconds) => {
-  await page.locator("#time").fill(String(seconds));
-  await reaches(page, seconds);
-};
-const node = (page, name) => page.locator(`[data-node="${name}"]`).first();
-const inject = async (page, type, name) => {
-  await page.locator(`#deeds [value=${type}]`).check();
-  await until(page, "fault", () => node(page, name).click());
-};
-const stateOf = (page, name) => node(page, name).getAttribute("data-state");
-const names = (page, selector) => page.locator(selector).evaluateAll((all) => all.map((one) => one.dataset.node));
-const active = async (page) => (await names(page, "[data-active]"))[0] ?? null;
-const figure = (page, key) => page.locator(`[data-figure=${key}]`).last().getAttribute("data-value");
-
-/// Checks that the controls, the status, every node and every timeline are visible without scrolling.
-const fitsOneScreen = async (page, what) => {
-  const hidden = await page.evaluate(async () => {
-    scrollTo(0, 0);
-    await new Promise(requestAnimationFrame);
-    const parts =
-        document.querySelectorAll("#top, #playback, #fault-bar, #apart, [data-figure], [data-node], #runs .lanes");
-    const entries = await new Promise((resolve) => {  // also accounts for clipping by a scrolling panel
-      const observer = new IntersectionObserver((all) => {
-        observer.disconnect();
-        resolve(all);
+await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
+  const user = await open(), {page} = user;
+  const shoot = (name, of = page, fullPage = false) => of.screenshot({path: join(folder, `${name}.png`), fullPage});
+  const active = async () => (await user.names("[data-active]"))[0];
+  const faults = () => user.at("#fault-list li > span").allTextContents();
+  /// Checks that these parts are in the window, also where a panel could clip them.
+  const inSight = async (what, selector, of = page) => {
+    const hidden = await of.evaluate(async (all) => {
+      await new Promise(requestAnimationFrame);
+      const entries = await new Promise((resolve) => {
+        const observer = new IntersectionObserver(resolve);
+        for (const part of document.querySelectorAll(all)) observer.observe(part);
       });
-      for (const part of parts) observer.observe(part);
-    });
-    return entries.filter((entry) => entry.intersectionRatio < 0.99).map(({target}) => target.outerHTML.slice(0, 70));
-  });
-  expect(hidden.length === 0, [`${what}: the main panels fit one screen`, ...hidden].join("\n      "));
-};
-
-try {
-  // ---- the dashboard ----
-  const page = await open();
-  const times = await page.evaluate(() => ({paint: performance.getEntriesByName("first-contentful-paint")[0]?.startTime,
-                                            run: performance.getEntriesByName("first-run")[0]?.startTime}));
-  console.log(`first paint after ${Math.round(times.paint)} ms, first run after ${Math.round(times.run)} ms`);
-  expect(await page.locator("#scenario").inputValue() === "demo_like_for_like", "the fair comparison opens first");
-  await select(page, "#scenario", "demo");  // it has dedicated controllers too
-  expect((await names(page, "[data-rack=a] [data-node]")).join() === "broker 1,broker 4", "nodes are grouped by rack");
-  expect(await figure(page, "offline") === "0" && await figure(page, "under_replicated") === "0",
-         "the cluster starts healthy");
-  await goTo(page, 14);
-  await page.locator("#long").selectOption("30s");
-  await inject(page, "pause", "broker 2");
-  await inject(page, "partition", "broker 4");
-  await goTo(page, 20);
-  expect(Number(await figure(page, "offline")) > 0, "the partitions of two unreachable brokers are offline");
-  await goTo(page, 32);
-  const states = await Promise.all(["controller 3", "broker 1", "broker 2", "broker 4"].map((name) => stateOf(page, name)));
-  expect(states.join() === "down,running,paused,isolated", `nodes show their states: ${states}`);
-  expect(await figure(page, "offline") === "0" && Number(await figure(page, "under_replicated")) > 0,
-         "once they are fenced, their partitions are under-replicated instead");
-  await fitsOneScreen(page, "demo");
-  await page.screenshot({path: join(folder, "playground.png")});  // docs/figures/playground.png
-  await inspect(page, "1440 pixels, light");
-  await page.locator("#long").selectOption("10s");
-
-  // ---- a click kills the leader ----
-  await select(page, "#scenario", "crash_leader_60s_r3");
-  await goTo(page, 2);
-  const first = await active(page);
-  await inject(page, "crash", first);
-  expect(await active(page) === null && await figure(page, "controller") === "none", `a click kills ${first}`);
-  await goTo(page, 8);
-  const second = await active(page);
-  expect(second !== null && second !== first && await figure(page, "controller") === second, `${second} is elected`);
-
-  const digestOf = async (name) => {
-    await page.locator("#digest").evaluate((digest) => { digest.textContent = ""; });
-    await page.locator("[data-opens=share]").click();
-    await page.waitForFunction(() => document.querySelector("#digest").textContent.length === 16);
-    const file = join(folder, name), text = await page.locator("#file").inputValue();
-    writeFileSync(file, text);
-    const told = execFileSync(kraftsim, ["replay", file], {encoding: "utf8"});
-    const here = await page.locator("#digest").textContent();
-    expect(told.includes(here), `${name}: digest ${here} here, and on the command line: ${told.trim()}`);
-    return text;
+      return entries.filter((entry) => entry.intersectionRatio < 0.99).map(({target}) => target.outerHTML.slice(0, 70));
+    }, selector);
+    expect(hidden.length === 0, [`${what} is in the window`, ...hidden].join("\n      "));
   };
-  const killed = JSON.parse(await digestOf("killed.json"));
-  expect(killed.faults.at(-1).crash.restart_after === "10s", "a killed node restarts after the selected duration");
+  const fits = async (what, more = "") => {
+    await page.evaluate(() => scrollTo(0, 0));
+    await inSight(what, `#top, #playback, #fault-bar, [data-tile]${more}`);
+  };
 
-  // ---- back in time, and otherwise ----
-  await page.locator("#rewind").click();
-  await reaches(page, 0);
-  await page.locator("#forward").click();
-  await reaches(page, 1);
-  expect(await active(page) === first, `back at 1 s ${first} is active again`);
-  await inject(page, "pause", first);
-  await goTo(page, 6);
-  expect(await page.locator("#runs .run").count() === 2, "both timelines are shown");
-  await fitsOneScreen(page, "two timelines");
-  const file = await digestOf("otherwise.json");
+  // ---- the dashboard ----
+  expect(await user.at("#scenario").inputValue() === "demo_like_for_like", "the fair comparison opens first");
+  expect(await user.tile("verdict") === "ok: Healthy" && await user.tile("offline") === "ok: 0", "the cluster starts healthy");
+  expect(await page.evaluate(() => [...repaint][0].lanes[0].layers[0].some(({isPlanned, from}) => isPlanned && from === 10e9)),
+         "the timeline has the fault that is still to come");
+  await user.goTo(41);
+  await user.inject("stall_disk", await active(), "30s");
+  await user.goTo(50);
+  expect(await user.tile("metadata_writes") === "bad: Stalled", "a stalled disk shows as stalled metadata writes");
+  await user.select("#scenario", "demo");
+  await user.goTo(14);
+  await user.inject("pause", "broker 2", "30s");
+  expect(/^bad: [1-9]/.test(await user.tile("offline")), "partitions are offline before the time moves");
+  await user.inject("partition", "broker 4", "");
+  await user.goTo(32);
+  const states = await Promise.all(["controller 3", "broker 1", "broker 2", "broker 4"].map((name) => user.state(name)));
+  expect(states.join() === "down,running,paused,isolated", `nodes show their states: ${states}`);
+  await fits("the dashboard", ", .node, #apart, #runs .lanes");
+  await shoot("laptop");
+  await inspect(page, "1366 pixels");
+  await page.setViewportSize({width: 1366, height: 768});
+  await shoot("playground");  // docs/figures/playground.png
+  await page.setViewportSize({width: 1366, height: 650});
 
-  // ---- the link gives the run to somebody else ----
-  await page.evaluate(() => Object.defineProperty(navigator, "clipboard",
-      {value: {writeText: async (text) => { window.clipboardText = text; }}}));
-  await page.locator("#copy-link").click();
-  await page.waitForFunction(() => window.clipboardText);
-  const link = await page.evaluate(() => window.clipboardText);
-  const theirs = await open({}, link);
-  expect(await theirs.locator("#text").inputValue() === file, `a link of ${link.length} characters holds the run`);
-  await theirs.waitForSelector("#happened[data-kind=shared]");
-  await until(theirs, "shared-changed", () =>
-    theirs.evaluate((hash) => { location.hash = hash; }, readFileSync("tests/compat/b66ebc8.link", "utf8").trim()));
-  expect(await active(theirs) !== null, "a link of an earlier release runs, and reports that the digest has changed");
-  await theirs.close();
+  // ---- faults ----
+  await user.click("#fault-list li:last-child [data-does=end]");
+  expect(await user.state("broker 4") !== "isolated", "a click ends a partition that had no end");
+  await user.click(user.node("controller 3"));
+  expect((await user.at("#text").inputValue()).includes('"until": "32s"') && (await user.text(user.node("controller 3"))).includes("starting"),
+         "a click on a killed node ends the scenario's own crash");
+  await user.inject("crash", "broker 1", "soon");
+  expect(await user.at("#fault-error").isVisible() && await user.state("broker 1") === "running", "a wrong duration gets a message");
+  await user.fill("#long", "2.5");
+  await user.at(user.node("broker 1")).dblclick();
+  await user.settle();
+  expect(await user.state("broker 1") === "down" && (await faults()).at(-1).includes("2500ms"), "a double click kills once");
+  await user.goTo(40);
+  await user.goTo(5);
+  expect((await faults()).length === 4, "rewinding keeps the faults");
+  await user.inject("pause", await active());
+  await user.click("#every-event");
+  expect(await user.at("#runs .run").count() === 2, "the previous timeline stays, also beside a trace");
+  expect(await user.at(".node:enabled").count() === 0, "no fault can be injected at the end");
 
-  // ---- the keyboard ----
-  await select(page, "#scenario", "demo");
-  await page.locator("#play").focus();
-  await page.keyboard.press("Enter");
-  await page.waitForFunction(() => document.querySelector("#now").dataset.seconds > 0.5);
-  await page.keyboard.press("Enter");
-  expect(await page.locator("#play").getAttribute("data-playing") === "false", "the keyboard starts and pauses playback");
-  await page.locator("#deeds [value=pause]").press("ArrowLeft");
-  await until(page, "fault", () => node(page, "broker 1").press("Enter"));
-  expect(await stateOf(page, "broker 1") === "down", "the keyboard selects a fault and injects it");
-  await until(page, "fault", () => page.keyboard.press("Enter"));
-  await goTo(page, Math.ceil(await page.locator("#now").getAttribute("data-seconds")) + 4);  // a start takes 3 s
-  expect(await stateOf(page, "broker 1") !== "down", "the node keeps the focus, and starts again");
+  // ---- both modes ----
+  await user.select("#scenario", "demo");
+  await user.select("#mode", "both");
+  await user.goTo(2);
+  await user.inject("crash", "controller 1");
+  expect((await user.text("#happened")).includes("only in KRaft mode"), "a fault that hits one side says so");
+  await user.click("#undo");
+  await user.at("#deeds [value=apart]").check();
+  await user.click("[data-active]");
+  if (isFirefox) await user.click(user.node("broker 5"));
+  else await user.at(user.node("broker 5")).first().dragTo(user.at("#apart"));
+  await user.click("#apart .primary");
+  expect(await user.at("[data-active][data-state=isolated]").count() === 2, "a partition hits the active controller of both");
+  await user.goTo(8);
+  await fits("both modes");
+  await shoot("both");
+  await user.select("#mode", "kraft");
 
-  // ---- KRaft beside ZooKeeper: one click strikes both ----
-  await select(page, "#coordination", "both");
-  await goTo(page, 3);
-  const [controller, broker] = await names(page, "[data-active]");
-  expect(controller.startsWith("controller") && broker.startsWith("broker"), "each cluster has its active controller");
-  await inject(page, "crash", controller);
-  await goTo(page, 8);
-  expect((await names(page, "[data-mode=kraft] [data-active]")).length === 1 && await figure(page, "controller") === "none",
-         "KRaft has another one after 5 s, ZooKeeper has none");
-  await fitsOneScreen(page, "both modes");
+  // ---- verdicts ----
+  await user.select("#scenario", "mistake_two_controllers");
+  await user.goTo(2);
+  for (const name of ["controller 1", "controller 2"]) await user.inject("crash", name, "");
+  await user.goTo(60);
+  expect(await user.tile("verdict") === "warn: DEGRADED" && (await user.text("#result")).includes("Final state: degraded"),
+         "a run that ends without controllers is degraded");
+  await shoot("result", page, true);
+  const limit = (quantile) => ({metric: "unavailable_partitions_longest", over: "sweep", [quantile]: {below: "1s"}});
+  await user.write({...PAUSE, expect: [limit("p50")]});
+  await user.goTo(40);
+  expect(await user.tile("verdict") === "warn: Needs a sweep", "one run does not pass an expectation over all seeds");
+  await user.sweep(4);
+  expect(await user.text("#sweep-report .badge") === "FAIL", "its sweep fails");
+  await shoot("sweep", page, true);
+  for (const key of ["End", "Enter"]) await user.at("#sweep-report canvas").press(key);
+  await user.settle();
+  await inSight("the focus after a sweep's run was opened", ":focus");
+  expect(await user.at("#sweep-stale").isHidden() && await user.text("#result") !== "", "a dot opens the end of its run");
+  await user.goTo(5);
+  await user.inject("crash", "broker 2");
+  expect(await user.at("#sweep-stale").isVisible(), "the sweep is marked once the faults have changed");
+  await user.at("#so-many").fill("5000");
+  await user.at("#run-many").click();
+  await user.at("#sweep-stale").waitFor({state: "hidden"});
+  await user.at("#run-many").click();
+  await page.waitForSelector("#sweep-report[aria-busy=false]");
+  expect(await user.text("#sweep-report .badge") === "INCONCLUSIVE", "a stopped sweep reports its runs as incomplete");
 
-  // ---- a cut between two groups ----
-  await select(page, "#coordination", "kraft");
-  await goTo(page, 3);
-  await page.locator("[value=apart]").check();
-  await page.locator("[data-active]").click();
-  if (isFirefox) await node(page, "broker 5").click();
-  else await node(page, "broker 5").dragTo(page.locator("#apart"));
-  await page.waitForFunction(() => document.querySelectorAll("[data-selected]").length === 2);
-  await until(page, "fault", () => page.locator("#apart .primary").click());
-  await goTo(page, 9);
-  expect((await names(page, "[data-node][data-state=isolated]")).length === 2, "two nodes are isolated");
-  expect(await page.locator("#runs .story li").count() > 1, "the cut has an effect");
+  // ---- the work is kept ----
+  await user.fill("#seed", "7");
+  const shared = await user.share(), text = await user.at("#text").inputValue();
+  expect(JSON.parse(shared.download).faults.length === 2 && kraftsim(shared.download, "replay").includes(shared.digests[0]),
+         "another seed keeps the injected fault, and the download has it");
+  await user.select("#scenes", "0");
+  await user.reload();
+  await user.click("#undo");
+  expect(await user.at("#text").inputValue() === text, "the text survives a scene and a reload");
+  await user.select("#scenario", "election_leader_killed");
+  await user.fill("#seed", "1");
+  await user.write(shared.download);
+  expect((await user.share()).digests[0] === shared.digests[0], "a pasted download runs with its seed");
+  await user.write({...PAUSE, duration: "1000h"});
+  await user.at("#time").fill("3000000");
+  await user.click("#undo");
+  expect(await user.at("#text").inputValue() === shared.download, "Undo interrupts a run that would take hours");
 
-  // ---- every message ----
-  await page.locator("#every-event").click();
-  await page.locator(".finder input").fill("lost");
-  await page.locator(".finder input").press("Enter");
-  expect((await page.locator(".chain [aria-current]").textContent()).includes("lost"),
-         "a message that the cut lost is found");
-  expect(await figure(page, "verdict") === "passed", "a complete run has its final verdict");
-
-  // ---- many seeds: a distribution grows, and a dot is a run ----
-  await until(page, "ready", () => page.locator("#start").click());
-  await goTo(page, 3);
-  await inject(page, "crash", "controller 1");
-  await page.locator("[data-opens=crowd]").click();
-  await page.locator("#so-many").selectOption("50");
-  await page.locator("#run-many").click();
-  await page.waitForFunction(() => document.querySelector("#ran-many").dataset.done > 2, null, {timeout: 60000});
-  expect(await page.locator("#ran-many").getAttribute("data-done") < 50, "the distribution is seen while it grows");
-  await page.waitForSelector('#ran-many[data-done="50"]', {timeout: 240000});
-  const slowest = page.locator(".spread tbody tr").first().locator("button").last();
-  const [seed] = (await slowest.textContent()).match(/\d+$/);
-  await page.screenshot({path: join(folder, "crowd.png"), fullPage: true});
-  await until(page, "seed", () => slowest.click());
-  expect(await page.locator("#luck").inputValue() === seed, `a click opens seed ${seed}, the slowest`);
-  expect(await page.locator("#runs .story [data-kind=fault]").count() === 2, "with the injected fault");
-
-  // ---- the editor ----
-  await page.locator("[data-opens=writing]").click();
-  await page.locator("#text").fill('{"version": 1,\n "duratoin": "10s"}');
-  await page.locator('#problems [data-line="2"]', {hasText: "duration"}).waitFor();
-  await page.locator("#text").fill('{"version": 1, "faults": [{"at": "5s", "pau');
-  await page.locator("#text").press("End");
+  // ---- bad input ----
+  await user.fill("#seed", "abc");
+  expect(await user.at("#seed-error").isVisible() && (await user.share()).digests[0] === shared.digests[0],
+         "a wrong seed gets a message, and changes nothing");
+  expect(await user.follow(`${shared.link}.`) === "shared", "a link with a full stop opens");
+  const cut = await open({}, shared.link.slice(shared.link.indexOf("#"), -30));
+  await cut.page.waitForSelector("#notice[data-kind=damaged]");
+  expect(await cut.tile("verdict") === "ok: Healthy", "a cut link gets a message, and leaves a working page");
+  await cut.page.close();
+  for (const [line, pattern] of [['"duratoin": "10s"', /Line 2: Did you mean duration/], ['"engine": "kafka"', /Line 2: .*Kafka engine/],
+                                 ['"expect": [{"metric": "controler_failover"}]', /Line 2: Did you mean controller_failover/]]) {
+    await user.write(`{"version": 1, "description": "d", "duration": "9s",\n ${line}}`);
+    expect(pattern.test(await user.text("#problems")) && await user.text("#lines") === "1\n2", `the editor reports ${line}`);
+  }
+  expect(await user.at("#dashboard[data-stale]").count() === 1 && await user.at("#save[href]").count() === 0,
+         "the former run is marked, and cannot be downloaded");
+  await shoot("editor", page, true);
+  await user.at("#text").fill('{"version": 1, "faults": [{"at": "5s", "pau');
+  await user.at("#text").press("End");
   await page.waitForFunction(() => document.querySelector("#fits").textContent === "pause");
-  await page.locator("#text").press("Control+ ");
+  await user.at("#text").press("Control+ ");
   await page.keyboard.press("Enter");
-  expect((await page.locator("#text").inputValue()).endsWith('"at": "5s", "pause": {}'), "the keyboard completes a key");
-  await page.waitForFunction(() => document.querySelector("#fits").textContent.includes("node"));
+  expect((await user.at("#text").inputValue()).endsWith('"at": "5s", "pause": {}'), "the keyboard completes a key");
   const markup = "<img src=x>";
-  await page.locator("#text").fill(JSON.stringify({version: 1, description: markup, duration: "10s", coordination: ["kraft"],
-                                                   cluster: {controllers: {count: 3}, brokers: {count: 1, racks: [markup]}}}));
-  await until(page, "ready", () => page.locator("#apply").click());
-  expect(await page.locator("#scenario").inputValue() === "", "an edited scenario is not listed as a built-in one");
-  expect(await page.locator("[data-rack]").getAttribute("data-rack") === markup && await page.locator("img").count() === 0,
-         "text from a scenario is not interpreted as HTML");
+  await user.write({version: 1, name: markup, description: markup, duration: "10s", cluster: {brokers: {racks: [markup]}},
+                    faults: [{at: "1s", crash: {node: `rack:${markup}`}}]});
+  await user.goTo(10);
+  await user.sweep(1);
+  expect((await user.text("#nodes")).includes(markup) && await user.at("img").count() === 0, "a scenario's text stays text");
 
-  // ---- a guided scene ----
-  await page.locator("#scenes button").nth(1).click();
-  await page.waitForSelector("#play[data-playing=true]");
-  await page.locator("#speed").selectOption("20");
-  await reaches(page, 7);
-  expect(await page.locator("#told").isVisible(), "a guided scene plays to its first stop");
-  await fitsOneScreen(page, "a guided scene");
+  // ---- a scene, by keyboard, and its trace ----
+  await user.select("#scenes", "0");
+  await user.at("#next").press("Enter");
+  await page.waitForSelector('#now[data-seconds="5.5"]');
+  await user.goTo(9);
+  expect((await user.text("#scene-step")).startsWith("Step 3") && (await user.text("#happened")).startsWith("6.9 s"),
+         "the scene's step and the latest event follow the time");
+  await fits("a scene", ", #scene, .node, #runs .lanes");
+  await shoot("scene");
+  await user.at("#deeds [value=pause]").press("ArrowLeft");
+  await user.at(user.node("controller 1")).press("Enter");
+  await user.settle();
+  expect(await user.state("controller 1") === "down" && (await user.text("#told")).includes("changed"),
+         "the keyboard injects a fault, and the scene says that the run has changed");
+  await user.click("#restart-scene");
+  await user.click("#leave");
+  await user.click("#every-event");
+  await user.at(".finder input").fill("Vote e1 pre");
+  await user.at(".finder input").press("Enter");
+  const chain = (await user.at(".chain ol").first().locator("li").allTextContents()).slice(-3);
+  expect(/4\.92.*FetchResponse/.test(chain[0]) && chain[1].includes("crash controller:3"),
+         `a vote request leads to the last Fetch and the crash:\n      ${chain.join("\n      ")}`);
+  await fits("the causal chain", ", .chain [aria-current]");
+  await shoot("trace");
   await page.close();
 
-  // ---- looks ----
-  for (const [width, height, colorScheme] of [[400, 800, "light"], [1440, 900, "dark"], [2500, 1400, "light"]]) {
-    const seen = await open({viewport: {width, height}, colorScheme,
-                             ...isFirefox ? {} : {isMobile: width < 500, hasTouch: width < 500}});
-    await goTo(seen, 12);
-    await inject(seen, "pause", "broker 1");
-    await goTo(seen, 21.9);
-    await seen.screenshot({path: join(folder, `${width}.png`), fullPage: true});
-    await inspect(seen, `${width} pixels, ${colorScheme}`);
-    await seen.close();
+  // ---- other windows ----
+  for (const [width, height, colorScheme] of [[390, 800, "light"], [1440, 900, "dark"], [2500, 1400, "light"]]) {
+    const other = await open({viewport: {width, height}, colorScheme, ...isFirefox || width > 500 ? {} : {isMobile: true, hasTouch: true}});
+    await other.fill("#seed", "x");
+    await inSight(`${width} pixels: the seed's error`, "#seed-error", other.page);
+    await other.fill("#seed", "1");
+    await other.goTo(12);
+    await other.inject("pause", "broker 1", "never");
+    await inSight(`${width} pixels: the fault's error`, "#fault-error", other.page);
+    await other.inject("pause", "broker 1");
+    await other.goTo(21.9);
+    await other.sweep(2);
+    await shoot(String(width), other.page, true);
+    await inspect(other.page, `${width} pixels, ${colorScheme}`);
+    await other.page.close();
   }
-} catch (error) {
-  expect(false, error.stack);
-} finally {
-  server.close();
-  await end();
-}
+});

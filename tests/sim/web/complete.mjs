@@ -1,7 +1,7 @@
 // What fits at a place of a scenario. "|" is the cursor.
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
-import {complete} from "../../../sim/web/complete.mjs";
+import {complete} from "../../../sim/web/page/complete.mjs";
 
 const schema = JSON.parse(readFileSync("scenarios/schema/scenario.schema.json", "utf8"));
 const fits = (text) => complete(text.replace("|", ""), text.indexOf("|"), schema);

@@ -1,163 +1,157 @@
-// What a page can ask for, without a page: JSON in, JSON out.
+// The playground's requests, without a page.
 #include "sim/web/playground.hpp"
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 
 #include "core/base/digest.hpp"
 #include "sim/run/run.hpp"
-#include "sim/support/document.hpp"
+#include "sim/scenario/reader.hpp"
 
-using kraftsim::scenario::Document;
-using kraftsim::web::Playground;
-
+namespace playground_test {
 namespace {
 
-struct Page {
-  Playground playground;
+using kraftsim::scenario::Document;
 
-  Document ask(const Document& request) { return Document::parse(playground.answer(request.dump())); }
-  Document start(const std::string& coordination = "kraft") {
-    const Document text = ask({{"do", "scenario"}, {"name", "crash_leader_60s_r3"}});
-    return ask({{"do", "start"}, {"text", text.at("text")}, {"seed", "7"}, {"coordination", coordination}});
+const std::string kScenario = R"({"version": 1, "description": "d", "duration": "30s", // a comment
+    "coordination": ["kraft", "zookeeper"], "cluster": {"topics": [{"partitions": 6, "replication": 3}]},
+    "workload": [{"create_topics": {"every": "500ms", "partitions": 1, "replication": 3}}],
+    "faults": [{"at": "20s", "pause": {"node": "broker:3", "for": "2s"}}, {"at": "15s", "partition": {"isolate": "broker:2"}}]})";
+
+struct Session {
+  kraftsim::web::Playground playground{};
+  Document work{{"text", kScenario}, {"seed", "7"}, {"mode", "kraft"}, {"faults", Document::array()}};
+
+  Document ask(const char* what, std::int64_t seconds = 0, Document request = Document::object()) {
+    request.update({{"do", what}, {"work", work}, {"now_ns", seconds * 1'000'000'000}});
+    return Document::parse(playground.answer(request.dump()));
+  }
+  void inject(std::int64_t seconds, const char* fault) {
+    work = ask("inject", seconds, {{"fault", Document::parse(fault)}});
   }
 };
 
+Document find_by(const Document& list, const char* key, const std::string& value) {
+  const auto found = std::ranges::find_if(list, [&](const Document& item) { return item.at(key) == value; });
+  REQUIRE(found != list.end());
+  return *found;
+}
+Document tile(const Document& view, const char* key) {
+  return find_by(view.at("clusters").back().at("tiles"), "key", key);
+}
+Document node(const Document& view, const char* name) {
+  return find_by(view.at("clusters").back().at("nodes"), "name", name);
+}
+
 }  // namespace
 
-TEST_CASE("a link of an earlier release runs, and says that the simulator has changed") {
-  Page page;
-  Document link = Document::parse(R"({"version": 1, "description": "A shared run.", "duration": "10s",
-      "coordination": ["kraft"], "faults": [{"at": "2s", "crash": {"node": "controller:1"}}],
-      "replay": {"seed": "7", "digest": "0123456789abcdef"}})");
-  const std::string change = page.ask({{"do", "replay"}, {"text", link.dump()}}).at("change");
-  CHECK(change.find("0123456789abcdef") != std::string::npos);
-  link["replay"]["digest"] = page.ask({{"do", "whole"}, {"text", link.dump()}, {"seed", "7"}})["runs"][0]["digest"];
-  CHECK(page.ask({{"do", "replay"}, {"text", link.dump()}}).at("change") == "");
+TEST_CASE("a view depends only on the work and the time, and not on the requests before it") {
+  Session played;
+  played.work["mode"] = "both";
+  for (const auto& [seconds, fault] :
+       {std::pair(2, R"({"crash": {"node": "active_controller", "restart_after": "5s"}})"),
+        std::pair(2, R"({"pause": {"node": "broker:1", "for": "1s"}})"),
+        std::pair(16, R"({"at": "18s", "every": "3s", "stall_disk": {"node": "coordinator:1", "for": "1s"}})")}) {
+    played.ask("view", seconds);
+    played.inject(seconds, fault);
+    CHECK(played.ask("view", seconds) == Session{.work = played.work}.ask("view", seconds));
+  }
+  for (const int seconds : {25, 30, 4})
+    CHECK(played.ask("view", seconds) == Session{.work = played.work}.ask("view", seconds));
 }
 
-TEST_CASE("what is done by hand ends as a scenario that gives the same run") {
-  Page page;
-  const Document begun = page.start();
-  const Document run = begun.at("run");
-  CHECK(begun.at("time_ns") == 0);
-  const Document at_2s = page.ask({{"do", "go"}, {"run", run}, {"until_ns", 2'000'000'000}});
-  const Document leader = at_2s.at("active_controller");
-  REQUIRE(leader.is_string());
-  const Document killed =
-      page.ask({{"do", "inject"}, {"run", run}, {"fault", {{"crash", {{"node", "active_controller"}}}}}});
-  CHECK(killed.at("did").get<std::string>().find(leader.get<std::string>()) != std::string::npos);
-  CHECK(killed.at("active_controller").is_null());
-  CHECK(killed.at("nodes").at(leader.get<std::string>()).at("process") == "down");
+TEST_CASE("the export reproduces the run that is shown") {
+  Session session;
+  session.work["mode"] = "zookeeper";
+  session.inject(2, R"({"crash": {"node": "active_controller"}})");
+  const Document exported = session.ask("export");
+  const auto scenario = kraftsim::scenario::read_text(exported.at("text").get<std::string>(), "kept.json");
+  const std::string digest = kraft::hex(run(scenario, scenario.coordination.front(), scenario.replay.seed, {}).digest);
+  CHECK(exported.at("digests") == Document{{"ZooKeeper", digest}});
+  CHECK(session.ask("view", 30).at("result").get<std::string>().contains(digest));
 
-  // A copy is finished, and the run itself goes on.
-  const Document copy = page.ask({{"do", "fork"}, {"run", run}});
-  const Document ended = page.ask({{"do", "finish"}, {"run", copy.at("run")}});
-  CHECK(page.ask({{"do", "drop"}, {"run", copy.at("run")}}) == Document::object());
-  const Document at_8s = page.ask({{"do", "go"}, {"run", run}, {"until_ns", 8'000'000'000}});
-  CHECK(at_8s.at("active_controller").is_string());
-  CHECK(at_8s.at("active_controller") != leader);
-  CHECK(page.ask({{"do", "result"}, {"run", run}}).at("runs").size() == 1);
-
-  const Document traced = page.ask({{"do", "events"}, {"run", run}});
-  CHECK(traced.at("runs").at(0).at("digest") == ended.at("runs").at(0).at("digest"));
-  CHECK(traced.at("events").at("count") > 1000);
-
-  const std::string text = ended.at("scenario").at("text");
-  const auto scenario = kraftsim::scenario::read_text(text, "kept.json");
-  REQUIRE(scenario.coordination.size() == 1);
-  const auto again = kraftsim::scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, {});
-  CHECK(scenario.replay.digest == kraft::hex(again.digest));
-  CHECK(ended.at("runs").at(0).at("digest") == kraft::hex(again.digest));
+  session.work = {{"text", exported.at("text")}, {"seed", "7"}, {"mode", ""}, {"faults", Document::array()}};
+  CHECK(session.ask("export").at("change") == "");
+  std::string text = exported.at("text");
+  session.work["text"] = text.replace(text.find(digest), digest.size(), "0123456789abcdef");
+  CHECK(session.ask("export").at("change").get<std::string>().contains("0123456789abcdef"));
 }
 
-TEST_CASE("the dashboard gets racks and under-replicated partitions, without changing the exported scenario") {
-  Page page;
-  const std::string text = R"({"version": 1, "description": "d", "duration": "30s", "coordination": ["kraft"],
-      "cluster": {"controllers": {"count": 1}, "brokers": {"count": 3, "racks": ["a", "b"], "ids": [0, 1, 2]},
-                  "topics": [{"count": 1, "partitions": 6, "replication": 3}]},
-      "faults": [{"at": "2s", "crash": {"node": "broker:1"}},
-                 {"at": "20s", "pause": {"node": "brokers", "for": "5s"}}]})";
-  const Document begun = page.ask({{"do", "start"}, {"text", text}, {"seed", "1"}, {"coordination", "kraft"}});
-  CHECK(begun.at("racks") == Document::parse(R"({"broker 0": "a", "broker 1": "b", "broker 2": "a"})"));
-  CHECK(begun.at("positions").at("broker 0") == "broker 1");
-  const Document run = begun.at("run");
-  const auto sample_at = [&](std::int64_t ms) -> Document {
-    page.ask({{"do", "go"}, {"run", run}, {"until_ns", ms * 1'000'000}});
-    return page.ask({{"do", "result"}, {"run", run}}).at("under_replicated");
+TEST_CASE("a fault shows in the tiles and the nodes at the time of its injection") {
+  Session session;
+  CHECK(tile(session.ask("view", 5), "verdict").at("tone") == "ok");
+  session.inject(5, R"({"crash": {"node": "broker:1"}})");
+  const Document view = session.ask("view", 5);
+  CHECK(tile(view, "offline").at("tone") == "bad");
+  CHECK(tile(view, "offline").at("text") != "0");
+  CHECK(tile(view, "brokers").at("text") == "2 / 3");
+  CHECK(node(view, "broker 1").at("state") == "down");
+  CHECK(node(view, "broker 1").at("held_by") == 2);
+  CHECK(node(session.ask("view", 28), "broker 2").at("notes") == Document{"fenced"});
+  CHECK(tile(session.ask("view", 30), "verdict").at("text") == "DEGRADED");
+}
+
+TEST_CASE("the scenario's own faults are ended and removed in its text") {
+  Session session;
+  const Document partition = session.ask("view", 17).at("faults").at(0);
+  CHECK(partition.at("number") == 1);  // the list is in order of time
+  CHECK(partition.at("can_end") == true);
+  for (const int seconds : {18, 17}) session.work = session.ask("end", seconds, {{"number", 1}});
+  CHECK(session.work.at("text").get<std::string>().ends_with(R"("broker:2"}, "until": "17s"}]})"));
+  CHECK(node(session.ask("view", 16), "broker 2").at("state") == "isolated");
+  CHECK(node(session.ask("view", 17), "broker 2").at("state") == "running");
+  for (const int number : {0, 1}) {
+    Session other{.work = session.ask("remove", 0, {{"number", number}})};
+    CHECK(other.ask("view").at("faults").size() == 1);
+    other.work = other.ask("remove", 0, {{"number", 0}});
+    CHECK(other.work.at("text") == kScenario.substr(0, kScenario.find("[{\"at\"")) + "[]}");
+  }
+}
+
+TEST_CASE("faults that are still to come are on the timeline, and one that hits one mode says so") {
+  Session session;
+  session.work["mode"] = "both";
+  session.inject(1, R"({"every": "4s", "times": 3, "pause": {"node": "controller:1", "for": "1s"}})");
+  const Document view = session.ask("view", 6);
+  std::vector<std::int64_t> times;
+  for (const Document& fault : view["clusters"][0]["timeline"]["charts"][0].at("planned"))
+    times.push_back(fault.at("at_ns").get<std::int64_t>() / 1'000'000'000);
+  CHECK(times == std::vector<std::int64_t>{9, 15, 20});
+  CHECK(view["faults"][0].at("outcome").get<std::string>().starts_with("hit only in KRaft mode controller 1"));
+  CHECK(view["faults"][0].at("tone") == "warn");
+}
+
+TEST_CASE("a sweep is inconclusive until it has all its seeds") {
+  Session session;
+  const auto html = [&](int done) -> std::string {
+    return session.ask("sweep", 0, {{"seeds", 3}, {"done", done}, {"report", true}}).at("html");
   };
-  CHECK(sample_at(1'200) == Document::parse(R"({"count": 0, "at_ns": 1000000000})"));
-  CHECK(sample_at(18'000).at("count") == 6);
-  CHECK(sample_at(22'000).is_null());
-
-  const Document ended = page.ask({{"do", "finish"}, {"run", run}});
-  CHECK_FALSE(Document::parse(ended.at("scenario").at("text").get<std::string>()).contains("jmx"));
-  const Document unsampled = page.ask({{"do", "whole"}, {"text", text}, {"seed", "1"}});
-  CHECK(ended.at("runs").at(0).at("digest") == unsampled.at("runs").at(0).at("digest"));
+  CHECK(html(2).contains(R"(data-verdict="inconclusive")"));
+  CHECK(html(3).contains(R"(data-verdict="passed")"));
 }
 
-TEST_CASE("a whole run is what the command prints") {
-  Page page;
-  const std::string text = page.ask({{"do", "scenario"}, {"name", "crash_leader_60s_r3"}}).at("text");
-  const Document result = page.ask({{"do", "whole"}, {"text", text}, {"seed", "3"}});
-  const auto scenario = kraftsim::scenario::read_text(text, "x.json");
-  const auto run = kraftsim::scenario::run(scenario, scenario.coordination.front(), 3, {});
-  CHECK(result.at("runs").at(0).at("digest") == kraft::hex(run.digest));
+TEST_CASE("errors are responses") {
+  Session session;
+  CHECK(session.ask("inject", 1, {{"fault", {{"crash", {{"nod", "broker:1"}}}}}})["problems"][0].at("suggestion") ==
+        "node");
+  for (const char* what : {"dance", "inject", "end", "remove", "sweep"})
+    CHECK(session.ask(what, 0, {{"number", 9}}).contains("error"));
+  CHECK(Document::parse(session.playground.answer("{")).contains("error"));
+  session.work["text"] = "{\"version\": 1, \"description\": \"d\", \"duration\": \"5s\",\n\"engine\": \"kafka\"}";
+  for (const char* what : {"view", "export"}) CHECK(session.ask(what)["problems"][0].at("line") == 2);
+  session.work["seed"] = "-1";
+  CHECK(session.ask("view").at("error").get<std::string>().starts_with("expected a seed"));
 }
 
-TEST_CASE("mistakes are answers") {
-  Page page;
-  const std::string text =
-      R"({"version": 1, "description": "d", "duration": "10s", "cluster": {},
-          "workloat": []})";
-  const Document checked = page.ask({{"do", "check"}, {"text", text}});
-  CHECK(checked.at("coordination").is_null());
-  CHECK(checked.at("problems").at(0).at("line") == 2);
-  CHECK(checked.at("problems").at(0).at("suggestion") == "workload");
-
-  const Document run = page.start().at("run");
-  const Document fault = page.ask({{"do", "inject"}, {"run", run}, {"fault", {{"crash", {{"nod", "broker:1"}}}}}});
-  CHECK(fault.at("error").get<std::string>().find("nod") != std::string::npos);
-
-  for (const Document& request : {
-           Document{{"do", "dance"}},
-           Document{{"do", "go"}, {"run", 99}, {"until_ns", 1}},
-           Document{{"do", "go"}, {"run", run}, {"until_ns", "soon"}},
-           Document{{"do", "whole"}, {"text", "{}"}, {"seed", "-1"}},
-           Document{{"do", "scenario"}, {"name", "none"}},
-           Document{{"do", 7}},
-           Document::array(),
-       }) {
-    CAPTURE(request.dump());
-    CHECK_FALSE(page.ask(request).at("error").get<std::string>().empty());
-  }
-  CHECK(Document::parse(page.playground.answer("{")).contains("error"));
+TEST_CASE("the list has the scenarios that a browser can run, and an example of each type of fault") {
+  const Document list = Session().ask("list");
+  CHECK(list.at("scenarios").contains("demo"));
+  CHECK_FALSE(list.at("scenarios").contains("kafka_bug_17030"));
+  for (const auto& [type, example] : list.at("faults").items())
+    CHECK(Document::parse(example.get<std::string>()).contains(type));
 }
 
-TEST_CASE("everything that can be chosen can be had") {
-  Page page;
-  const Document list = page.ask({{"do", "list"}});
-  CHECK(list.at("scenarios").size() > 50);
-  for (const Document& fault : list.at("faults")) {
-    CAPTURE(fault.at("name").get<std::string>());
-    const Document example = Document::parse(fault.at("example").get<std::string>());
-    CHECK(example.begin().key() == fault.at("name").get<std::string>());
-  }
-  CHECK(page.start("zookeeper").contains("error"));  // this scenario is for KRaft alone
-}
-
-TEST_CASE("a scenario for the Kafka engine is refused by every request that would run it") {
-  Page page;
-  const char* const one_controller = R"("cluster": {"nodes": {"controller:2": {"engine": "kafka"}}})";
-  for (const char* engine : {R"("engine": "kafka")", one_controller}) {
-    const std::string text = R"({"version": 1, "description": "d", "duration": "5s", )" + std::string(engine) + "}";
-    for (const char* what : {"check", "whole", "replay", "measure", "start"}) {
-      const Document answer = page.ask({{"do", what}, {"text", text}, {"seed", "1"}, {"coordination", "kraft"}});
-      REQUIRE(answer.at("problems").size() == 1);
-      CHECK(answer["problems"][0].at("message").get<std::string>().starts_with("the playground cannot run the Kafka"));
-      CHECK(answer.contains("error") == (std::string(what) != "check"));
-    }
-  }
-}
+}  // namespace playground_test

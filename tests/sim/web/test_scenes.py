@@ -23,5 +23,5 @@ def test_a_scene_tells_what_the_simulation_shows(scene):
                 for entry in json.loads(run.stdout)["runs"][0]["timeline"]]
     for shown in scene["shows"]:
         assert any(shown.items() <= entry.items() for entry in timeline), (shown, timeline)
-    times = [step["until_s"] for step in scene["steps"] if "until_s" in step]
-    assert times == sorted(times)
+    times = [step["from_s"] for step in scene["steps"]]
+    assert times[0] == 0 and times == sorted(set(times))
