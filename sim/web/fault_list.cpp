@@ -42,12 +42,11 @@ FaultRow row_of(const cluster::Fault& fault, std::size_t position, std::span<con
     row.last = std::max(row.last, std::optional(latest->at));
     row.has_missed = row.has_missed || latest->nodes.empty();
     if (latest->nodes.empty()) continue;
-    hits.push_back(fmt::format("{}{}{}",
-                               moments.size() > 1 ? "in " + report::title(measures.coordination) + " mode " : "",
-                               names(latest->nodes, measures.naming()),
-                               latest->to > latest->at ? ", until " + measure::moment(*latest->to) : ""));
+    hits.push_back(fmt::format("{}{}{}", names(latest->nodes, measures.naming()),
+                               latest->to > latest->at ? " until " + measure::moment(*latest->to) : "",
+                               moments.size() > 1 ? " in " + report::title(measures.coordination) + " mode" : ""));
   }
-  if (!hits.empty()) row.outcome = fmt::format("hit {}{}", row.has_missed ? "only " : "", fmt::join(hits, "; "));
+  if (!hits.empty()) row.outcome = fmt::format("hit {}{}", fmt::join(hits, "; "), row.has_missed ? " only" : "");
   if (hits.empty() && row.last) row.outcome = "hit no node";
   return row;
 }

@@ -14,7 +14,7 @@ namespace kraftsim::web {
 struct FaultRow {
   std::size_t number = 0;   // in the work
   std::string text;         // as it is scheduled
-  std::string outcome;      // "only in KRaft mode: controller 3"; empty while it is still to come
+  std::string outcome;      // "hit controller 3 in KRaft mode only"; empty while it is still to come
   bool has_missed = false;  // in some mode it has hit no node
   bool can_end = false;
   std::optional<kraft::Time> last{};  // its latest occurrence

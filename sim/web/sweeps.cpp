@@ -23,7 +23,9 @@ void Sweeps::run(Work work, std::uint64_t seeds, std::uint64_t done) {
     plan.shuffle_ties = reading.scenario->replay.shuffle_ties;
     plan.seeds = {.first = 1, .last = seeds};
     std::vector<report::Point> points = points_of(plan);
-    const std::string command = "kraftsim sweep " + std::string(kPath) + " --seeds " + line(plan.seeds);
+    const std::string command = "kraftsim sweep " + std::string(kPath) + " --seeds " + line(plan.seeds) +
+                                (plan.coordination ? " --coordination " + line(*plan.coordination) : "") +
+                                (plan.shuffle_ties ? " --shuffle-ties" : "");
     search_ =
         std::make_unique<search::SweepSearch>(std::move(plan), std::move(points), search::SweepSettings(), command);
     work_ = std::move(work);

@@ -28,6 +28,14 @@ std::optional<std::string> open_for(const Measures& measures, What what) {
   return "for " + support::about(std::chrono::floor<std::chrono::milliseconds>(measures.end - first->from));
 }
 
+/// Of what is degraded, the first outage or else the first item. Empty if the cluster is healthy.
+std::string worst_item(const Measures& measures) {
+  if (!measures.final_state || measures.final_state->degraded.empty()) return {};
+  const std::vector<measure::Pending>& items = measures.final_state->degraded;
+  const auto outage = std::ranges::find_if(items, &measure::Pending::is_outage);
+  return outage == items.end() ? items.front().text : outage->text;
+}
+
 Tile final_verdict(const scenario::Scenario& scenario, const scenario::RunResult& run) {
   report::doc::Page page{.verdict = run.verdict};
   Tile tile{"verdict", "Verdict", report::doc::verdict_word(run.verdict), report::failure_phrase(run), page.tone()};
@@ -36,9 +44,9 @@ Tile final_verdict(const scenario::Scenario& scenario, const scenario::RunResult
   if (!page.finding.empty()) tile.text = page.finding;
   tile.tone = page.tone();
   tile.hint = run.expect.empty() ? "invariants held" : "expectations met";
-  if (run.measures.ends_degraded()) tile.hint = run.measures.final_state.value().degraded.front().text;
+  if (run.measures.ends_degraded()) tile.hint = worst_item(run.measures);
   const std::size_t open = sweep_expectations(scenario, run.coordination).size();
-  if (open > 0 && tile.tone == Tone::kGood) {
+  if (open > 0 && report::harm_of(run.measures) <= report::Harm::kOutage) {
     return {"verdict", "Verdict", "Needs a sweep",
             support::plural(open, "expectation is", "expectations are") + " over all seeds", Tone::kWarning};
   }
@@ -50,7 +58,7 @@ Tile verdict_so_far(const Measures& measures) {
     return Tile{"verdict", "Status", std::move(text), std::move(hint), tone};
   };
   const report::Harm harm = report::harm_of(measures);
-  const std::string degraded = measures.ends_degraded() ? measures.final_state.value().degraded.front().text : "";
+  const std::string degraded = worst_item(measures);
   if (harm == report::Harm::kLoss) return tile("Data loss", "no invariant is violated", Tone::kBad);
   if (std::ranges::any_of(measures.missed, [](const measure::Missed& outage) { return !outage.to; })) {
     return tile("Outage", degraded, Tone::kBad);
@@ -132,7 +140,7 @@ Tile under_replicated(const cluster::ControlPlane& plane) {
 }
 
 Tile clients(const Measures& measures) {
-  Tile tile{"clients", "Produce and consume", "–", "no partitions"};
+  Tile tile{"clients", "Clients", "–", "no partitions"};
   const auto writing = open_for(measures, What::kWriting);
   const auto reading = open_for(measures, What::kReading);
   if (writing || reading) {
@@ -154,7 +162,7 @@ std::vector<Tile> tiles_of(const scenario::Scenario& scenario, const Moment& mom
   using enum scenario::Coordination;
   const Measures& measures = moment.result.measures;
   const char* const quorum = measures.coordination == kKraft       ? "Controllers up"
-                             : measures.coordination == kZookeeper ? "ZooKeeper servers up"
+                             : measures.coordination == kZookeeper ? "Ensemble up"
                                                                    : "Quorum nodes up";
   return {moment.run.is_over() ? final_verdict(scenario, moment.result) : verdict_so_far(measures),
           controller(measures, nodes),

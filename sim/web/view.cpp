@@ -87,6 +87,7 @@ doc::Page result_page(const scenario::Scenario& scenario, std::span<const Moment
     for (const std::string& text : sweep_expectations(scenario, run.coordination)) {
       const doc::Item item{.label = "Needs a sweep", .text = text, .tone = doc::Tone::kWarning};
       if (std::ranges::count(page.lead, text, &doc::Item::text) == 0) page.lead.insert(page.lead.begin(), item);
+      if (page.checked.empty()) page.checked = "this seed only";
     }
   }
   page.files.clear();  // the download has the scenario

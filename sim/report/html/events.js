@@ -271,7 +271,7 @@ class EventLayer {
           element("ol", {className: "story"}, ...effects.slice(0, 20).map(item)),
           ...more > 0 ? [element("p", {className: "faint"}, `and ${more.toLocaleString("en")} more`)] : []);
       const current = this.chain.querySelector("[aria-current]");
-      this.chain.scrollTop += current.getBoundingClientRect().bottom - this.chain.getBoundingClientRect().bottom + 120;
+      this.chain.scrollTop += current.getBoundingClientRect().bottom - this.chain.getBoundingClientRect().bottom + 50;
     }
     const at = events.at[i], length = this.view.length;
     const isInSight = at > this.view.from + 0.02 * length && at < this.view.to - 0.02 * length;

@@ -30,8 +30,8 @@ export const nodeKey = ({mode}, {name}) => `${mode}/${name}`;
 function nodeButton(cluster, node) {
   return element("button", {type: "button", className: "node", draggable: true,
                             data: {node: node.name, key: nodeKey(cluster, node)}},
-      element("b", {}, node.name), element("span", {}, element("i", {className: "state-icon"}), element("span")),
-      element("small"));
+      element("b", {}, node.name.replace(" server ", " ")),
+      element("span", {}, element("i", {className: "state-icon"}), element("span")), element("small"));
 }
 
 /// `selected`: the keys of the nodes that are chosen for a network partition.
@@ -44,7 +44,7 @@ export function showNodes({clusters, over}, selected) {
               element("span", {className: "group-name", title}, title),
               ...nodes.map((node) => nodeButton(cluster, node)))))));
   const buttons = new Map([...place.querySelectorAll(".node")].map((button) => [button.dataset.key, button]));
-  const isCompact = place.toggleAttribute("data-many", buttons.size > MANY_NODES);
+  place.toggleAttribute("data-many", buttons.size > MANY_NODES);
   for (const cluster of clusters) {
     for (const node of cluster.nodes) {
       const key = nodeKey(cluster, node), button = buttons.get(key);
@@ -55,7 +55,7 @@ export function showNodes({clusters, over}, selected) {
       button.toggleAttribute("data-selected", selected.includes(key));
       button.disabled = over;
       setText(button.children[1].lastChild, node.label);
-      setText(button.lastChild, (isCompact ? node.notes : all).join(", "));
+      setText(button.lastChild, all.join(", "));
       button.title = `${node.name}: ${[node.label, ...all].join(", ")}`;
     }
   }

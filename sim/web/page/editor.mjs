@@ -38,7 +38,10 @@ function addCompletions(text, schema) {
 
 function problemItem(text, problem) {
   const {line, column, warning} = problem;
-  if (line === 0) return element("li", {}, `An injected fault does not fit; Clear faults removes it. ${problemText(problem)}`);
+  if (line === 0) {
+    const hint = problem.pointer.startsWith("/faults") ? "An injected fault does not fit; Clear faults removes it. " : "";
+    return element("li", {}, hint + problemText(problem));
+  }
   const button = buttonOf(`${warning ? "Warning, line" : "Line"} ${line}: ${problemText(problem)}`, () => {
     const start = text.value.split("\n").slice(0, line - 1).reduce((sum, one) => sum + one.length + 1, 0) + column - 1;
     text.focus();

@@ -6,7 +6,8 @@ export const SECOND = 1e9;
 const TICK_MS = 80;
 const PATIENCE_MS = 1000;  // with a request that is obsolete
 
-/// Dispatches "change" whenever `shown`, `isPlaying` or `isBusy` may have changed.
+/// Dispatches "change" whenever `shown`, `isPlaying` or `isBusy` may have changed. Other parts dispatch "open" on it
+/// before they start another run, and "look" with a time range for the timelines.
 export class Player extends EventTarget {
   simulator = new Simulator();
   /// {work, now, traced}, with its `view` or its `error`. Unless `isBusy`, it is that of the present work.
@@ -60,7 +61,7 @@ export class Player extends EventTarget {
   /// Changes the work's faults by this request, at the present time. Rejects if the simulator refuses it.
   edit(request) {
     return new Promise((resolve, reject) => {
-      this.#edits.push({request, resolve, reject});
+      this.#edits.push({request, seen: this.shown.work, resolve, reject});
       this.update();
     });
   }
@@ -87,8 +88,9 @@ export class Player extends EventTarget {
   #isObsolete({work, now, traced}) { return work !== this.#history.work || now > this.#now || traced !== this.#traced; }
   #isCurrent() { return this.shown && !this.#isObsolete(this.shown) && this.shown.now === this.#now; }
 
-  async #applyEdit({request, resolve, reject}) {
+  async #applyEdit({request, seen, resolve, reject}) {
     const {work} = this.#history;
+    if ("number" in request && seen !== work) return resolve();  // it may be another fault's by now
     try {
       const next = await this.simulator.ask({...request, work, now_ns: this.#now});
       if (work === this.#history.work) this.#history.change(() => next);

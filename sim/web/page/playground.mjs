@@ -27,6 +27,7 @@ function notify(text, kind = "") {
 
 function open(work, ns = 0) {
   player.play(false);
+  player.dispatchEvent(new Event("open"));
   works.change(() => work);
   player.seek(ns);
 }

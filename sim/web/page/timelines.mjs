@@ -39,7 +39,8 @@ export function addTimelines(player) {
     const whole = [0, view.clusters[0].timeline.charts[0].duration_ns];
     if (!drawn || drawn.work.text !== work.text || axis.length >= axis.end) return whole;
     const isInSight = view.now_ns === drawn.now || view.over || (view.now_ns >= axis.from && view.now_ns <= axis.to);
-    return isInSight ? [axis.from, axis.to] : [view.now_ns - axis.length / 4, view.now_ns + 3 * axis.length / 4];
+    const from = isInSight ? axis.from : view.now_ns - (view.now_ns > axis.to ? 0.9 : 0.1) * axis.length;
+    return [from, from + axis.length];
   }
 
   function draw() {
@@ -67,6 +68,7 @@ export function addTimelines(player) {
     const canWait = player.isPlaying && shown.work === drawn?.work;
     if (!canWait || (!isPressed && performance.now() - drawnAt >= REDRAW_MS)) draw();
   });
+  player.addEventListener("open", () => furthest = previous = null);
   player.addEventListener("look", ({detail: range}) => axis.show(range));
   place.addEventListener("pointerdown", () => isPressed = true);
   for (const event of ["pointerup", "pointercancel"]) addEventListener(event, () => isPressed = false);

@@ -15,6 +15,7 @@ export function addTransport(player, history) {
     for (const id of ["playback", "cluster-status", "cluster", "timeline"]) at(id).inert = !view;
     setText(at("run-error"), !error ? "" : error.problems?.length ? "The scenario has errors, so there is no run." : error.message);
     at("run-problem").hidden = !error;
+    at("retry").hidden = Boolean(error?.problems?.length);
     if (!view) return;
     at("time").max = view.duration_ns / SECOND;
     if (!isScrubbing) at("time").value = player.now / SECOND;
@@ -43,7 +44,7 @@ export function addTransport(player, history) {
     const {valueAsNumber: value, max, step} = at("time");
     seek(max - value < step / 2 ? player.view.duration_ns + 1e6 : value * SECOND);
   });
-  on("rewind", "click", () => seek(0));
+  for (const id of ["rewind", "retry"]) on(id, "click", () => seek(0));
   on("back", "click", () => seek(player.now - SECOND));
   on("forward", "click", () => seek(player.now + SECOND));
   on("every-event", "click", () => seek(player.view.duration_ns, true));

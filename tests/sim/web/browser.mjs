@@ -65,7 +65,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   await user.fill("#long", "2.5");
   await user.at(user.node("broker 1")).dblclick();
   await user.settle();
-  expect(await user.state("broker 1") === "down" && (await faults()).at(-1).includes("2500ms"), "a double click kills once");
+  expect(await user.state("broker 1") === "down" && (await faults()).at(-1).includes("2.5s"), "a double click kills once");
   await user.goTo(40);
   await user.goTo(5);
   expect((await faults()).length === 4, "rewinding keeps the faults");
@@ -79,7 +79,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   await user.select("#mode", "both");
   await user.goTo(2);
   await user.inject("crash", "controller 1");
-  expect((await user.text("#happened")).includes("only in KRaft mode"), "a fault that hits one side says so");
+  expect((await user.text("#happened")).includes("in KRaft mode only"), "a fault that hits one side says so");
   await user.click("#undo");
   await user.at("#deeds [value=apart]").check();
   await user.click("[data-active]");
@@ -100,6 +100,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   expect(await user.tile("verdict") === "warn: DEGRADED" && (await user.text("#result")).includes("Final state: degraded"),
          "a run that ends without controllers is degraded");
   await shoot("result", page, true);
+  await user.click("#clear");
   const limit = (quantile) => ({metric: "unavailable_partitions_longest", over: "sweep", [quantile]: {below: "1s"}});
   await user.write({...PAUSE, expect: [limit("p50")]});
   await user.goTo(40);
@@ -134,6 +135,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   await user.fill("#seed", "1");
   await user.write(shared.download);
   expect((await user.share()).digests[0] === shared.digests[0], "a pasted download runs with its seed");
+  await user.click("#share summary");
   await user.write({...PAUSE, duration: "1000h"});
   await user.at("#time").fill("3000000");
   await user.click("#undo");
@@ -207,6 +209,8 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
     await other.inject("pause", "broker 1");
     await other.goTo(21.9);
     await other.sweep(2);
+    expect(await other.at("#sweep-report .wide").first().evaluate((box) => box.scrollWidth <= box.clientWidth),
+           `${width} pixels: the sweep's table is not cut`);
     await shoot(String(width), other.page, true);
     await inspect(other.page, `${width} pixels, ${colorScheme}`);
     await other.page.close();

@@ -120,7 +120,7 @@ TEST_CASE("faults that are still to come are on the timeline, and one that hits 
   for (const Document& fault : view["clusters"][0]["timeline"]["charts"][0].at("planned"))
     times.push_back(fault.at("at_ns").get<std::int64_t>() / 1'000'000'000);
   CHECK(times == std::vector<std::int64_t>{9, 15, 20});
-  CHECK(view["faults"][0].at("outcome").get<std::string>().starts_with("hit only in KRaft mode controller 1"));
+  CHECK(view["faults"][0].at("outcome") == "hit controller 1 until 6.0 s in KRaft mode only");
   CHECK(view["faults"][0].at("tone") == "warn");
 }
 

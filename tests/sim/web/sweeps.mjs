@@ -22,11 +22,11 @@ function generate({below, pick}) {
           faults: Array.from({length: 1 + below(2)}, fault), expect: Array.from({length: 1 + below(2)}, expectation)};
 }
 
-/// Runs in the page. The sections with an id are embedded runs, which the playground opens instead.
+/// Runs in the page. The sections with an id are embedded runs, which the playground opens instead. The compilers differ.
 function sectionsOf(root, html) {
   const report = html ? new DOMParser().parseFromString(html, "text/html") : root.cloneNode(true);
   for (const control of report.querySelectorAll("button, .spread")) control.remove();
-  return [...report.querySelectorAll(".card:not([id])")].map((card) => card.textContent);
+  return [...report.querySelectorAll(".card:not([id])")].map((card) => card.textContent.replace(/^Build .*/m, ""));
 }
 
 await run(async ({open, expect, kraftsim, folder}) => {
