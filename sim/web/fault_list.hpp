@@ -27,7 +27,7 @@ struct FaultRow {
 /// Whether an end of the fault can be set.
 [[nodiscard]] bool has_duration(cluster::FaultAction action);
 
-/// For the timeline: [{"at_ns", "to_ns", "fault"}] of the occurrences after `now` that have a fixed or an earliest time.
+/// For the timeline: [{"at_ns", "to_ns", "fault"}] of the occurrences after `now` whose earliest time is known.
 [[nodiscard]] Document planned_faults(const scenario::Scenario& scenario, kraft::Time now);
 
 }  // namespace kraftsim::web

@@ -43,6 +43,11 @@ bool is_isolated(const world::World& world, kraft::NodeId node, const std::vecto
   return 2 * std::ranges::count_if(all, is_cut_off) > std::ssize(all);
 }
 
+bool is_absent(const measure::Measures& measures, kraft::NodeId node) {
+  const auto is_it = [&](const measure::FinalNode& each) { return each.node == node && each.state == "absent"; };
+  return measures.final_state && std::ranges::any_of(measures.final_state->nodes, is_it);
+}
+
 std::string role_text(std::string role) {
   for (char& c : role) c = c == '_' ? ' ' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   return role.empty() ? "running" : role;
@@ -57,7 +62,8 @@ std::vector<std::pair<NodeLook, std::string>> conditions_of(const Moment& moment
   const auto is_fencing = [&](const measure::Fenced& fencing) { return fencing.broker == node.node && !fencing.to; };
   std::vector<std::pair<NodeLook, std::string>> found;
   const bool is_down = node.process == world::ProcessState::kDown;
-  if (is_down) found.emplace_back(kDown, world.is_starting(node.node) ? "starting" : "down");
+  const char* const down = is_absent(measures, node.node) ? "absent" : "down";
+  if (is_down) found.emplace_back(kDown, world.is_starting(node.node) ? "starting" : down);
   if (node.process == world::ProcessState::kPaused) found.emplace_back(kPaused, "paused");
   if (is_isolated(world, node.node, all)) found.emplace_back(kIsolated, "isolated");
   if (node.fenced.value_or(false) || std::ranges::any_of(measures.fencings, is_fencing)) {
@@ -116,7 +122,7 @@ std::vector<NodeView> node_views(const Reading& reading, const Moment& moment) {
                   .label = conditions.front().second,
                   .epoch = node.epoch,
                   .is_active_controller = node.is_active_controller,
-                  .is_absent = !moment.run.plane().is_member(node.node) && node.process == world::ProcessState::kDown};
+                  .is_absent = is_absent(measures, node.node)};
     for (const auto& [look, text] : std::span(conditions).subspan(1)) view.notes.push_back(text);
     for (const std::int64_t index : lasting) {
       const measure::FaultSeen& fault = moment.run.recorder().inputs().faults.at(static_cast<std::size_t>(index));

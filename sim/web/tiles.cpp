@@ -45,7 +45,7 @@ Tile final_verdict(const scenario::Scenario& scenario, const scenario::RunResult
   tile.tone = page.tone();
   tile.hint = run.expect.empty() ? "invariants held" : "expectations met";
   if (run.measures.ends_degraded()) tile.hint = worst_item(run.measures);
-  const std::size_t open = sweep_expectations(scenario, run.coordination).size();
+  const std::int64_t open = std::ssize(sweep_expectations(scenario, run.coordination));
   if (open > 0 && report::harm_of(run.measures) <= report::Harm::kOutage) {
     return {"verdict", "Verdict", "Needs a sweep",
             support::plural(open, "expectation is", "expectations are") + " over all seeds", Tone::kWarning};
@@ -90,7 +90,7 @@ Tile metadata_writes(const Measures& measures) {
   return {tile.key, tile.title, "Succeeding", support::grouped(operations.ok) + " so far", Tone::kGood};
 }
 
-Tile nodes_up(Tile tile, std::span<const NodeView> nodes, bool brokers) {
+Tile nodes_up(const Tile& tile, std::span<const NodeView> nodes, bool brokers) {
   std::int64_t all = 0;
   std::map<std::string, std::int64_t> impaired;
   for (const NodeView& node : nodes) {

@@ -31,7 +31,8 @@ function lanesOf(run) {
   };
   const faults = [
     ...tables.faults.map((row) => ({from: row.at_ns, to: row.to_ns ?? end, open: row.to_ns === null, text: row.fault})),
-    ...(run.planned ?? []).map((row) => ({from: row.at_ns, to: row.to_ns, text: `${row.fault} (planned)`, isPlanned: true})),
+    ...(run.planned ?? []).map((row) =>
+      ({from: row.at_ns, to: row.to_ns, text: `${row.fault} (planned)`, isPlanned: true})),
   ].sort((a, b) => a.from - b.from);
   for (const row of tables.roles) {
     const role = {leading: "leader", looking: "candidate"}[row.role] ?? row.role;

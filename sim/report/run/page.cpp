@@ -275,10 +275,12 @@ doc::Viewer live_viewer(const measure::Measures& measures) {
     std::string& text = viewer.events[i].text;
     for (const std::string_view end :
          {"until the end of the run", "until the end", "by the end of the run"}) {
-      for (std::size_t at = text.find(end); at != std::string::npos; at = text.find(end)) text.replace(at, end.size(), "so far");
+      for (std::size_t at = text.find(end); at != std::string::npos; at = text.find(end))
+        text.replace(at, end.size(), "so far");
     }
     // These are the last, so no cause changes its position.
-    if (measures.story[i].kind == measure::Kind::kNeverStruck && i + 1 == viewer.events.size()) viewer.events.pop_back();
+    const bool is_last = i + 1 == viewer.events.size();
+    if (is_last && measures.story[i].kind == measure::Kind::kNeverStruck) viewer.events.pop_back();
   }
   return viewer;
 }

@@ -25,7 +25,8 @@ export function addFaultControls(player, examples) {
   const inject = (fault, message) => edit({do: "inject", fault}, message);
 
   function click(key) {
-    const {target: node, state, held_by: holder} = nodeOf(key), type = document.querySelector("[name=deed]:checked").value;
+    const {target: node, state, held_by: holder} = nodeOf(key);
+    const type = document.querySelector("[name=deed]:checked").value;
     if (type === "apart") return choose(apart.includes(key) ? apart.filter((one) => one !== key) : [...apart, key]);
     if (state === "down") return holder === null ? inject({start: {node}}) : edit({do: "end", number: holder});
     const special = {crash: {node, restart_after: duration()}, partition: {isolate: node, for: duration()}};
@@ -59,7 +60,8 @@ export function addFaultControls(player, examples) {
     if (!view) return;
     apart = view.over ? [] : apart.filter(nodeOf);
     showNodes(view, apart);
-    setText(at("cluster-hint"), view.over ? "The run has ended. Rewind to inject a fault" : "Click a node to inject the fault");
+    setText(at("cluster-hint"), view.over ? "The run has ended. Rewind to inject a fault"
+        : "Click a node to inject the fault");
     at("inject").disabled = view.over;
     rebuild(at("apart"), apart, () => apart.length === 0 ? ["To split the network, drag nodes here, or select Partition."]
         : [...apart.map((key) => buttonOf(`${nodeOf(key).name} ×`, () => choose(apart.filter((one) => one !== key)))),

@@ -9,7 +9,8 @@ async function through(stream, bytes) {
 export async function toFragment(text, mode) {
   const packed = await through(new CompressionStream("deflate-raw"), new TextEncoder().encode(text));
   const digits = btoa(Array.from(packed, (byte) => String.fromCharCode(byte)).join(""));
-  return `#run=${digits.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "")}${mode === "both" ? "&mode=both" : ""}`;
+  const safe = digits.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
+  return `#run=${safe}${mode === "both" ? "&mode=both" : ""}`;
 }
 
 /// Null if the fragment has no run. Throws if the run is damaged. Punctuation after the link is ignored.

@@ -4,7 +4,8 @@ import {at, on, setText} from "./dom.mjs";
 import {SECOND} from "./player.mjs";
 import {areEqual} from "./work.mjs";
 
-/// `texts`: of the built-in scenarios, by name. `open(work)` shows the start of a run. Returns a function that closes the scene.
+/// `texts`: of the built-in scenarios, by name. `open(work)` shows the start of a run.
+/// Returns a function that closes the scene.
 export function addScenes(player, history, scenes, texts, open) {
   let scene = null;
   const workOf = ({scenario, seed, coordination}) => ({text: texts[scenario], seed, mode: coordination, faults: []});

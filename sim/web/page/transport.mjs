@@ -13,7 +13,8 @@ export function addTransport(player, history) {
     at("dashboard").ariaBusy = player.isBusy;
     at("dashboard").toggleAttribute("data-stale", !view || work !== history.work);
     for (const id of ["playback", "cluster-status", "cluster", "timeline"]) at(id).inert = !view;
-    setText(at("run-error"), !error ? "" : error.problems?.length ? "The scenario has errors, so there is no run." : error.message);
+    setText(at("run-error"), !error ? "" : error.problems?.length ? "The scenario has errors, so there is no run."
+        : error.message);
     at("run-problem").hidden = !error;
     at("retry").hidden = Boolean(error?.problems?.length);
     if (!view) return;

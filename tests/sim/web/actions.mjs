@@ -105,14 +105,16 @@ await run(async ({open, expect, kraftsim, rest: [range]}) => {
       if (after.isValid) {
         const outages = await user.page.evaluate(hasUnannouncedOutage), result = await user.text("#result");
         check(!outages.includes(true), "a tile warns of an open outage");
-        check(result === "" || after.digests.every((digest) => result.includes(digest)), "the result has the shared digests");
+        check(result === "" || after.digests.every((digest) => result.includes(digest)),
+            "the result has the shared digests");
         totals.outages += outages.includes(false);
         totals.results += result !== "";
       } else {
         check(await user.at("#save[href]").count() === 0, "there is no download without a run");
       }
       if (after.isValid && !isSame(before, after)) {
-        check(kraftsim(after.download, "replay", "--format", "json").includes(`"digest": "${after.digests[0]}"`), "the download replays");
+        check(kraftsim(after.download, "replay", "--format", "json").includes(`"digest": "${after.digests[0]}"`),
+            "the download replays");
         check(await recipient.follow(after.link) === "shared", "the link has the digest that it saved");
         check(isSame((await recipient.share()).digests, after.digests), "the link has the digests on the screen");
         seen.push(after);

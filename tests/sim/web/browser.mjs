@@ -32,8 +32,9 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
 
   // ---- the dashboard ----
   expect(await user.at("#scenario").inputValue() === "demo_like_for_like", "the fair comparison opens first");
-  expect(await user.tile("verdict") === "ok: Healthy" && await user.tile("offline") === "ok: 0", "the cluster starts healthy");
-  expect(await page.evaluate(() => [...repaint][0].lanes[0].layers[0].some(({isPlanned, from}) => isPlanned && from === 10e9)),
+  expect(await user.tile("verdict") === "ok: Healthy" && await user.tile("offline") === "ok: 0",
+         "the cluster starts healthy");
+  expect(await page.evaluate(() => [...repaint][0].lanes[0].layers[0].some((bar) => bar.isPlanned && bar.from === 10e9)),
          "the timeline has the fault that is still to come");
   await user.goTo(41);
   await user.inject("stall_disk", await active(), "30s");
@@ -58,14 +59,17 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   await user.click("#fault-list li:last-child [data-does=end]");
   expect(await user.state("broker 4") !== "isolated", "a click ends a partition that had no end");
   await user.click(user.node("controller 3"));
-  expect((await user.at("#text").inputValue()).includes('"until": "32s"') && (await user.text(user.node("controller 3"))).includes("starting"),
+  expect((await user.at("#text").inputValue()).includes('"until": "32s"') &&
+         (await user.text(user.node("controller 3"))).includes("starting"),
          "a click on a killed node ends the scenario's own crash");
   await user.inject("crash", "broker 1", "soon");
-  expect(await user.at("#fault-error").isVisible() && await user.state("broker 1") === "running", "a wrong duration gets a message");
+  expect(await user.at("#fault-error").isVisible() && await user.state("broker 1") === "running",
+         "a wrong duration gets a message");
   await user.fill("#long", "2.5");
   await user.at(user.node("broker 1")).dblclick();
   await user.settle();
-  expect(await user.state("broker 1") === "down" && (await faults()).at(-1).includes("2.5s"), "a double click kills once");
+  expect(await user.state("broker 1") === "down" && (await faults()).at(-1).includes("2.5s"),
+         "a double click kills once");
   await user.goTo(40);
   await user.goTo(5);
   expect((await faults()).length === 4, "rewinding keeps the faults");
@@ -86,7 +90,8 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   if (isFirefox) await user.click(user.node("broker 5"));
   else await user.at(user.node("broker 5")).first().dragTo(user.at("#apart"));
   await user.click("#apart .primary");
-  expect(await user.at("[data-active][data-state=isolated]").count() === 2, "a partition hits the active controller of both");
+  expect(await user.at("[data-active][data-state=isolated]").count() === 2,
+         "a partition hits the active controller of both");
   await user.goTo(8);
   await fits("both modes");
   await shoot("both");
@@ -97,7 +102,8 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   await user.goTo(2);
   for (const name of ["controller 1", "controller 2"]) await user.inject("crash", name, "");
   await user.goTo(60);
-  expect(await user.tile("verdict") === "warn: DEGRADED" && (await user.text("#result")).includes("Final state: degraded"),
+  expect(await user.tile("verdict") === "warn: DEGRADED" &&
+         (await user.text("#result")).includes("Final state: degraded"),
          "a run that ends without controllers is degraded");
   await shoot("result", page, true);
   await user.click("#clear");
@@ -125,7 +131,8 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   // ---- the work is kept ----
   await user.fill("#seed", "7");
   const shared = await user.share(), text = await user.at("#text").inputValue();
-  expect(JSON.parse(shared.download).faults.length === 2 && kraftsim(shared.download, "replay").includes(shared.digests[0]),
+  expect(JSON.parse(shared.download).faults.length === 2 &&
+         kraftsim(shared.download, "replay").includes(shared.digests[0]),
          "another seed keeps the injected fault, and the download has it");
   await user.select("#scenes", "0");
   await user.reload();
@@ -150,10 +157,12 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   await cut.page.waitForSelector("#notice[data-kind=damaged]");
   expect(await cut.tile("verdict") === "ok: Healthy", "a cut link gets a message, and leaves a working page");
   await cut.page.close();
-  for (const [line, pattern] of [['"duratoin": "10s"', /Line 2: Did you mean duration/], ['"engine": "kafka"', /Line 2: .*Kafka engine/],
-                                 ['"expect": [{"metric": "controler_failover"}]', /Line 2: Did you mean controller_failover/]]) {
+  for (const [line, pattern] of [
+    ['"duratoin": "10s"', /Line 2: Did you mean duration/], ['"engine": "kafka"', /Line 2: .*Kafka engine/],
+    ['"expect": [{"metric": "controler_failover"}]', /Line 2: Did you mean controller_failover/]]) {
     await user.write(`{"version": 1, "description": "d", "duration": "9s",\n ${line}}`);
-    expect(pattern.test(await user.text("#problems")) && await user.text("#lines") === "1\n2", `the editor reports ${line}`);
+    expect(pattern.test(await user.text("#problems")) && await user.text("#lines") === "1\n2",
+           `the editor reports ${line}`);
   }
   expect(await user.at("#dashboard[data-stale]").count() === 1 && await user.at("#save[href]").count() === 0,
          "the former run is marked, and cannot be downloaded");
@@ -169,7 +178,8 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
                     faults: [{at: "1s", crash: {node: `rack:${markup}`}}]});
   await user.goTo(10);
   await user.sweep(1);
-  expect((await user.text("#nodes")).includes(markup) && await user.at("img").count() === 0, "a scenario's text stays text");
+  expect((await user.text("#nodes")).includes(markup) && await user.at("img").count() === 0,
+         "a scenario's text stays text");
 
   // ---- a scene, by keyboard, and its trace ----
   await user.select("#scenes", "0");
@@ -199,7 +209,8 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
 
   // ---- other windows ----
   for (const [width, height, colorScheme] of [[390, 800, "light"], [1440, 900, "dark"], [2500, 1400, "light"]]) {
-    const other = await open({viewport: {width, height}, colorScheme, ...isFirefox || width > 500 ? {} : {isMobile: true, hasTouch: true}});
+    const other = await open({viewport: {width, height}, colorScheme,
+                              ...isFirefox || width > 500 ? {} : {isMobile: true, hasTouch: true}});
     await other.fill("#seed", "x");
     await inSight(`${width} pixels: the seed's error`, "#seed-error", other.page);
     await other.fill("#seed", "1");

@@ -9,7 +9,9 @@ await run(async ({open, expect, kraftsim, folder}) => {
   const user = await open();
   for (const [name, link] of Object.entries(JSON.parse(readFileSync(join(folder, "links.json"), "utf8")))) {
     const kind = await user.follow(link), {digests: [digest]} = await user.share();
-    const replayed = kraftsim(inflateRawSync(Buffer.from(link.slice("#run=".length), "base64url")), "replay", "--format", "json");
-    expect(["shared", "changed"].includes(kind) && replayed.includes(digest), `${name} opens as ${kind}, digest ${digest}`);
+    const replayed = kraftsim(inflateRawSync(Buffer.from(link.slice("#run=".length), "base64url")), "replay",
+        "--format", "json");
+    expect(["shared", "changed"].includes(kind) && replayed.includes(digest),
+           `${name} opens as ${kind}, digest ${digest}`);
   }
 });

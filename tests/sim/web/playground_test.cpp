@@ -19,7 +19,8 @@ using kraftsim::scenario::Document;
 const std::string kScenario = R"({"version": 1, "description": "d", "duration": "30s", // a comment
     "coordination": ["kraft", "zookeeper"], "cluster": {"topics": [{"partitions": 6, "replication": 3}]},
     "workload": [{"create_topics": {"every": "500ms", "partitions": 1, "replication": 3}}],
-    "faults": [{"at": "20s", "pause": {"node": "broker:3", "for": "2s"}}, {"at": "15s", "partition": {"isolate": "broker:2"}}]})";
+    "faults": [{"at": "20s", "pause": {"node": "broker:3", "for": "2s"}},
+               {"at": "15s", "partition": {"isolate": "broker:2"}}]})";
 
 struct Session {
   kraftsim::web::Playground playground{};

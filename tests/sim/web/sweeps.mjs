@@ -42,14 +42,16 @@ await run(async ({open, expect, kraftsim, folder}) => {
     await user.sweep(SEEDS);
     kraftsim(text, "sweep", "--seeds", `1-${SEEDS}`, "--html", "sweep.html");
     const html = readFileSync(join(folder, "sweep.html"), "utf8");
-    const [ours, theirs] = await Promise.all([null, html].map((one) => user.at("#sweep-report").evaluate(sectionsOf, one)));
+    const [ours, theirs] =
+        await Promise.all([null, html].map((one) => user.at("#sweep-report").evaluate(sectionsOf, one)));
     const dotsOf = ([{sides}]) => JSON.stringify(sides.map(({dots, failed}) => [dots, failed]));
     const hasSameDots = dotsOf(await user.page.evaluate(() => lastCharts)) ===
         dotsOf(JSON.parse(html.match(/id="charts">(.*?)<\/script>/s)[1]));
     const verdict = await user.at("#sweep-report .verdict").getAttribute("data-verdict");
     const differing = theirs.findIndex((section, i) => section !== ours[i]);
     verdicts.add(verdict);
-    expect(differing < 0 && ours.length === theirs.length && hasSameDots, `scenario ${seed}: ${verdict}, ${theirs.length} sections` +
+    expect(differing < 0 && ours.length === theirs.length && hasSameDots,
+           `scenario ${seed}: ${verdict}, ${theirs.length} sections` +
         (differing < 0 ? "" : `\n${text}\npage: ${ours[differing]}\ncommand: ${theirs[differing]}`));
   }
   expect(verdicts.has("passed") && verdicts.has("failed"), `the scenarios have several verdicts: ${[...verdicts]}`);
