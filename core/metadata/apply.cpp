@@ -150,12 +150,16 @@ void apply_one(Image& image, const RemoveTopicRecord& record) {
 /// Of one topic, or of all.
 void apply_one(Image& image, const ClearElrRecord& record) {
   std::vector<TopicPartition> eligible;
-  for (const auto& [topic_id, topic] : image.topics) {
-    if (!record.topic_name.empty() && topic.name != record.topic_name) continue;
+  const auto collect = [&](TopicId topic_id, const Topic& topic) {
     for (const auto& [partition_id, partition] : topic.partitions) {
       const bool any = !partition.eligible_leader_replicas.empty() || partition.has_last_known_elr();
       if (any) eligible.push_back({topic_id, partition_id});
     }
+  };
+  if (record.topic_name.empty()) {
+    for (const auto& [topic_id, topic] : image.topics) collect(topic_id, topic);
+  } else if (const TopicId* const id = image.topics_by_name.find(record.topic_name)) {
+    collect(*id, *image.topics.find(*id));
   }
   for (const TopicPartition& id : eligible) {
     Partition& partition = *image.topics.find_mutable(id.topic_id)->partitions.find_mutable(id.partition_id);
