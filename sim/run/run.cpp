@@ -596,7 +596,7 @@ namespace {
 
 std::vector<LogDir> log_dirs(const cluster::ControlPlane& plane, const cluster::NodeIds& ids) {
   std::vector<LogDir> dirs;
-  for (const auto& state : plane.states()) {
+  for (const auto& state : plane.node_states(cluster::ControlPlane::Counts::kSkip)) {
     std::string name = cluster::name(state.node, {Coordination::kKraft, ids});
     std::ranges::replace(name, ' ', '-');
     dirs.push_back({.name = std::move(name), .files = plane.log_dir(state.node)});

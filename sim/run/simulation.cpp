@@ -177,7 +177,7 @@ std::string Simulation::inject(const std::string& text, const Stop& stop) {
 // ---- looking ----
 
 std::optional<std::string> Simulation::active_controller() const {
-  for (const auto& node : run_->plane().states()) {
+  for (const auto& node : run_->plane().node_states(cluster::ControlPlane::Counts::kSkip)) {
     if (node.is_active_controller) return cluster::name(node.node, naming());
   }
   return std::nullopt;

@@ -24,6 +24,7 @@
 #include "sim/model/kraft/external_engine.hpp"
 #include "sim/model/kraft/installer.hpp"
 #include "sim/model/kraft/last_event.hpp"
+#include "sim/model/kraft/led_counts_cache.hpp"
 #include "sim/model/kraft/nodes.hpp"
 #include "sim/model/kraft/partition_feed.hpp"
 #include "sim/model/kraft/quorum_observer.hpp"
@@ -219,6 +220,7 @@ class KraftCluster final : public cluster::ControlPlane {
   Clients clients_;
   data::DataPlane* data_;
   PartitionFeed feed_;
+  mutable LedCountsCache led_counts_;
 };
 
 }  // namespace kraftsim::kraft_host

@@ -1,7 +1,6 @@
 // The members of KraftCluster that describe its state to faults, conditions and measures. None of them changes it.
 #include <algorithm>
 
-#include "sim/model/kraft/detail/partition_status.hpp"
 #include "sim/model/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
@@ -106,12 +105,12 @@ std::vector<NodeId> KraftCluster::misled() const {
 
 std::vector<cluster::ControlPlane::NodeState> KraftCluster::node_states(Counts detail) const {
   std::vector<NodeState> states;
-  std::map<std::uint64_t, std::map<NodeId, LedCounts>> led;  // by the image's history, which most brokers share
+  const std::optional<NodeId> active = active_controller();
   for (const Host& host : nodes_.hosts()) {
     NodeState& state = states.emplace_back();
     state.node = host.id;
     state.process = world_->process(host.id);
-    state.is_active_controller = active_controller() == host.id;
+    state.is_active_controller = active == host.id;
     if (host.space) state.disk_bytes = DiskCapacity::used_bytes(host);
     const HostedReplica* replica = host.replica();
     if (replica == nullptr) continue;
@@ -126,13 +125,7 @@ std::vector<cluster::ControlPlane::NodeState> KraftCluster::node_states(Counts d
       state.metadata = host.image()->end_offset.value();
       state.fenced = broker->is_fenced();
       if (detail == Counts::kSkip) continue;
-      const kraft::metadata::Image& image = *host.image();
-      if (!led.contains(image.history)) {
-        visit_partition_statuses(image, spec(), [&by_leader = led[image.history]](const auto& status, const auto&) {
-          if (status.leader) by_leader[*status.leader].add(status);
-        });
-      }
-      state.led = led[image.history][host.id];
+      state.led = led_counts_.of(*host.image(), spec(), host.id);
     } else {
       state.is_observer = !replica->is_voter();
       state.role = state.is_observer ? "observer" : line(replica->role());
