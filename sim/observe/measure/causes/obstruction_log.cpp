@@ -50,13 +50,22 @@ ObstructionLog::Intervals::const_iterator ObstructionLog::first_ending_after(con
 }
 
 /// In order of their start.
-ObstructionLog::Intervals ObstructionLog::during(Time from, Time to, const Path& path) const {
+ObstructionLog::Intervals ObstructionLog::during(Time from, Time to, const Path& path,
+                                                 std::initializer_list<NodeId> nodes) const {
   Intervals found;
-  for (const auto& [track, intervals] : tracks_) {
-    if (intervals.empty() || intervals.back().to <= from || !path(track)) continue;
+  const auto add = [&](const Track& track, const Intervals& intervals) {
+    if (intervals.empty() || intervals.back().to <= from || !path(track)) return;
     for (auto each = first_ending_after(intervals, from); each != intervals.end() && each->from <= to; ++each) {
       found.push_back(*each);
     }
+  };
+  if (nodes.size() == 0) {
+    for (const auto& [track, intervals] : tracks_) add(track, intervals);
+  }
+  for (const NodeId node : nodes) {
+    const Track first{.node = node, .peer = NodeId(std::numeric_limits<std::int32_t>::min())};
+    for (auto each = tracks_.lower_bound(first); each != tracks_.end() && each->first.node == node; ++each)
+      add(each->first, each->second);
   }
   if (found.size() > 1) std::ranges::stable_sort(found, {}, &Interval::from);
   return found;
@@ -89,9 +98,9 @@ Causes ObstructionLog::at(Time time, const Path& path, Time since) const {
   return causes;
 }
 
-Causes ObstructionLog::behind(Time from, Time to, const Path& path) const {
+Causes ObstructionLog::behind(Time from, Time to, const Path& path, std::initializer_list<NodeId> nodes) const {
   const Duration significant = (to - from) / kSignificantPart;
-  Intervals intervals = during(from, to, path);
+  Intervals intervals = during(from, to, path, nodes);
   std::erase_if(intervals, [&](const Interval& each) { return each.delay > Duration{} && each.delay < significant; });
 
   struct Coverage {

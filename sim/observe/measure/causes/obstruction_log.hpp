@@ -7,6 +7,7 @@
 #include <functional>
 #include <initializer_list>
 #include <map>
+#include <tuple>
 #include <vector>
 
 #include "sim/model/world/happening.hpp"
@@ -60,7 +61,10 @@ struct Track {
   }
   [[nodiscard]] bool touches(NodeId any) const { return node == any || peer == any; }
   [[nodiscard]] bool joins(NodeId a, NodeId b) const { return (node == a && peer == b) || (node == b && peer == a); }
-  friend auto operator<=>(const Track&, const Track&) = default;
+  friend bool operator==(const Track&, const Track&) = default;
+  friend auto operator<=>(const Track& a, const Track& b) {
+    return std::tie(a.node, a.what, a.peer, a.channel) <=> std::tie(b.node, b.what, b.peer, b.channel);
+  }
 };
 
 class ObstructionLog {
@@ -78,7 +82,8 @@ class ObstructionLog {
   /// The obstructions in effect at this time that began at `since` or later, the latest first. Delays are left out.
   [[nodiscard]] Causes at(Time time, const Path& path, Time since = Time::min()) const;
   /// The causes that each obstructed at least a tenth of a wait; a delay counts only if it alone was that long.
-  [[nodiscard]] Causes behind(Time from, Time to, const Path& path) const;
+  /// With `nodes`, the path has only tracks whose `node` is one of them, and the others cost no time.
+  [[nodiscard]] Causes behind(Time from, Time to, const Path& path, std::initializer_list<NodeId> nodes = {}) const;
   /// Calls `each` with the track, the cause and the whole extent of every obstruction that overlaps the interval.
   void for_each(Time from, Time to, const Path& path,
                 const std::function<void(const Track&, EpisodeId, Time, Time)>& each) const;
@@ -93,7 +98,7 @@ class ObstructionLog {
   using Intervals = std::vector<Interval>;
 
   [[nodiscard]] static Intervals::const_iterator first_ending_after(const Intervals& intervals, Time time);
-  [[nodiscard]] Intervals during(Time from, Time to, const Path& path) const;
+  [[nodiscard]] Intervals during(Time from, Time to, const Path& path, std::initializer_list<NodeId> nodes = {}) const;
 
   std::map<Track, Intervals> tracks_;
 };

@@ -71,14 +71,18 @@ Causes CauseTracker::behind_session(NodeId broker, Time from, Time to) const {
 }
 
 Causes CauseTracker::behind_replication(NodeId leader, NodeId follower, Time from, Time to) const {
-  Causes causes = log_.behind(from, to, [&](const Track& track) {
-    if (track.is_message()) return track.joins(leader, follower) && cluster::channel::is_data(track.channel);
-    return track.is_replica() && (track.node == follower || track.node == leader);
-  });
+  Causes causes = log_.behind(from, to,
+                              [&](const Track& track) {
+                                if (track.is_message())
+                                  return track.joins(leader, follower) && cluster::channel::is_data(track.channel);
+                                return track.is_replica() && (track.node == follower || track.node == leader);
+                              },
+                              {leader, follower});
   if (!causes.empty()) return causes;
   // The recovery model sends no messages, so a cut stops it without dropping any.
   return log_.behind(
-      from, to, [&](const Track& track) { return track.what == Blocked::kLinkCut && track.joins(leader, follower); });
+      from, to, [&](const Track& track) { return track.what == Blocked::kLinkCut && track.joins(leader, follower); },
+      {leader, follower});
 }
 
 Causes CauseTracker::behind_partition_outage(const Wave& wave) const {
@@ -139,11 +143,14 @@ Causes CauseTracker::behind_acks_all_outage(const Wave& wave) const {
 Causes CauseTracker::behind_leadership(const Leadership& term, NodeId host, Time from, Time to,
                                        bool needs_followers) const {
   const NodeId leader = term.led.broker;
-  Causes causes = log_.behind(from, to, [leader, host](const Track& track) {
-    if (track.is_message() || track.what == Blocked::kLinkCut) return track.joins(leader, host);
-    return track.node == leader && ((track.is_replica() && track.what != Blocked::kRecovering) ||
-                                    track.is({Blocked::kFenced, Blocked::kLeaderUnavailable}));
-  });
+  Causes causes =
+      log_.behind(from, to,
+                  [leader, host](const Track& track) {
+                    if (track.is_message() || track.what == Blocked::kLinkCut) return track.joins(leader, host);
+                    return track.node == leader && ((track.is_replica() && track.what != Blocked::kRecovering) ||
+                                                    track.is({Blocked::kFenced, Blocked::kLeaderUnavailable}));
+                  },
+                  {leader, host});
   if (!needs_followers) return causes;
   Causes of_fenced;
   for (const NodeId follower : term.led.replicas) {
