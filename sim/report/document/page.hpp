@@ -85,7 +85,7 @@ struct Paragraph {
 
 /// The content of a file, or preformatted text.
 struct Code {
-  std::string title;
+  std::string title{};
   std::string text;
   std::string language{};
 };
@@ -118,7 +118,7 @@ struct Plot {
     std::optional<std::pair<double, double>> interval{};  // of y
   };
   struct Series {
-    std::string label;
+    std::string label{};
     bool is_line = false;
     std::vector<Point> points{};
   };

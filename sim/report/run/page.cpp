@@ -273,8 +273,7 @@ doc::Viewer live_viewer(const measure::Measures& measures) {
   doc::Viewer viewer = timeline_viewer(measures, 0);
   for (std::size_t i = viewer.events.size(); i-- > 0;) {
     std::string& text = viewer.events[i].text;
-    for (const std::string_view end :
-         {"until the end of the run", "until the end", "by the end of the run"}) {
+    for (const std::string_view end : {"until the end of the run", "until the end", "by the end of the run"}) {
       for (std::size_t at = text.find(end); at != std::string::npos; at = text.find(end))
         text.replace(at, end.size(), "so far");
     }
