@@ -116,7 +116,8 @@ std::pair<RunResult, std::map<std::size_t, FailureEnd>> run_with_failure_ends(co
     const world::World& world = run.plane().world();
     if (steps % kStepsPerCheck == 0 && options.keep_going && !options.keep_going(world.events(), world.now())) {
       RunResult stopped = run.result();
-      stopped.set_inconclusive({ReasonCode::kInterrupted}, "interrupted after " + kraft::line(stopped.simulated));
+      stopped.set_inconclusive({ReasonCode::kInterrupted},
+                               "interrupted after " + measure::about(stopped.simulated) + " of simulated time");
       return {std::move(stopped), std::move(ends)};
     }
   }

@@ -586,7 +586,8 @@ RunResult Run::finish(const RunOptions& options) {
     interrupted_ = true;
     RunResult result = this->result();
     const std::string early = !began_ || world.now() < *began_ ? ", before time 0" : "";
-    result.set_inconclusive({ReasonCode::kInterrupted}, "interrupted after " + kraft::line(result.simulated) + early);
+    result.set_inconclusive({ReasonCode::kInterrupted},
+                            "interrupted after " + measure::about(result.simulated) + " of simulated time" + early);
     return result;
   }
   return result();

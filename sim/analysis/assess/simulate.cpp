@@ -7,7 +7,7 @@
 #include <map>
 #include <utility>
 
-#include "sim/run/runner.hpp"
+#include "sim/run/stepping.hpp"
 
 namespace kraftsim::assess {
 namespace {
@@ -15,7 +15,6 @@ namespace {
 constexpr Duration kRecoveryPoll = std::chrono::milliseconds(250);
 /// A recovered cluster runs on for this long, so that elections and lost records show.
 constexpr Duration kSettlingTime = std::chrono::seconds(10);
-constexpr std::uint64_t kStepsPerCancellationCheck = 4096;
 
 class WatchedRun {
  public:
@@ -25,7 +24,9 @@ class WatchedRun {
         run_(warm_ups.start(scenario, scenario.clusters.front().coordination, seed,
                             {.keep_going = [&](std::uint64_t, Time) { return hooks.keep_going(); }},
                             [this](const cluster::Observation& observation) { witness(observation); })) {
-    while (!run_.began() && step(kraft::kNever)) {
+    while (!run_.began() && !cancelled_ && run_.step()) {
+      witness_event();
+      cancelled_ = !hooks.keep_going();
     }
   }
 
@@ -38,8 +39,7 @@ class WatchedRun {
 
   void advance_to(Duration time) {
     if (!is_running()) return;
-    while (step(*run_.began() + time)) {
-    }
+    cancelled_ = !run_before(run_, Time(time + Duration(1)), hooks_.keep_going, [this] { witness_event(); });
     now_ = time;
   }
 
@@ -63,11 +63,8 @@ class WatchedRun {
   }
 
  private:
-  bool step(Time until) {
-    if (++steps_ % kStepsPerCancellationCheck == 0 && !hooks_.keep_going()) cancelled_ = true;
-    if (cancelled_ || !run_.step_until(until)) return false;
+  void witness_event() {
     for (const cluster::Observation& observation : run_.observations()) witness(observation);
-    return true;
   }
 
   void witness(const cluster::Observation& observation) {
@@ -104,7 +101,6 @@ class WatchedRun {
 
   const SimulationHooks& hooks_;
   Duration now_{};
-  std::uint64_t steps_ = 0;
   bool cancelled_ = false;
   std::map<cluster::ClassId, std::int64_t> degraded_;  // the number of partitions without a leader or a full ISR
   Witnessed witnessed_;

@@ -5,8 +5,8 @@
 
 #include "sim/model/spec/recovery_spec.hpp"
 #include "sim/observe/measure/catalogue/unknown.hpp"
-#include "sim/run/runner.hpp"
 #include "sim/run/skip_rules.hpp"
+#include "sim/run/stepping.hpp"
 #include "sim/scenario/fault_text.hpp"
 
 namespace kraftsim::forecast {
@@ -17,7 +17,6 @@ using namespace std::chrono_literals;
 using cluster::Target;
 using kraft::Time;
 using measure::Missed;
-using scenario::PendingScope;
 
 using Outages = std::multimap<Time, Time>;  // their ends by their starts
 
@@ -105,34 +104,19 @@ class Runner {
 
   /// It simulates at least the time `least`.
   std::optional<Outcome> run(const std::vector<Failure>& failures, Duration least = {}) && {
-    if (!advance_to(1s)) return std::nullopt;
+    if (!run_to(run_, 1s, keep_going_)) return std::nullopt;
     if (run_.is_over()) throw NoForecast("the cluster does not start: " + run_.result().detail);
     last_end_ += least;
     for (const Failure& failure : failures) add(failure, /*counts_from_leader=*/failures.size() == 1);
-    const Duration limit = last_end_ + patience();
-    for (Duration at = last_end_ + 1s;;
-         at += std::max<Duration>(1s, floor<std::chrono::seconds>((at - last_end_) / 5))) {
-      if (!advance_to(at)) return std::nullopt;
-      const bool is_last = at >= limit || run_.is_over();
-      if (!is_last && !run_.pending(PendingScope::kNodes).empty()) continue;
-      const std::vector<scenario::Pending> pending = run_.pending(PendingScope::kAll);
-      if (!is_last && !pending.empty()) continue;
-      outcome_.unrecovered = scenario::describe(pending, spec_.naming());
-      measure_outcome(/*has_failures=*/!failures.empty());
-      return std::move(outcome_);
-    }
+    const std::optional<scenario::Settling> settling =
+        run_until_settled(run_, {.earliest = last_end_ + 1s, .limit = last_end_ + patience()}, keep_going_);
+    if (!settling) return std::nullopt;
+    outcome_.unrecovered = scenario::describe(settling->pending, spec_.naming());
+    measure_outcome(/*has_failures=*/!failures.empty());
+    return std::move(outcome_);
   }
 
  private:
-  bool advance_to(Duration time) {
-    constexpr std::uint64_t kStepsPerPoll = 4096;
-    for (std::uint64_t steps = 0;; ++steps) {
-      if (steps % kStepsPerPoll == 0 && !keep_going_()) return false;
-      const std::optional<Time> zero = run_.began();
-      if (!run_.step_until(zero ? *zero + time : kraft::kNever)) return true;
-    }
-  }
-
   /// After the last failure, until the cluster counts as not recovering by itself.
   [[nodiscard]] Duration patience() const {
     constexpr Duration kLongestRecovery = std::chrono::days(7);

@@ -1,21 +1,9 @@
-// The interval between polls suits the Kafka engine, whose events are the slowest.
+// An engine that Ctrl-C has ended reports an error, which is not one of the run.
 #include "sim/analysis/explain/detail/stepping.hpp"
-
-#include <cstdint>
 
 #include "sim/model/kafka_engine/error.hpp"
 
 namespace kraftsim::scenario {
-
-bool run_before(Run& run, Time at, const KeepGoing& keep_going) {
-  constexpr std::uint64_t kStepsPerPoll = 256;
-  for (std::uint64_t steps = 1;; ++steps) {
-    const std::optional<Time> zero = run.began();
-    const Time last = zero && at != kraft::kNever ? *zero + at.time_since_epoch() - Duration(1) : kraft::kNever;
-    if (!run.step_until(last)) return true;
-    if (steps % kStepsPerPoll == 0 && keep_going && !keep_going()) return false;
-  }
-}
 
 void unless_interrupted(const KeepGoing& keep_going, const std::function<void()>& work) {
   try {

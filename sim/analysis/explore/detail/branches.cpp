@@ -24,6 +24,14 @@ constexpr Duration kUnlimited = std::chrono::hours(24 * 3650);
 /// An expectation of recovery fails only after its time has passed.
 constexpr Duration kMargin = std::chrono::milliseconds(100);
 
+/// The time of the workload's last operation. A load without an end does not count.
+Duration last_planned_operation(const cluster::ClusterSpec& spec) {
+  Duration last{};
+  for (const auto& request : spec.workload.requests) last = std::max(last, request.at);
+  for (const auto& load : spec.workload.create_topics) last = std::max(last, load.until.value_or(Duration{}));
+  return last;
+}
+
 std::size_t expectations_per_run(const scenario::Scenario& read) {
   const auto is_judged = [&](const auto& each) { return is_judged_per_run(each, read.coordination.front()); };
   return static_cast<std::size_t>(std::ranges::count_if(read.expect, is_judged));
@@ -141,7 +149,7 @@ Settled Trunk::settle(scenario::Run& run, const std::vector<Placement>& faults, 
     earliest = std::max(earliest, variant_->catalog().end_of(placement) + kMargin);
   }
   const Duration limit = std::max(duration, earliest) + variant_->settle() + kMargin;
-  Settled settled = run_until_settled(run, earliest, limit, *stepper_);
+  Settled settled = stepper_->settle(run, earliest, limit);
   // A violation has ended the run. A scenario is valid only if it lasts until its own later faults.
   if (run.is_over()) settled.at = std::max(settled.at + kMargin, duration);
   return settled;
@@ -165,7 +173,7 @@ const scenario::RunLimit* Trunk::await_limits(scenario::Run& run, Settled& settl
                                                                   time_to_exceed(*limit->expected), variant_->spec());
     if (!wait) return limit;
     const Duration patience = settled.pending.empty() ? variant_->settle() : Duration{};
-    settled = run_until_settled(run, start + *wait, start + *wait + patience, *stepper_);
+    settled = stepper_->settle(run, start + *wait, start + *wait + patience);
     if (run.is_over()) settled.at += kMargin;
   }
   return nullptr;

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/analysis/explore/detail/instants.hpp"
-#include "sim/analysis/explore/detail/settling.hpp"
+#include "sim/analysis/explore/detail/stepping.hpp"
 #include "sim/analysis/swarm/length_rule.hpp"
 
 namespace kraftsim::explore {
