@@ -5,6 +5,7 @@
 
 #include "sim/model/data/client_effects.hpp"
 #include "sim/model/data/config.hpp"
+#include "sim/model/kraft/config_keys.hpp"
 #include "sim/model/spec/keys/keys.hpp"
 #include "sim/run/reaction_time.hpp"
 
@@ -76,7 +77,7 @@ bool has_short_metadata_retention(const cluster::ClusterSpec& spec) {
   });
 }
 
-Duration longest_wait(const cluster::ClusterSpec& spec) {
+Duration longest_retry(const cluster::ClusterSpec& spec) {
   Duration longest = reaction_time(spec);
   for (const cluster::NodeSpec& broker : spec.brokers) {
     const data::ReplicaConfig config = data::replica_config(broker.config);
@@ -89,7 +90,20 @@ Duration longest_wait(const cluster::ClusterSpec& spec) {
       if (!clients.is_group()) break;
       session = std::max(session, data::client_config(clients, coordinator.config).group.session_timeout);
     }
-    longest = std::max(longest, std::max(config.metadata_max_age, session) + config.response_timeout);
+    longest = std::max(longest, session + config.response_timeout);
+  }
+  return longest;
+}
+
+Duration longest_wait(const cluster::ClusterSpec& spec) {
+  Duration longest = longest_retry(spec);
+  for (const cluster::NodeSpec& broker : spec.brokers) {
+    const Duration shutdown = kraft_host::broker_config(spec, broker).controlled_shutdown_timeout;
+    longest = std::max<Duration>(longest, shutdown + std::chrono::seconds(1));
+  }
+  for (const cluster::DataClients& clients : spec.workload.data_clients) {
+    const data::ClientConfig config = data::client_config(clients);
+    longest = std::max(longest, config.metadata_max_age + config.response_timeout);
     // A client before Kafka 4.0 has no such trigger, which shows as a very long one.
     if (config.rebootstraps && config.rebootstrap_trigger < std::chrono::days(1)) {
       longest = std::max(longest, config.rebootstrap_trigger + config.response_timeout);

@@ -17,7 +17,10 @@ inline constexpr Duration kFirstSkipCheck = std::chrono::seconds(6);
                                                               const cluster::ClusterSpec& spec);
 /// With these settings, a node that is missing for hours can fall behind the start of the metadata log.
 [[nodiscard]] bool has_short_metadata_retention(const cluster::ClusterSpec& spec);
-/// The time in which every timeout and retry has had its turn, after which an outage no longer ends by itself.
+/// The time in which every timeout and retry of clients and replicas has had its turn, apart from a client's search
+/// for other brokers.
+[[nodiscard]] Duration longest_retry(const cluster::ClusterSpec& spec);
+/// The same including that search and a controlled shutdown, after which an outage no longer ends by itself.
 [[nodiscard]] Duration longest_wait(const cluster::ClusterSpec& spec);
 
 }  // namespace kraftsim::scenario

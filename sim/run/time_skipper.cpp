@@ -1,5 +1,5 @@
 // A cluster that lacks nothing but some nodes is suspended after the time in which it detects a failure. Any other
-// state, such as an outage or a partition, must first outlast every timeout (longest_wait).
+// state, such as an outage or a partition, must first outlast every timeout that could end it.
 #include "sim/run/time_skipper.hpp"
 
 #include <algorithm>
@@ -153,6 +153,8 @@ void TimeSkipper::begin(const Scenario& scenario, const cluster::ClusterSpec& sp
   spec_ = &spec;
   rng_ = kraft::Rng::stream(seed, 0, "skipped time");
   least_sample_ = sample_for_expectations(scenario, spec);
+  longest_retry_ = longest_retry(spec);
+  longest_wait_ = longest_wait(spec);
   start_ = disturbed_at_ = start;
   check_at(world, start);
 }
@@ -240,8 +242,9 @@ Time TimeSkipper::suspend_data(model::Cluster& cluster, const RunState& run) {
   if (now < sampled_since_ + sample) return sampled_since_ + sample;
   const Steadiness steadiness = std::min(of_data, steadiness_among(nodes, world));
   const bool waits = steadiness == Steadiness::kWaiting;
-  if (run.awaits_condition || steadiness == Steadiness::kChanging || (waits && quiet < longest_wait(*spec_)))
-    return later;
+  // A timeout of the control plane, which is suspended later, resumes the data plane if it changes anything.
+  const Duration patience = waits && data.has_stranded_client(world) ? longest_wait_ : longest_retry_;
+  if (run.awaits_condition || steadiness == Steadiness::kChanging || (waits && quiet < patience)) return later;
   if (has_nearly_full_link(world, busy_before_sample_, now - sampled_since_)) return later;
 
   const bool loses_power =
@@ -280,7 +283,7 @@ Time TimeSkipper::suspend_control(model::Cluster& cluster, const RunState& run) 
     for (const measure::Pending& item : run.pending())
       steadiness = std::min(steadiness, steadiness_of(item, is_recovering));
     if (steadiness == Steadiness::kChanging) return later;
-    if (steadiness == Steadiness::kWaiting && quiet < longest_wait(*spec_)) return disturbed_at_ + longest_wait(*spec_);
+    if (steadiness == Steadiness::kWaiting && quiet < longest_wait_) return disturbed_at_ + longest_wait_;
     confirmed_at_ = now;
     Duration lead = std::max(2 * kLead, heartbeats_.end(cluster));
     // Connection attempts all restart at the resumption, and need some rounds to drift apart.

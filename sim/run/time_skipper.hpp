@@ -68,6 +68,8 @@ class TimeSkipper {
   const cluster::ClusterSpec* spec_ = nullptr;
   kraft::Rng rng_{0};
   Duration least_sample_{};
+  Duration longest_retry_{};
+  Duration longest_wait_{};
   Time start_{};
   engine::Handle timer_{};
   Time timer_at_ = kraft::kNever;

@@ -146,6 +146,8 @@ class DataPlane {
 
   // ---- skipped time (data_plane_suspension.cpp) ----
   [[nodiscard]] Steadiness steadiness(const world::World& world) const;
+  /// Some client reaches none of the brokers that it knows, although another one would respond.
+  [[nodiscard]] bool has_stranded_client(const world::World& world) const;
   /// The period with which a full producer buffer empties and fills. A suspension should last whole periods.
   [[nodiscard]] std::optional<Duration> cycle() const;
   [[nodiscard]] bool is_recovering() const;
@@ -304,6 +306,7 @@ class DataPlane {
 
   void measure_follower_reads(const world::World& world, NodeId broker, FetchResponse& response) const;
   [[nodiscard]] bool is_latest_leader(NodeId broker, PartitionIndex partition) const;
+  [[nodiscard]] bool responds(const world::World& world, NodeId broker, NodeId host) const;
   /// The client's next Metadata request can name another leader, depending on the broker that it asks.
   [[nodiscard]] bool may_learn_leader(const world::World& world, NodeId host, const ClientMetadata& metadata) const;
   void track_appends(NodeId broker, const Message& request, const ReplicaManager::Effects& fx);

@@ -1,6 +1,7 @@
 // The part of DataPlane that skips steady time. No record is written meanwhile: the statistics and the ledgers are
 // credited with those that would have been.
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "sim/model/data/data_plane.hpp"
@@ -37,11 +38,26 @@ Steadiness DataPlane::steadiness(const world::World& world) const {
   return lowest;
 }
 
+bool DataPlane::responds(const world::World& world, NodeId broker, NodeId host) const {
+  return world.process(broker) == world::ProcessState::kUp && is_serving(world, broker) &&
+         world.reaches(host, broker) && world.reaches(broker, host);
+}
+
+bool DataPlane::has_stranded_client(const world::World& world) const {
+  for (std::int32_t index = 0; const Client& client : clients_) {
+    const NodeId host = cluster::data_client_id(index++);
+    const auto responds_to_it = [&](NodeId broker) { return responds(world, broker, host); };
+    const auto knows_one = [&](const auto& each) {
+      return std::ranges::any_of(each.metadata().brokers(), responds_to_it);
+    };
+    if (!visit(knows_one, client) && std::ranges::any_of(std::views::keys(brokers_), responds_to_it)) return true;
+  }
+  return false;
+}
+
 bool DataPlane::may_learn_leader(const world::World& world, NodeId host, const ClientMetadata& metadata) const {
   for (const NodeId broker : metadata.brokers()) {
-    const bool responds = world.process(broker) == world::ProcessState::kUp && is_serving(world, broker) &&
-                          world.reaches(host, broker) && world.reaches(broker, host);
-    if (!responds) continue;
+    if (!responds(world, broker, host)) continue;
     for (const PartitionIndex index : metadata.partitions()) {
       const Leadership& known = metadata.leadership(index);
       const Leadership& listed = at(broker).replicas.leadership(index);

@@ -207,6 +207,13 @@ def test_a_group_that_keeps_its_commits_does_not():
     assert values(scenario | SKIP, "records_reread") == pytest.approx(values(scenario, "records_reread"), abs=3)
 
 
+@pytest.mark.parametrize("workload", [[], [{"clients": {"producers": 1}}]], ids=["idle", "with a producer"])
+def test_a_controlled_shutdown_times_out_in_skipped_time(workload):
+    everything = fault(5, "stop", ["brokers", "coordinators"], restart_after="1h")
+    scenario = cluster(faults=[everything], seconds=3700) | {"workload": workload} | SKIP
+    assert run(scenario)["metrics"]["unavailable_partitions_longest"] == pytest.approx(3310e9, abs=20e9)
+
+
 def test_a_long_session_expires_in_skipped_time():
     """The coordinator does not wait for the member that a power loss ended half an hour earlier."""
     scenario = cluster(faults=[fault(20, "crash", "rack:apps", machine=True, restart_after="30m")], seconds=1900)
@@ -241,7 +248,7 @@ def swept_latencies(scenario):
 
 def test_reports_show_the_maximum_as_a_lower_bound():
     scenario = with_limit("produce_latency", p50={"below": "1s"})
-    assert re.search(r"produce latency: p50 \d.*max at least", on_scenario("run", scenario))
+    assert re.search(r"produce latency +p50 \d.*max at least", on_scenario("run", scenario, "--verbose"))
     for latency in swept_latencies(scenario):
         assert latency["max_at_least"] == latency["max"] and latency["p50_at_least"] is None
 
@@ -302,8 +309,10 @@ def test_a_full_buffer_limits_the_records_that_fail(library, rate):
 def test_nothing_is_skipped_where_chance_can_end_the_calm():
     assert run(cluster(seconds=600) | SKIP | {"network": {"loss": 0.01}})["skipped_data_plane_ns"] == 0
     rare_stall = {"network": {"latency": {"p50": "1ms", "p99.99": "5ms", "p99.999": "150ms"}}}
-    assert "because of latencies that can stall" in on_scenario("run", cluster(seconds=600) | SKIP | rare_stall)
-    assert "because of JMX samples" in on_scenario("run", cluster(seconds=600) | SKIP | {"jmx": "10s"})
+    assert "because of latencies that can stall" in on_scenario(
+        "run", cluster(seconds=600) | SKIP | rare_stall, "--verbose"
+    )
+    assert "because of JMX samples" in on_scenario("run", cluster(seconds=600) | SKIP | {"jmx": "10s"}, "--verbose")
 
 
 @pytest.mark.parametrize(("rate", "skips"), [("200kB/s", True), ("270kB/s", False), ("285kB/s", False)])
@@ -316,8 +325,8 @@ def test_nothing_is_skipped_while_a_link_is_nearly_full(rate, skips):
 
 
 def test_a_long_run_suggests_it():
-    assert "skip_settled" in on_scenario("run", {"duration": "1h"})
-    assert "skip_settled" not in on_scenario("run", {"duration": "1m"})
+    assert "skip_settled" in on_scenario("run", {"duration": "1h"}, "--verbose")
+    assert "skip_settled" not in on_scenario("run", {"duration": "1m"}, "--verbose")
 
 
 @pytest.mark.parametrize("mode", MODES)
