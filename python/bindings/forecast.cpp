@@ -30,16 +30,17 @@ forecast::Model model_of(const Cluster& cluster, const OptionTexts& texts) {
                               {.overrides = overrides_of(changes), .only = std::nullopt}, settings);
 }
 
-std::string plan_episodes(const Cluster& cluster, const OptionTexts& texts, int jobs, const GivenRequest& request) {
+std::string plan_episodes(const Cluster& cluster, const OptionTexts& texts, int jobs, std::optional<double> seconds,
+                          const GivenRequest& request) {
+  const scenario::Deadline end = deadline_of(seconds);
   const forecast::Model model = model_of(cluster, texts);
-  const std::optional<search::Header> header = away_from_python(
+  const search::Header header = away_from_python(
       [&](const std::atomic<bool>& going) {
         return search::plan_forecast(model, request_of(request).text(),
-                                     {.jobs = jobs, .keep_going = [&] { return going.load(); }});
+                                     {.jobs = jobs, .keep_going = [&] { return going && !end.has_passed(); }});
       },
       [] {});
-  if (!header) throw std::logic_error("only a signal stops the planning, and that raises an exception");
-  return search::one_line(header->json);
+  return search::one_line(header.json);
 }
 
 /// Without a cluster, it can only restore and report.
@@ -66,6 +67,7 @@ class DrivenForecast final : public DrivenSearch {
 
 void bind_forecast(pybind11::module_& module) {
   using forecast_binding::DrivenForecast;
+  module.attr("DEFAULT_EPISODES") = forecast::kDefaultEpisodes;
   module.def("plan_forecast", &forecast_binding::plan_episodes, "Chooses the episodes, and returns the header.");
   pybind11::class_<DrivenForecast, DrivenSearch>(module, "ForecastSearch", "A forecast that has been planned.")
       .def(pybind11::init<const std::string&, const std::optional<forecast_binding::Cluster>&, const OptionTexts&>())

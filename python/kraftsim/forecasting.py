@@ -26,6 +26,7 @@ def forecast(  # noqa: PLR0913
     *more: FilePath,
     seed: int = 1,
     episodes: int | None = None,
+    precision: float | None = None,
     objective: Duration | None = None,
     long_outage: Duration | None = None,
     repair_time: Duration | None = None,
@@ -44,7 +45,9 @@ def forecast(  # noqa: PLR0913
     """Estimates a year's downtime and the probability of a loss, as `kraftsim forecast` does.
 
     - cluster, more, settings: a scenario or the files of a cluster, and changes to it, as for `assess`.
-    - seed, episodes: determine the episodes. Four times as many halve the intervals. Default: about 400.
+    - seed, episodes: determine the episodes. Four times as many halve the intervals. Default: up to about 400.
+    - precision: stop when the downtimes are known within this fraction, or with `limits` when those are decided.
+      Default: 0.15, unless there is `episodes` or `shard`.
     - objective: a write is on time if it is acknowledged within this. Default: 1 s.
     - long_outage: write outages that last longer are counted. Default: 30 s.
     - repair_time: in which an operator repairs a cluster that does not recover by itself.
@@ -63,17 +66,19 @@ def forecast(  # noqa: PLR0913
     course = Course.of(arguments)
     arguments["variants"] = [_variant_text(name, changes) for name, changes in (variants or {}).items()]
     arguments["limits"] = limit_texts(limits)
+    if shard is not None and episodes is None:
+        arguments["episodes"] = _core.DEFAULT_EPISODES
+    if shard is not None and precision is not None:
+        raise ValueError("expected either shard or precision, got both")
     (paths, text, changes), options = given_cluster(cluster, more, settings), option_texts("forecast", arguments)
     flags: dict[str, Any] = {"set": setting_texts(changes), "coordination": coordination, "for": course.time_limit}
     asked = request("forecast", *paths, tables={"forecast": options}, **flags)
     given = paths, text, changes + [("/coordination", json.dumps(coordination))] * bool(coordination)
-    header = _core.plan_forecast(given, options, checked_jobs(jobs), asked)
+    header = _core.plan_forecast(given, options, checked_jobs(jobs), course.seconds_left, asked)
     with contextlib.suppress(ValueError, OSError):  # the files of a cluster are not a scenario
         warn(*Scenario(text or _core.text_of(paths[0]), paths[0], tuple(changes)).warnings)
     work = WholeWork(_core.ForecastSearch, (header, given, options))
-    found = drive(work, course, lambda core, wall_ns: Forecast(core, wall_ns, input_of(paths[0], text)))
-    found._is_requested_part = False  # limits are judged only on all episodes
-    return found
+    return drive(work, course, lambda core, wall_ns: Forecast(core, wall_ns, input_of(paths[0], text)))
 
 
 def _variant_text(name: str, changes: Mapping[str, Any]) -> str:

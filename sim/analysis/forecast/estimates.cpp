@@ -159,7 +159,7 @@ class Estimator {
     }
     if (configuration_ > 0 && !scope_.client && kQuantities[quantity].scale == Scale::kNanoseconds) {
       const auto difference = [&](std::uint64_t episode) {
-        return value(quantity, episode) - outcomes_.at(episode).front().values[quantity];
+        return value(quantity, episode) - outcomes_.at(episode)[plan_.baseline_of(configuration_)].values[quantity];
       };
       result.difference = in_unit(quantity, total(difference).symmetric());
     }
@@ -316,7 +316,8 @@ Forecast estimate(const Plan& plan, const Outcomes& outcomes, const std::vector<
                   const scenario::PassRule& rule) {
   yearly::Strata strata(plan.strata.size());
   for (const auto& [episode, all] : outcomes) strata[plan.episodes[episode].stratum].push_back(episode);
-  const bool has_estimates = std::ranges::all_of(strata, [](const auto& episodes) { return episodes.size() >= 2; });
+  const bool has_estimates =
+      !strata.empty() && std::ranges::all_of(strata, [](const auto& episodes) { return episodes.size() >= 2; });
   Forecast forecast;
   scenario::Evidence evidence{.passed = outcomes.size()};
   for (std::size_t i = 0; has_estimates && i < plan.configurations.size(); ++i) {
@@ -324,7 +325,9 @@ Forecast estimate(const Plan& plan, const Outcomes& outcomes, const std::vector<
     for (const std::string& doubt : plan.configurations[i].doubts)
       evidence.doubts[{scenario::ReasonCode::kNotModelled, doubt}] = 0;
   }
-  if (outcomes.size() == plan.episodes.size()) yearly::check_limits(limits, plan, forecast, evidence);
+  forecast.is_complete =
+      has_estimates && (outcomes.size() == plan.episodes.size() || rule.ending == scenario::Ending::kComplete);
+  if (forecast.is_complete) yearly::check_limits(limits, plan, forecast, evidence);
   forecast.conclusion = conclude(evidence, rule);
   return forecast;
 }

@@ -25,7 +25,7 @@ struct YearlyEstimate {
   std::vector<Cause> causes{};      // the largest first
   std::string main_rate{};          // the source that it depends on most
   double elasticity = 0;            // its relative change for a small relative change of that rate
-  std::optional<measure::Estimate> difference{};  // from the first configuration; only of times
+  std::optional<measure::Estimate> difference{};  // from Plan::baseline_of; only of times
 };
 
 using YearlyEstimates = std::array<YearlyEstimate, kQuantities.size()>;
@@ -53,7 +53,8 @@ struct LimitResult {
 /// `years` is by configuration, and is empty until every stratum has two outcomes.
 struct Forecast {
   std::vector<Year> years{};
-  std::vector<LimitResult> limits{};
+  bool is_complete = false;           // it has all episodes, or all that its stopping rule asks for
+  std::vector<LimitResult> limits{};  // only then
   scenario::Conclusion conclusion{};
 };
 

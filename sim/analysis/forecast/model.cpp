@@ -111,6 +111,10 @@ class Reader {
       : input_(input), read_(std::move(read)), model_{.settings = settings, .text = input.text} {}
 
   Model read() && {
+    if (model_.settings.episodes == 0) {
+      model_.settings.episodes = kDefaultEpisodes;
+      if (model_.settings.precision == 0) model_.settings.precision = kDefaultPrecision;
+    }
     uses_defaults_ = scenario::read_text(input_.text, input_.path, read_).failure_rates.empty();
     if (uses_defaults_) {
       read_.overrides.push_back({"/failure_rates", default_rates()});
@@ -185,8 +189,24 @@ class Reader {
       const assess::Subject subject(
           {.text = input_.text, .path = input_.path, .read = options, .samples_libraries = false});
       add_configuration(subject, {.variant = variant.name, .pauses = pauses.frequent});
+      if (given.coordination.size() > 1 && repeats_baseline(model_.configurations.back())) {
+        model_.configurations.pop_back();
+        assume(
+            fmt::format("The variant '{}' changes nothing in the mode {}, which omits it.", variant.name, line(mode)));
+        continue;
+      }
       add_alternatives(subject);
     }
+  }
+
+  [[nodiscard]] bool repeats_baseline(const Configuration& added) const {
+    const auto relevant = [](const Configuration& each) {
+      return std::tie(each.spec(), each.scenario.skip_settled, each.scenario.warm_up, each.ephemeral,
+                      each.summary.pauses, each.summary.doubts);
+    };
+    return !added.summary.variant.empty() && std::ranges::any_of(model_.configurations, [&](const Configuration& each) {
+      return each.summary.variant.empty() && relevant(each) == relevant(added);
+    });
   }
 
   /// Of the configuration that was added last.

@@ -133,7 +133,7 @@ Plan parse_plan(const Document& json) {
            std::ranges::all_of(episode.failures,
                                [&](const Failure& each) { return each.source < plan.sources.size(); });
   };
-  if (count == 0 || plan.episodes.empty() || !std::ranges::all_of(plan.episodes, is_whole))
+  if (count == 0 || plan.episodes.empty() != plan.strata.empty() || !std::ranges::all_of(plan.episodes, is_whole))
     throw std::runtime_error("the plan is inconsistent");
   return plan;
 }

@@ -2,6 +2,7 @@
 // outcomes. An episode is a chain of failures, each of which begins before the cluster has recovered from the others.
 #pragma once
 
+#include <algorithm>
 #include <map>
 
 #include "sim/analysis/forecast/settings.hpp"
@@ -66,6 +67,7 @@ struct ConfigurationSummary {
 };
 
 /// The first two episodes of every stratum come first, so that a partial forecast has estimates early.
+/// It has no strata and no episodes if it was stopped during its pilot runs.
 struct Plan {
   std::string subject{};
   Settings settings{};  // without variants and limits
@@ -76,6 +78,13 @@ struct Plan {
   std::vector<Stratum> strata{};
   std::vector<Episode> episodes{};
 
+  /// What a configuration is compared with: for a variant the scenario in the same mode, and otherwise the first.
+  [[nodiscard]] std::size_t baseline_of(std::size_t configuration) const {
+    const auto first = std::ranges::find(configurations, configurations[configuration].coordination,
+                                         &ConfigurationSummary::coordination);
+    const auto position = static_cast<std::size_t>(first - configurations.begin());
+    return position == configuration ? 0 : position;
+  }
   [[nodiscard]] std::uint64_t seed_of(std::uint64_t episode) const {
     return static_cast<std::uint64_t>(settings.seed) * 1'000'000 + episode;
   }

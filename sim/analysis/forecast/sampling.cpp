@@ -271,10 +271,9 @@ class Sampler {
 }  // namespace
 }  // namespace episode_sampling
 
-std::optional<Plan> make_plan(const Model& model, int jobs, const KeepGoing& keep_going) {
+Plan make_plan(const Model& model, int jobs, const KeepGoing& keep_going, const OnRoughYear& on_rough_year) {
   static_cast<void>(Schedules(model, Pilots{}));  // refuses impossible rates before any run
-  const std::optional<Pilots> pilots = run_pilots(model, jobs, keep_going);
-  if (!pilots) return std::nullopt;
+  const std::optional<Pilots> pilots = run_pilots(model, jobs, keep_going, on_rough_year);
   Plan plan{.subject = model.configurations.front().scenario.name,
             .settings = model.settings,
             .rates = model.rates,
@@ -285,9 +284,8 @@ std::optional<Plan> make_plan(const Model& model, int jobs, const KeepGoing& kee
                                    .read = configuration.read,
                                    .samples_libraries = false});
     plan.configurations.emplace_back(configuration.summary).weakness = main_weakness(subject, jobs, keep_going);
-    if (keep_going && !keep_going()) return std::nullopt;
   }
-  episode_sampling::Sampler(model, *pilots, plan).sample();
+  if (pilots && (!keep_going || keep_going())) episode_sampling::Sampler(model, *pilots, plan).sample();
   return plan;
 }
 

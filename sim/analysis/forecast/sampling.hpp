@@ -6,7 +6,17 @@
 
 namespace kraftsim::forecast {
 
-/// Makes the pilot runs too. None if it was interrupted. Throws NoForecast.
-[[nodiscard]] std::optional<Plan> make_plan(const Model& model, int jobs, const KeepGoing& keep_going);
+/// What the pilot runs so far suggest for the first configuration. It has no overlapping failures and no intervals.
+struct RoughYear {
+  std::size_t sources = 0;
+  std::size_t all_sources = 0;
+  Values values{};  // only kController and kAcksAll
+};
+/// May be empty. It is called by one thread at a time.
+using OnRoughYear = std::function<void(const RoughYear&)>;
+
+/// The plan has no episodes if it was stopped. Throws NoForecast.
+[[nodiscard]] Plan make_plan(const Model& model, int jobs, const KeepGoing& keep_going,
+                             const OnRoughYear& on_rough_year = {});
 
 }  // namespace kraftsim::forecast

@@ -17,8 +17,21 @@ using scenario::OptionError;
 scenario::OptionTable options_of(Settings& settings) {
   return {
       {"seed", &settings.seed, "N", "seed of the episodes"},
-      {"episodes", &settings.episodes, "N",
-       "about how many episodes to simulate; four times as many halve the intervals"},
+      {.flag = "episodes",
+       .target = &settings.episodes,
+       .value_name = "N",
+       .help = fmt::format(
+           "about how many episodes to simulate; four times as many halve the intervals (default: up to {}, "
+           "until --precision is reached)",
+           kDefaultEpisodes),
+       .shows_default = false},
+      {.flag = "precision",
+       .target = &settings.precision,
+       .value_name = "PERCENT",
+       .help = fmt::format("stop when the downtimes are known within this, or with --limit when the limits are decided "
+                           "(default: {:g}%, unless there is --episodes or --shard)",
+                           100 * kDefaultPrecision),
+       .shows_default = false},
       {"objective", &settings.objective, "DURATION",
        "a write is on time if it is acknowledged within this (default: the objective of its clients entry)"},
       {"long-outage", &settings.long_outage, "DURATION", "count the write outages that last longer"},
@@ -42,7 +55,7 @@ scenario::OptionTable options_of(Settings& settings) {
 
 void validate(const Settings& settings) {
   if (settings.seed < 0) throw OptionError("seed", fmt::format("expected at least 0, got {}", settings.seed));
-  if (settings.episodes < 20 || settings.episodes > 100'000) {
+  if ((settings.episodes != 0 && settings.episodes < 20) || settings.episodes > 100'000) {
     throw OptionError("episodes", fmt::format("expected 20 to 100000, got {}", settings.episodes));
   }
   if (settings.repair_time > std::chrono::days(30))

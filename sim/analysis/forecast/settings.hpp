@@ -1,5 +1,5 @@
 // The options of `kraftsim forecast` and `kraftsim.forecast`.
-// All but the limits determine the episodes or their results.
+// All but the limits and the precision determine the episodes or their results.
 #pragma once
 
 #include <chrono>
@@ -24,10 +24,14 @@ class NoForecast : public std::invalid_argument {
   using std::invalid_argument::invalid_argument;
 };
 
+inline constexpr std::int64_t kDefaultEpisodes = 400;
+inline constexpr double kDefaultPrecision = 0.15;
+
 /// What the user chooses.
 struct Settings {
   std::int64_t seed = 1;
-  std::int64_t episodes = 400;
+  std::int64_t episodes = 0;            // 0: the default; in a Model, about the most that run
+  double precision = 0;                 // of the downtimes, at which it stops; in a Model, 0 runs all episodes
   std::optional<Duration> objective{};  // in a Model, none only if the clients entries have different ones
   Duration long_outage = std::chrono::seconds(30);
   std::optional<Duration> repair_time{};

@@ -25,7 +25,7 @@ namespace {
 void add_all_options(Options& options) {
   forecast::Settings defaults;
   add_options(options, options_of(defaults));
-  add_duration_option(options, "for", "", "time budget, such as 10m");
+  add_budget_option(options);
   add_jobs_option(options);
   options.add_options()(
       "out", boost::program_options::value<std::string>()->default_value("build/forecast")->value_name("DIR"),
@@ -36,31 +36,37 @@ void add_all_options(Options& options) {
   add_output_options(options);
 }
 
-/// None after Ctrl-C.
-std::optional<search::Header> plan_episodes(const forecast::Model& model, const Arguments& arguments) {
+search::Header plan_episodes(const forecast::Model& model, const SearchCommand& command, const Arguments& arguments) {
   Progress progress("episodes", 0, flag(arguments, "quiet"));
   const auto keep_going = [&] {
     progress.update(0, "pilot runs");
-    return !interrupted();
+    return command.keep_going();
   };
-  return search::plan_forecast(model, request_of(arguments).text(),
-                               {.jobs = jobs(arguments), .keep_going = keep_going});
+  return search::plan_forecast(
+      model, request_of(arguments).text(), {.jobs = jobs(arguments), .keep_going = keep_going},
+      [&](const forecast::RoughYear& year) { progress.answer(report::year::provisional_text(year)); });
 }
 
 int forecast_and_report(const Arguments& arguments) {
   const scenario::ScenarioInput input = tools::read_scenario_input(operands(arguments), {});
+  auto settings = read_settings<forecast::Settings>(arguments);
+  if (arguments.contains("shard")) {
+    if (settings.precision > 0) throw UsageError("expected either --shard or --precision, got both");
+    if (settings.episodes == 0) settings.episodes = forecast::kDefaultEpisodes;
+  }
   const forecast::Model model =
-      forecast::read_model(input, {.overrides = overrides(arguments), .only = only(arguments)},
-                           read_settings<forecast::Settings>(arguments));
+      forecast::read_model(input, {.overrides = overrides(arguments), .only = only(arguments)}, settings);
   const Outputs outputs(arguments, report::year::layout());
   SearchCommand command(arguments);
   const ScenarioFolder folder{arguments["out"].as<std::string>(), input.path};
   const OutputFile reserved(folder.path, "--out", OutputFile::Mode::kDirectory);
-  const std::optional<search::Header> header = plan_episodes(model, arguments);
-  if (!header) return kInterrupted;
-  search::ForecastSearch episodes(*header, &model);
+  search::ForecastSearch episodes(plan_episodes(model, command, arguments), &model);
   command.start(episodes);
-  command.run();
+  command.run([&] {
+    const forecast::Forecast so_far =
+        estimate(episodes.plan(), episodes.outcomes(), {}, {.ending = scenario::Ending::kInterrupted});
+    return report::year::provisional_text(so_far, episodes.outcomes().size());
+  });
 
   report::year::Report report = search::report_of(episodes, command.rule());
   const std::optional<OutputError> lost = try_saving([&] { save_scenarios(report, folder); });
@@ -96,7 +102,8 @@ Command forecast_command() {
           "FILE is a scenario, or any other input of 'kraftsim assess'. Its failure_rates say how often each\n"
           "fault occurs; without them, default rates apply. The forecast simulates weighted episodes of single\n"
           "and overlapping failures, the same for each metadata mode and variant. It reports yearly totals with\n"
-          "95% confidence intervals, ranks their causes, and saves an example of each in --out.\n\n"
+          "95% confidence intervals, ranks their causes, and saves an example of each in --out. It stops when\n"
+          "the downtimes are known within --precision, or when its limits are decided.\n\n"
           "The exit code is 1 if a whole interval exceeds its --limit, and 4 if an interval includes the limit\n"
           "or the input has a problem that no run can show, as in 'kraftsim assess'.\n"
           "Ctrl-C reports the completed episodes. With --save, the same command resumes the forecast, and\n"

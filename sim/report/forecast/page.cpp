@@ -87,7 +87,11 @@ void add_forecast(const Report& report, doc::Page& page) {
   const std::size_t count = report.result.years.size();
   for (std::size_t i = 0; i < count; ++i) add_lead(report, i, page);
   page.lead.push_back({.label = "Run", .text = scope_text(report), .rank = 0});
-  if (report.outcomes->size() < report.plan->episodes.size()) {
+  if (report.result.is_complete && report.outcomes->size() < report.plan->episodes.size()) {
+    page.lead.back().text += report.result.limits.empty()
+                                 ? fmt::format("; it stopped at a --precision of {}", percent_text(report.precision))
+                                 : "; it stopped when the limits were decided";
+  } else if (!report.result.is_complete) {
     page.lead.push_back(
         {.label = "Caveat",
          .text = "This is a part of the forecast. Limits are checked only when it is complete or merged.",

@@ -4,6 +4,7 @@
 
 #include "sim/analysis/forecast/estimates.hpp"
 #include "sim/analysis/forecast/model.hpp"
+#include "sim/analysis/forecast/sampling.hpp"
 #include "sim/report/data/result.hpp"
 
 namespace kraftsim::report::year {
@@ -22,6 +23,8 @@ struct Report {
   forecast::Forecast result{};
   scenario::PassRule rule{};
   std::string command{};
+  forecast::RoughYear rough_year{};
+  double precision = 0;                                                 // of its stopping rule
   std::map<std::pair<std::size_t, std::uint64_t>, Example> examples{};  // by configuration and episode
   std::string folder{};  // of the examples; empty unless they are written
 };
@@ -34,5 +37,9 @@ struct Report {
 [[nodiscard]] Result result_of(const Report& report);
 [[nodiscard]] std::string junit_xml(const Report& report);
 void add_forecast(const Report& report, doc::Page& page);
+
+/// Provisional answers: from the pilot runs, and from the episodes so far. The second is empty without estimates.
+[[nodiscard]] std::string provisional_text(const forecast::RoughYear& year);
+[[nodiscard]] std::string provisional_text(const forecast::Forecast& so_far, std::size_t episodes);
 
 }  // namespace kraftsim::report::year

@@ -111,14 +111,17 @@ Fields estimate_tables() {
   const auto differences = of_each_quantity<measure::Estimate>([](auto& table, const Place& at, const Year& year) {
     if (const auto& by = year.estimates[at.quantity].difference) table.emplace_back(at, &*by);
   });
-  return {rows("estimates", "the total of a year", estimates, quantity() + estimate()),
-          rows("parts", "the same, by the kind of cause", parts,
-               quantity() + Fields{field("part", "other_failures, site_failures or background", &Place::label)} +
-                   estimate()),
-          rows("clients", "the same for each of several clients entries", clients,
-               quantity() + Fields{field("entry", "the entry", &Place::label)} + estimate()),
-          rows("differences", "each configuration minus the first, over the same episodes", differences,
-               quantity() + Fields{amount(field("value", "the difference", &measure::Estimate::mean))} + interval())};
+  return {
+      rows("estimates", "the total of a year", estimates, quantity() + estimate()),
+      rows("parts", "the same, by the kind of cause", parts,
+           quantity() + Fields{field("part", "other_failures, site_failures or background", &Place::label)} +
+               estimate()),
+      rows("clients", "the same for each of several clients entries", clients,
+           quantity() + Fields{field("entry", "the entry", &Place::label)} + estimate()),
+      rows("differences",
+           "each variant minus the scenario in the same mode, and each mode minus the first, over the same episodes",
+           differences,
+           quantity() + Fields{amount(field("value", "the difference", &measure::Estimate::mean))} + interval())};
 }
 
 Fields other_tables() {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/analysis/forecast/episode_run.hpp"
+#include "sim/analysis/forecast/sampling.hpp"
 
 namespace kraftsim::forecast {
 
@@ -29,6 +30,7 @@ struct Pilots {
 };
 
 /// None if it was interrupted. Throws NoForecast if a cluster is degraded without any failure.
-[[nodiscard]] std::optional<Pilots> run_pilots(const Model& model, int jobs, const KeepGoing& keep_going);
+[[nodiscard]] std::optional<Pilots> run_pilots(const Model& model, int jobs, const KeepGoing& keep_going,
+                                               const OnRoughYear& on_rough_year);
 
 }  // namespace kraftsim::forecast

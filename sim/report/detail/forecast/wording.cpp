@@ -180,10 +180,31 @@ std::string label_of(const Report& report, std::size_t configuration) {
   return title(scenario::mode_named(its.coordination)) + (its.variant.empty() ? "" : ", " + its.variant);
 }
 
+std::string provisional_text(const forecast::RoughYear& year) {
+  return fmt::format(
+      "the likeliest {} of {} kinds of failure add roughly {} a year without writes, and {} without a "
+      "controller",
+      year.sources, year.all_sources, time_text(1e9 * year.values[forecast::kAcksAll]),
+      time_text(1e9 * year.values[forecast::kController]));
+}
+
+std::string provisional_text(const forecast::Forecast& so_far, std::size_t episodes) {
+  if (so_far.years.empty()) return {};
+  const auto figure = [&](forecast::Quantity quantity) {
+    return estimate_text(quantity, so_far.years.front().estimates[quantity]);
+  };
+  return fmt::format("{} a year without writes, and {} without a controller, from {} episodes",
+                     figure(forecast::kAcksAll), figure(forecast::kController), episodes);
+}
+
 std::string headline(const Report& report) {
-  if (report.result.years.empty())
-    return fmt::format("{} of {} episodes are too few for estimates.", report.outcomes->size(),
-                       report.plan->episodes.size());
+  if (report.result.years.empty()) {
+    const std::string state = report.plan->episodes.empty()
+                                  ? "The forecast was stopped during its pilot runs."
+                                  : fmt::format("{} of {} episodes are too few for estimates.", report.outcomes->size(),
+                                                report.plan->episodes.size());
+    return report.rough_year.sources == 0 ? state : state + " " + doc::sentence(provisional_text(report.rough_year));
+  }
   const auto failed =
       std::ranges::find(report.result.limits, scenario::Verdict::kViolated, &forecast::LimitResult::verdict);
   if (failed != report.result.limits.end()) return "A limit is exceeded: " + limit_text(report, *failed) + ".";
@@ -201,6 +222,7 @@ std::string headline(const Report& report) {
 }
 
 std::string scope_text(const Report& report) {
+  if (report.plan->episodes.empty()) return fmt::format("{}, seed {}", subject_of(report), report.plan->settings.seed);
   const std::size_t planned = report.plan->episodes.size();
   const std::size_t done = report.outcomes->size();
   double covered = 0;
@@ -212,7 +234,7 @@ std::string scope_text(const Report& report) {
     }
   }
   return fmt::format("{}, {}{} episodes, seed {}; {} simulated, {} of it skipped as settled", subject_of(report), done,
-                     done < planned ? fmt::format(" of {}", planned) : "", report.plan->settings.seed,
+                     report.result.is_complete ? "" : fmt::format(" of {}", planned), report.plan->settings.seed,
                      time_text(1e9 * covered), time_text(1e9 * skipped));
 }
 
@@ -263,7 +285,8 @@ std::vector<std::string> remarks(const Report& report, std::size_t configuration
     };
     texts.push_back(fmt::format(
         "Compared with {} on the same episodes, the time without a controller is {}, and that without writes is {}.",
-        label_of(report, 0), change(*controller.difference), change(*writes.difference)));
+        label_of(report, report.plan->baseline_of(configuration)), change(*controller.difference),
+        change(*writes.difference)));
   }
   if (const std::optional<std::uint64_t> episode = year.unrecovered_example) {
     texts.push_back(fmt::format("{} episodes per year do not recover without an operator, such as {}, where {}.{}",
