@@ -52,6 +52,7 @@ py::tuple assess_cluster(const std::vector<std::string>& paths, const std::optio
                          const GivenRequest& request) {
   const Stopwatch watch;
   assess::Options options = options_from(keywords);
+  const scenario::Deadline end = deadline_of(keywords["seconds"].cast<std::optional<double>>());
   const scenario::ReadOptions read{.overrides = overrides_of(settings),
                                    .only = mode_named(keywords["coordination"].cast<std::optional<std::string>>())};
   const tools::InputOptions how{.anonymous = keywords["anonymise"].cast<bool>(),
@@ -77,7 +78,7 @@ py::tuple assess_cluster(const std::vector<std::string>& paths, const std::optio
   std::exception_ptr stopped;
   const report::AssessmentReport found = away_from_python(
       [&](const std::atomic<bool>& going) {
-        options.keep_going = [&] { return going.load(); };
+        options.keep_going = [&] { return going && !end.has_passed(); };
         return report::assess_input(text
                                         ? scenario::ScenarioInput{.operands = paths, .text = *text, .path = paths.at(0)}
                                         : tools::read_scenario_input(paths, how),

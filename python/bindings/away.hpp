@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "sim/model/kafka_engine/error.hpp"
+#include "sim/support/deadline.hpp"
 
 namespace kraftsim::python {
 
@@ -70,6 +71,14 @@ template <class Work, class Tick> auto away_from_python(Work work, Tick on_tick)
     if (stopped) std::rethrow_exception(stopped);
     return result;
   }
+}
+
+/// Of a `time_limit` in seconds, from now on.
+inline scenario::Deadline deadline_of(std::optional<double> seconds) {
+  constexpr double kTenYears = 3650 * 86400.0;
+  return scenario::Deadline(seconds.transform([&](double given) {
+    return std::chrono::round<kraft::Duration>(std::chrono::duration<double>(std::clamp(given, 0.0, kTenYears)));
+  }));
 }
 
 /// Tells Python how far the work is: only when that has changed, and if it wants to know.

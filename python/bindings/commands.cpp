@@ -47,8 +47,9 @@ scenario::RunResult run_released(const scenario::Scenario& subject, scenario::Co
 
 py::tuple tune_timeouts(const std::string& text, const std::string& path, const OptionalText& coordination,
                         const std::string& false_failovers, const std::string& metric, int jobs,
-                        const GivenRequest& request) {
+                        std::optional<double> seconds, const GivenRequest& request) {
   const Stopwatch watch;
+  const scenario::Deadline end = deadline_of(seconds);
   const auto rate = scenario::false_failovers_per_hour(false_failovers);
   if (!rate) {
     throw py::value_error(fmt::format(
@@ -66,7 +67,7 @@ py::tuple tune_timeouts(const std::string& text, const std::string& path, const 
   const scenario::Tuned tuned = away_from_python(
       [&](Going going) {
         scenario::TuneOptions interruptible = how;
-        interruptible.keep_going = [&] { return going.load(); };
+        interruptible.keep_going = [&] { return going && !end.has_passed(); };
         return scenario::tune(text, path, options, interruptible);
       },
       [] {}, stopped);

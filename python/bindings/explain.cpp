@@ -26,8 +26,9 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
                   const std::optional<std::string>& coordination, const std::optional<std::string>& what,
                   const std::optional<std::int64_t>& at_ns, const std::optional<std::string>& metric,
                   std::optional<std::uint64_t> lucks, std::optional<std::uint64_t> forks, int jobs,
-                  const GivenRequest& given, const py::object& told) {
+                  std::optional<double> seconds, const GivenRequest& given, const py::object& told) {
   const Stopwatch watch;
+  const scenario::Deadline end = deadline_of(seconds);
   if (std::max(lucks, forks) > scenario::kMostReruns) {
     throw py::value_error(fmt::format("expected at most {} reruns and forks", scenario::kMostReruns));
   }
@@ -63,7 +64,7 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
                                   .forks = forks,
                                   .jobs = jobs,
                                   .shuffle_ties = shuffle_ties,
-                                  .keep_going = [&] { return going.load(); },
+                                  .keep_going = [&] { return going && !end.has_passed(); },
                                   .on_progress = note,
                                   .has_custom_engine = has_custom_engine});
       },

@@ -131,14 +131,10 @@ scenario::ReadOptions read_options_of(const GivenScenario& given) {
 }
 
 void DrivenSearch::start(report::Shard shard, std::optional<double> seconds, std::optional<double> max_inconclusive) {
-  constexpr double kTenYears = 3650 * 86400.0;
   search::DriverSettings settings = saved_settings(search().header());
   settings.shard = shard;
   settings.max_inconclusive = max_inconclusive.value_or(settings.max_inconclusive);
-  if (seconds) {
-    const std::chrono::duration<double> budget(std::clamp(*seconds, 0.0, kTenYears));
-    settings.budget = std::chrono::duration_cast<kraft::Duration>(budget);
-  }
+  settings.budget = deadline_of(seconds).time_left();
   forget_report();
   driver_.emplace(search(), settings);
 }

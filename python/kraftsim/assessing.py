@@ -8,12 +8,12 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from . import _core
-from .arguments import FilePath, plain
+from .arguments import Duration, FilePath, in_seconds, plain
 from .assessments import Assessment
 from .request import Limits, input_of, limit_texts, parsed_settings, request, setting_texts
 from .results import Interrupted
 from .scenarios import Source, load
-from .searching import checked_jobs
+from .searching import budget_flag, checked_jobs
 from .seeds import seed_ranges
 from .spec import Mode
 from .status import warn
@@ -35,6 +35,7 @@ def assess(
     settings: Settings | None = None,
     save_scenario: FilePath | None = None,
     anonymise: bool = False,
+    time_limit: Duration | None = None,
     jobs: int | None = None,
     progress: Callable[[int, int], object] | None = None,
 ) -> Assessment:
@@ -56,6 +57,7 @@ def assess(
     - settings: values that replace those of the given or imported scenario, by JSON pointer, as `--set` does. The
       `settings` of a suggestion, which are texts "POINTER=VALUE", are accepted too.
     - save_scenario, anonymise: for imported files, as `out` and `anonymise` of `import_cluster`.
+    - time_limit: the time budget. When it ends, the result so far is returned.
     - jobs: the number of threads. Default: one per CPU.
     - progress: called with the completed and the planned runs. The second number grows.
 
@@ -80,6 +82,7 @@ def assess(
         "save_scenario": "" if save_scenario is None else os.fspath(save_scenario),
         "anonymise": anonymise,
         "jobs": checked_jobs(jobs),
+        "seconds": (seconds := in_seconds("time_limit", time_limit)),
     }
     paths, text, changes = given_cluster(cluster, more, settings)
     if text is not None and (anonymise or save_scenario is not None):
@@ -97,6 +100,7 @@ def assess(
         fail_on_stalls=bool(fail_on_stalls),
         fail_on_pairs=bool(fail_on_pairs),
         coordination=coordination,
+        **budget_flag(seconds),
     )
     rendered, stopped = _core.assess(paths, text, changes, keywords, progress, asked)
     found = Assessment(rendered, input_of(paths[0], text))

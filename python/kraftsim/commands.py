@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Literal, NamedTuple
 
 from . import _core
-from .arguments import Duration, FilePath, duration_text, nanoseconds
+from .arguments import Duration, FilePath, duration_text, in_seconds, nanoseconds
 from .engine import EngineError
 from .engine_choice import choose, engine_for, load_to_run, one_mode, warn_of, with_result
 from .interface import Result
@@ -18,7 +18,7 @@ from .records import Record
 from .request import input_of, parsed_settings, request
 from .results import Interrupted, Run
 from .scenarios import Scenario, Source, load_for
-from .searching import checked_jobs
+from .searching import budget_flag, checked_jobs
 from .seeds import checked, seed_ranges
 from .spec import Mode
 from .status import warn
@@ -101,22 +101,25 @@ def tune(
     jobs: int | None = None,
     engine: str | None = None,
     kafka_home: Directory | None = None,
+    time_limit: Duration | None = None,
 ) -> Tuning:
     """Finds the lowest timeouts that meet a false-failover target, as `kraftsim tune` does.
 
     - false_failovers: the highest acceptable rate, from "1/week" to "60/hour".
     - metric: settings are ranked by their effect on this metric.
     - engine, kafka_home: as for `run`.
+    - time_limit: the time budget. When it ends, the result so far is returned.
 
     Raises ValueError if the scenario's faults stop early or kill a node, and KeyError for an unknown metric. Ctrl-C
     raises Interrupted, and a failure of the Kafka engine EngineError, with the partial result.
     """
     loaded = load_to_run(scenario, coordination, engine, kafka_home)
     flags = _changed(tune, false_failovers=false_failovers, metric=metric, coordination=coordination)
-    asked = request("tune", loaded, **flags)
+    seconds = in_seconds("time_limit", time_limit)
+    asked = request("tune", loaded, **flags, **budget_flag(seconds))
     with engine_for(one_mode(loaded, coordination)):
         rendered, stopped = _core.tune(
-            loaded._whole_text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs), asked
+            loaded._whole_text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs), seconds, asked
         )
     found = Tuning(rendered, input_of(loaded.path, loaded._text))
     if isinstance(stopped, EngineError):

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from . import _core
-from .arguments import FilePath
+from .arguments import Duration, FilePath
 from .engine_choice import all_modes, choose, warn_of
 from .kafka_home import Directory
 from .plan import Plan
@@ -125,7 +125,8 @@ def compare(baseline: Source, variants: Source | Mapping[str, Source] | None = N
             engine: str | None = None, kafka_home: Directory | None = None, shuffle_ties: bool = False,
             max_inconclusive: float = 0, jobs: int | None = None, executor: Executor | None = None,
             progress: Callable[[int, int], object] | None = None, shard: tuple[int, int] | None = None,
-            resume: Comparison | FilePath | None = None, save: FilePath | None = None) -> Comparison:
+            resume: Comparison | FilePath | None = None, save: FilePath | None = None,
+            time_limit: Duration | None = None) -> Comparison:
     """Compares variants with a baseline over the same seeds, as `kraftsim compare` does.
 
         kraftsim.compare("demo_like_for_like")["controller_failover"].mean
@@ -143,7 +144,7 @@ def compare(baseline: Source, variants: Source | Mapping[str, Source] | None = N
       metadata writes.
     - limits: the largest acceptable regressions, as for `--limit`: "unavailable_controller=10%", "commit_latency=5ms"
       or "records_lost=0". `Comparison.limits` and `Comparison.verdict` have the results.
-    - shuffle_ties, max_inconclusive, jobs, executor, progress, resume, save: as for `sweep`.
+    - shuffle_ties, max_inconclusive, jobs, executor, progress, resume, save, time_limit: as for `sweep`.
     - shard: as for `sweep`. It requires `seeds` and no `effect_size`.
     - engine, kafka_home: as for `run`, for every KRaft configuration. To compare engines or releases, make the variants
       with `Scenario.with_engine`.

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import _core
-from .arguments import SECOND_NS, Duration, duration_text, nanoseconds
+from .arguments import SECOND_NS, Duration, duration_text, in_seconds, nanoseconds
 from .engine_choice import engine_for, load_to_run, one_mode
 from .interface import Result, Verdict
 from .kafka_home import Directory
@@ -15,7 +15,7 @@ from .records import Record
 from .request import input_of, request
 from .results import Interrupted
 from .scenarios import Source
-from .searching import checked_jobs
+from .searching import budget_flag, checked_jobs
 from .seeds import checked
 from .spec import Mode
 
@@ -71,7 +71,8 @@ class Explanation(Result):
 def explain(scenario: Source, seed: int | None = None, *, event: str | None = None, at: Duration | None = None,
             metric: str | None = None, coordination: Mode | None = None, reruns: int | None = None,
             forks: int | None = None, jobs: int | None = None, engine: str | None = None,
-            kafka_home: Directory | None = None, progress: Callable[[int, int], object] | None = None) -> Explanation:
+            kafka_home: Directory | None = None, progress: Callable[[int, int], object] | None = None,
+            time_limit: Duration | None = None) -> Explanation:
     """Finds the causes of a symptom in a run by rerunning the scenario with one change at a time.
 
         print(kraftsim.explain("demo", seed=7, coordination="kraft"))
@@ -85,12 +86,14 @@ def explain(scenario: Source, seed: int | None = None, *, event: str | None = No
     - event: explain an entry of this kind in the timeline, such as "controller_lost".
     - metric: explain the worst value of this metric.
     - coordination: the metadata mode, "kraft", "zookeeper" or "migration". Default: the scenario's first mode.
-    - reruns: the number of additional seeds for each counterfactual. Default: 20 to 320, until it is decided.
+    - reruns: the number of additional seeds for each counterfactual, 0 or at least 4.
+      Default: 20 to 320, until it is decided.
     - forks: the number of forks at each time of the probability curve; 0 omits it. Default: as many as a fixed budget
       allows, and 0 on the Kafka engine.
     - jobs: the number of threads. Default: one per CPU.
     - engine, kafka_home: as for `run`. On the Kafka engine, every rerun starts from the beginning.
     - progress: called with the completed and the planned reruns of the current batch.
+    - time_limit: the time budget. When it ends, the result so far is returned.
 
     Raises ValueError if the run has no such symptom, and ScenarioError for an invalid scenario. Ctrl-C raises
     Interrupted with the partial explanation.
@@ -101,11 +104,12 @@ def explain(scenario: Source, seed: int | None = None, *, event: str | None = No
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
     at_ns = None if at is None else nanoseconds("at", at)
     seed = None if seed is None else checked(seed)
+    seconds = in_seconds("time_limit", time_limit)
     asked = request("explain", scenario, coordination=coordination, event=event, metric=metric, reruns=reruns,
-                    forks=forks, at=None if at_ns is None else duration_text(at_ns))
+                    forks=forks, at=None if at_ns is None else duration_text(at_ns), **budget_flag(seconds))
     with engine_for(one_mode(scenario, coordination)):
         rendered, stopped = _core.explain(scenario._whole_text, scenario.path, seed, coordination, event, at_ns,
-                                          metric, reruns, forks, checked_jobs(jobs), asked, progress)
+                                          metric, reruns, forks, checked_jobs(jobs), seconds, asked, progress)
     found = Explanation(rendered, input_of(scenario.path, scenario._text))
     if isinstance(stopped, KeyboardInterrupt):
         raise Interrupted("the explanation is incomplete", found) from stopped

@@ -103,6 +103,4 @@ def explore(  # noqa: PLR0913
         header = _core.plan_exploration(given, options, ranges, invocation, checked_jobs(jobs), predicate)
     work = WholeWork(_core.ExplorationSearch, (header, given, options), chosen.releases, home)
     text = input_of(loaded.path, loaded._text)
-    found = drive(work, course, lambda core, wall_ns: Exploration(core, wall_ns, text), checked)
-    found._is_requested_part = False  # a pass claims that every instant was tried
-    return found
+    return drive(work, course, lambda core, wall_ns: Exploration(core, wall_ns, text), checked)

@@ -56,6 +56,11 @@ def checked_jobs(jobs: int | None) -> int:
     return jobs
 
 
+def budget_flag(seconds: float | None) -> dict[str, Any]:
+    """`--for`, as a request takes it."""
+    return {"for": None if seconds is None else f"{seconds:g}s"}
+
+
 def checked_tolerance(max_inconclusive: float) -> float:
     if not 0 <= max_inconclusive <= 1:
         raise ValueError(f"max_inconclusive: expected a fraction from 0 to 1, such as 0.1, got {max_inconclusive!r}")
@@ -91,9 +96,12 @@ class Course:
         return Course(jobs, progress, executor, shard, resume, save, tolerance, seconds, time.monotonic_ns())
 
     @property
+    def seconds_left(self) -> float | None:
+        return None if self.seconds is None else self.seconds - (time.monotonic_ns() - self.began_ns) / 1e9
+
+    @property
     def time_limit(self) -> str | None:
-        """As `--for` takes it."""
-        return None if self.seconds is None else f"{self.seconds:g}s"
+        return budget_flag(self.seconds)["for"]
 
 
 class Searched(Result):
@@ -180,7 +188,7 @@ def drive[Found: Searched](
     `summarise` makes the result from the search and the nanoseconds that it took.
     """
     core: _core.Search = work.open()
-    core.start(*(course.shard or (1, 1)), course.seconds, course.max_inconclusive)
+    core.start(*(course.shard or (1, 1)), course.seconds_left, course.max_inconclusive)
 
     def counts() -> tuple[int, int]:
         planned = core.count(core.planned())
@@ -213,9 +221,7 @@ def drive[Found: Searched](
         raise Unfinished(f"{error}; {completed}{'; missing ' * bool(missing)}{missing}", found) from error
     finally:
         core.close()
-    found = result()
-    found._is_requested_part = course.seconds is not None
-    return found
+    return result()
 
 
 def _restore(core: _core.Search, course: Course) -> None:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from . import _core
-from .arguments import FilePath
+from .arguments import Duration, FilePath
 from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode, warn_of
 from .kafka_home import Directory
 from .plan import Grid, Plan, expect_grid_replaces_nothing, grid_points
@@ -86,7 +86,7 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
           until: Mapping[str, float] | None = None, executor: Executor | None = None,
           shard: tuple[int, int] | None = None, resume: Sweep | FilePath | None = None, engine: str | None = None,
           kafka_home: Directory | None = None, save: FilePath | None = None, max_inconclusive: float = 0,
-          shuffle_ties: bool = False) -> Sweep:
+          shuffle_ties: bool = False, time_limit: Duration | None = None) -> Sweep:
     """Runs a scenario with many seeds, optionally for every combination of values in a parameter grid.
 
         kraftsim.sweep("demo_like_for_like", "1-200", grid={"/cluster/controllers/count": [3, 5]})
@@ -115,6 +115,7 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     - executor: any `concurrent.futures.Executor`, such as Dask's `client.get_executor()`. Its workers need the same
       version of kraftsim. The seeds of a failed worker are retried.
     - shard: `(3, 16)` runs the third of 16 shards, for independent machines. `merge` combines the shards.
+    - time_limit: the time budget. When it ends, the result so far is returned.
     - save: a results file, as for `--save`. Each run is appended to it, and those that it has are not run again.
     - resume: an earlier sweep of the same scenario, or a results file that is only read. Only the missing runs are
       executed. `seeds` may add to those of an earlier sweep, but must include them.

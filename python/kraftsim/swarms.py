@@ -165,7 +165,9 @@ def swarm(scenario: Source | None = None, seeds: Iterable[int] | str | None = No
               (asked, given_arguments, argument(chosen.home)), checked.name if checked else "")
     releases = (chosen.release, *chosen.other_releases) if chosen.release else ()
     work = WholeWork(_core.SwarmSearch, search, releases, chosen.home)
-    return drive(work, course, lambda core, wall_ns: Swarm(core, wall_ns, text), checked)
+    found = drive(work, course, lambda core, wall_ns: Swarm(core, wall_ns, text), checked)
+    found._is_requested_part = course.seconds is not None
+    return found
 
 
 def _choose_engine(coordination: str, engine: str | None, kafka: str | None, kafka_home: Directory | None,

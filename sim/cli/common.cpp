@@ -176,6 +176,14 @@ Duration duration(const Arguments& arguments, const char* option) {
   return checked_duration(option, arguments[option].as<std::string>());
 }
 
+void add_budget_option(Options& options) {
+  add_duration_option(options, "for", "", "time budget, such as 10m; when it ends, the result so far is reported");
+}
+
+scenario::Deadline deadline(const Arguments& arguments) {
+  return scenario::Deadline(arguments.contains("for") ? std::optional(duration(arguments, "for")) : std::nullopt);
+}
+
 bool flag(const Arguments& arguments, const char* name) { return arguments[name].as<bool>(); }
 
 scenario::Scenario load_text(const Arguments& arguments, const std::string& text, const std::string& path) {

@@ -13,6 +13,7 @@
 #include "sim/report/document/page.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/support/deadline.hpp"
 
 namespace kraftsim::cli {
 
@@ -49,6 +50,10 @@ void add_duration_option(Options& options, const char* option, const char* fallb
 
 [[nodiscard]] Format format(const Arguments& arguments);
 [[nodiscard]] kraft::Duration duration(const Arguments& arguments, const char* option);
+/// --for.
+void add_budget_option(Options& options);
+/// Of --for, from now on.
+[[nodiscard]] scenario::Deadline deadline(const Arguments& arguments);
 [[nodiscard]] bool flag(const Arguments& arguments, const char* name);
 /// Throws ScenarioError if these are a node's settings, with the verbs that read them.
 void expect_no_settings(const std::string& path);

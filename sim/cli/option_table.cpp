@@ -19,7 +19,7 @@ void add_options(Options& options, const scenario::OptionTable& table) {
       value = po::value<std::vector<std::string>>()->value_name(value_name)->composing();
     } else {
       auto* const single = po::value<std::string>()->value_name(value_name);
-      value = option.text().empty() ? single : single->default_value(option.text());
+      value = option.text().empty() || !option.shows_default ? single : single->default_value(option.text());
     }
     options.add_options()(names.c_str(), value, option.help.c_str());
   }

@@ -65,7 +65,9 @@ void warn_of_damage(const search::Driver& driver) {
 }
 
 SearchCommand::SearchCommand(const Arguments& arguments)
-    : arguments_(&arguments), file_(output(arguments, "save", OutputFile::Mode::kAppend)) {
+    : arguments_(&arguments),
+      deadline_(deadline(arguments)),
+      file_(output(arguments, "save", OutputFile::Mode::kAppend)) {
   static_cast<void>(max_inconclusive(arguments));
   watch_for_interrupt();
 }
@@ -74,14 +76,16 @@ void SearchCommand::start(search::Search& search) {
   const Arguments& arguments = *arguments_;
   search::DriverSettings settings{.max_inconclusive = max_inconclusive(arguments)};
   if (arguments.contains("shard")) settings.shard = parse_shard(arguments["shard"].as<std::string>());
-  if (arguments.contains("for")) settings.budget = duration(arguments, "for");
+  settings.budget = deadline_.time_left();
   search_ = &search;
   search::Driver& driver = driver_.emplace(search, settings);
   if (file_) driver.save_to(*file_);
   warn_of_damage(driver);
 }
 
-void SearchCommand::run() {
+bool SearchCommand::keep_going() const { return !interrupted() && !deadline_.has_passed(); }
+
+void SearchCommand::run(const std::function<std::string()>& answer) {
   search::Driver& driver = driver_.value();
   Progress progress(search_->unit(), 0, flag(*arguments_, "quiet"));
   std::atomic<std::uint64_t> done = 0;
@@ -94,6 +98,7 @@ void SearchCommand::run() {
     done += step.count;
     failed += step.failed;
     for (const std::string& finding : step.findings) progress.print("found " + finding);
+    if (answer && progress.wants_answer()) progress.answer(answer());
   };
   for (bool has_more = true; has_more; has_more = driver.extend()) {
     const search::Pieces missing = driver.missing();

@@ -2,6 +2,7 @@
 // `merge` have in common. sim/analysis/search/driver.hpp has its course.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,8 +32,10 @@ class SearchCommand {
 
   /// Restores the saved results of the search, which must outlive this object.
   void start(search::Search& search);
-  /// Runs what is missing, until Ctrl-C or the end of --for.
-  void run();
+  /// False after Ctrl-C or the end of --for, which began when this object was constructed.
+  [[nodiscard]] bool keep_going() const;
+  /// Runs what is missing, while it may. `answer` gives the provisional answer, or nothing if there is none yet.
+  void run(const std::function<std::string()>& answer = {});
 
   [[nodiscard]] scenario::PassRule rule() const { return driver_.value().rule(); }
   [[nodiscard]] const std::optional<external::EngineError>& engine_error() const {
@@ -44,6 +47,7 @@ class SearchCommand {
 
  private:
   const Arguments* arguments_;
+  scenario::Deadline deadline_;
   std::optional<OutputFile> file_;
   search::Search* search_ = nullptr;
   std::optional<search::Driver> driver_;

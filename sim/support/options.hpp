@@ -27,6 +27,7 @@ struct Option {
   std::string_view keyword{};  // Python's, if it is not the flag with underscores
   bool is_repeated = false;    // the command takes it once for each element of its list
   bool splits = true;          // a value at its commas
+  bool shows_default = true;   // false if its initial value only means that it was not given
 
   [[nodiscard]] std::string python_keyword() const;
   /// The present value as `set` takes it; empty for a switch that is off, an empty list or no duration.

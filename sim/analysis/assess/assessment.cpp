@@ -54,16 +54,20 @@ ModeAssessment assess_mode(const Subject& subject, Batches& batches) {
   for (Row& row : assessment.rows) row.command = subject.command(row.overrides, row.seed);
 
   const bool is_decided = assessment.verdict == Verdict::kFail || assessment.verdict == Verdict::kUnhealthy;
-  if (!is_decided && (batches.interrupted() || assessment.rows.empty())) {
+  if (!is_decided && assessment.rows.empty() && !batches.interrupted()) {
     assessment.verdict = Verdict::kInconclusive;
-    assessment.reasons.emplace_back(batches.interrupted() ? "the assessment was interrupted"
-                                                          : "none of the selected failures applies to this cluster");
+    assessment.reasons.emplace_back("none of the selected failures applies to this cluster");
   }
   if (options.only.empty() && (is_decided || !assessment.rows.empty())) {
     const bool has_passed = assessment.verdict == Verdict::kPass;
     batches.begin_reruns();
     weigh_assumptions(subject, scope, surveyed, batches);
     if (options.suggest && !has_passed && !assessment.rows.empty()) suggest_changes(subject, scope, surveyed, batches);
+  }
+  // A pass also needs the reruns that test its assumptions.
+  if (!is_decided && batches.interrupted()) {
+    assessment.verdict = Verdict::kInconclusive;
+    assessment.reasons.emplace_back("the assessment was stopped before its end");
   }
   assessment.runs = batches.runs();
   return std::move(assessment);

@@ -70,6 +70,8 @@ struct Progress {
   std::uint64_t planned = 0;  // may grow during kSuggestions
 };
 
+struct Row;
+
 struct Options {
   std::vector<std::uint64_t> seeds{1, 2, 3};
   int depth = 1;                     // 2: also pairs of failures that overlap in time
@@ -83,6 +85,8 @@ struct Options {
   int jobs = 1;
   std::function<bool()> keep_going{};                  // called from every thread; false interrupts the assessment
   std::function<void(const Progress&)> on_progress{};  // called by one thread at a time
+  /// Likewise, with the failures of the cluster as it is that have run so far, the most severe first.
+  std::function<void(const std::vector<Row>&)> on_rows{};
 };
 
 // ---- results ----

@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <mutex>
+#include <ranges>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -82,20 +84,41 @@ struct Job {
   CaseClass of{};
 };
 
+/// The first failure of each type comes first, then the rolling restarts, which take longest, and then the rest. The
+/// seeds of a row are consecutive, so an assessment that is stopped has whole rows.
+std::vector<std::size_t> order_of(const std::vector<Job>& jobs) {
+  std::map<std::string, std::pair<int, std::size_t>> places;  // by row
+  std::set<FailureKind> seen;
+  for (const Job& job : jobs) {
+    const FailureKind kind = job.of.representative.parts.front().kind;
+    const bool is_first = seen.insert(kind).second;
+    places.try_emplace(job.of.row_key, kind == FailureKind::kRollingRestart ? 1 : is_first ? 0 : 2, places.size());
+  }
+  std::vector<std::size_t> order(std::from_range, std::views::iota(std::size_t{0}, jobs.size()));
+  std::ranges::stable_sort(order, {}, [&](std::size_t index) { return places.at(jobs[index].of.row_key); });
+  return order;
+}
+
 /// Only the outcomes of rows whose runs all finished.
 std::vector<Outcome> run_jobs(const Subject& subject, const Timing& timing, const std::vector<Baseline>& baselines,
                               const std::vector<Job>& jobs, scenario::WarmUpCache& warm_ups, Batches& batches) {
+  const Options& options = batches.options();
+  const std::vector<std::size_t> order = order_of(jobs);
   std::vector<std::optional<Outcome>> results(jobs.size());
-  batches.run(Progress::Phase::kFailures, jobs.size(),
-              [&](std::size_t number, const std::function<bool()>& keep_going) {
-                // The rolling restarts come last and take longest, so they begin first.
-                const std::size_t index = jobs.size() - 1 - number;
-                const Job& job = jobs[index];
-                results[index] = run_class(subject, timing, *baselines[job.seed_index].layout, job.of,
-                                           batches.options().seeds[job.seed_index], warm_ups,
-                                           batches.options().thresholds, {.keep_going = keep_going});
-                return results[index].has_value();
-              });
+  std::vector<Outcome> so_far;
+  scenario::Mutex mutex;
+  batches.run(Progress::Phase::kFailures, jobs.size(), [&](std::size_t number, const auto& keep_going) {
+    const Job& job = jobs[order[number]];
+    std::optional<Outcome>& result = results[order[number]];
+    result = run_class(subject, timing, *baselines[job.seed_index].layout, job.of, options.seeds[job.seed_index],
+                       warm_ups, options.thresholds, {.keep_going = keep_going});
+    if (!result || !options.on_rows || batches.has_begun_reruns()) return result.has_value();
+    const std::lock_guard lock(mutex);
+    so_far.push_back(*result);
+    // Building the rows takes time in proportion to the runs.
+    if (so_far.size() % (1 + so_far.size() / 16) == 0) options.on_rows(build_rows(so_far, options.thresholds));
+    return true;
+  });
   std::set<std::string> incomplete;
   for (std::size_t index = 0; index < jobs.size(); ++index) {
     if (!results[index]) incomplete.insert(jobs[index].of.row_key);
@@ -153,7 +176,10 @@ void Batches::run(Progress::Phase phase, std::size_t count,
   interrupted_ = workers.interrupted();
 }
 
-void Batches::begin_reruns() { progress_ = {.phase = Progress::Phase::kSuggestions, .mode = progress_.mode}; }
+void Batches::begin_reruns() {
+  progress_ = {.phase = Progress::Phase::kSuggestions, .mode = progress_.mode};
+  has_begun_reruns_ = true;
+}
 
 bool Survey::rows_pass() const {
   return !assessment.rows.empty() && std::ranges::all_of(assessment.rows, &Row::passes);

@@ -20,6 +20,7 @@ class Batches {
   void run(Progress::Phase phase, std::size_t count,
            const std::function<bool(std::size_t, const std::function<bool()>&)>& perform);
   void begin_reruns();
+  [[nodiscard]] bool has_begun_reruns() const { return has_begun_reruns_; }
 
   [[nodiscard]] const Options& options() const { return options_; }
   [[nodiscard]] bool interrupted() const { return interrupted_; }
@@ -30,6 +31,7 @@ class Batches {
   Progress progress_;
   std::uint64_t runs_ = 0;
   bool interrupted_ = false;
+  bool has_begun_reruns_ = false;
 };
 
 struct Survey {

@@ -2,10 +2,13 @@
 // and the conclusions.
 #include "sim/analysis/explain/explain.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <ranges>
+#include <stdexcept>
 #include <utility>
 
 #include "sim/analysis/explain/detail/explain_candidates.hpp"
@@ -60,7 +63,6 @@ void Explainer::explain() {
 
   const cluster::ClusterSpec& spec = scenario_.spec(result_.coordination);
   std::vector<Tried>& tried = result_.tried;
-  tried = faults_to_try(document_, scenario_, result_, effect_);
   const std::size_t faults = tried.size();
   add_operations(document_, result_.run.measures, effect_, tried);
   std::ranges::move(settings_to_try(document_, spec), std::back_inserter(tried));
@@ -110,7 +112,7 @@ void Explainer::explain() {
         probability_over_time(effect_, result_.steps, unchanged({}), options_.forks, kErrorOfJumps, reruns_);
   }
   answer();
-  result_.interrupted = reruns_.is_interrupted();
+  result_.interrupted = result_.interrupted || reruns_.is_interrupted();
   if (!result_.interrupted) unless_interrupted(options_.keep_going, [this] { number_steps(); });
 }
 
@@ -157,6 +159,10 @@ std::string line(Tried::Verdict verdict) {
 
 Explanation explain(const Document& document, const std::string& path, const Question& question,
                     const ExplainOptions& options) {
+  if (options.lucks > 0 && options.lucks < kFewestRecurrences) {
+    throw std::invalid_argument(fmt::format("reruns: expected 0 or at least {}, because fewer decide nothing, got {}",
+                                            kFewestRecurrences, *options.lucks));
+  }
   const Scenario scenario = read_text(text_of(document), path);
   Explanation result;
   result.coordination = scenario.coordination.front();
@@ -171,7 +177,19 @@ Explanation explain(const Document& document, const std::string& path, const Que
   if (result.interrupted) return result;
   result.faults = faults_of(result.run);
   result.effect = choose_effect(scenario, result.run, question);
-  if (result.run.measures.ends_degraded()) result.repairs = find_repairs(document, scenario, result.run, options);
+  const auto tell = [&] {
+    if (result.effect && options.on_provisional) options.on_provisional(result);
+  };
+  if (result.effect) {
+    result.tried = faults_to_try(document, scenario, result, *result.effect);
+    result.steps = chain(result, *result.effect);
+  }
+  tell();
+  if (result.run.measures.ends_degraded()) {
+    result.repairs = find_repairs(document, scenario, result.run, options);
+    result.interrupted = options.keep_going && !options.keep_going();
+    tell();
+  }
   if (result.effect) Explainer(document, scenario, options, result, *result.effect).explain();
   return result;
 }

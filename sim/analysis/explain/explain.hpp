@@ -133,6 +133,8 @@ struct ExplainOptions {
   std::function<bool()> keep_going{};
   /// Called after each rerun, from one thread at a time. Reruns come in batches, and `done` restarts at 1 in each.
   std::function<void(std::uint64_t done, std::uint64_t of)> on_progress{};
+  /// Called with the causal chain before any other run, and again with the repairs.
+  std::function<void(const Explanation&)> on_provisional{};
   bool always_replay = false;      // native runs replay instead of forking too; the results are the same
   bool has_custom_engine = false;  // the user's own program, which need not have the operation that reseeds a node
 

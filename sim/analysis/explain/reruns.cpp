@@ -59,18 +59,16 @@ bool is_final_when_settled(const Effect& effect, const Scenario& scenario) {
 }
 
 /// Returns the time from which nothing is left to measure, or the scenario's duration. None if it is interrupted.
-std::optional<Time> run_until_settled(Run& run, const Series& series, const Effect& effect,
-                                      const KeepGoing& keep_going) {
+std::optional<Time> run_until_final(Run& run, const Series& series, const Effect& effect, const KeepGoing& keep_going) {
   constexpr Duration kFirstWait = std::chrono::seconds(3);
   const Time end(series.scenario->duration);
   if (!is_final_when_settled(effect, *series.scenario)) return end;
-  const Time from = std::min(end, std::max(effect.until, series.fork_at));
-  for (Duration wait = kFirstWait; from + wait + kFirstWait < end; wait *= 2) {
-    if (!run_before(run, from + wait, keep_going)) return std::nullopt;
-    if (run.is_over()) break;
-    if (run.pending(PendingScope::kNodes).empty() && run.pending(PendingScope::kAll).empty()) return from + wait;
-  }
-  return end;
+  const SettleRule rule{.earliest = std::max(effect.until, series.fork_at).time_since_epoch() + kFirstWait,
+                        .limit = series.scenario->duration - kFirstWait};
+  if (rule.earliest >= rule.limit) return end;
+  return run_until_settled(run, rule, keep_going).transform([&](const Settling& settling) {
+    return settling.pending.empty() && !run.is_over() ? Time(settling.at) : end;
+  });
 }
 
 /// Continues the run until the effect is decided or the horizon is reached. None if it is interrupted.
@@ -78,7 +76,7 @@ std::optional<Rerun> complete(Run& run, const Series& series, const Effect& effe
   const std::uint64_t events_before = series.fork_at > Time{} ? run.plane().world().events() : 0;
   const bool is_extensible = effect.horizon > series.scenario->duration && series.enough != 0;
   std::optional<Measurement> verdict;  // at the scenario's duration
-  const std::optional<Time> settled = run_until_settled(run, series, effect, keep_going);
+  const std::optional<Time> settled = run_until_final(run, series, effect, keep_going);
   if (!settled) return std::nullopt;
   const bool has_settled = *settled < Time(series.scenario->duration);
   for (Duration duration = series.scenario->duration;;) {

@@ -34,9 +34,9 @@ void expect_resumable(const Header& ours, const Header& saved) {
 
 }  // namespace
 
-Driver::Driver(Search& search, const DriverSettings& settings) : search_(&search), settings_(settings) {
+Driver::Driver(Search& search, const DriverSettings& settings)
+    : search_(&search), settings_(settings), deadline_(settings.budget ? settings.budget : search.default_budget()) {
   ENSURE(settings.shard.number >= 1 && settings.shard.number <= settings.shard.of);
-  if (!settings_.budget) settings_.budget = search.default_budget();
   static_cast<void>(planned());  // a search can refuse to be divided
 }
 
@@ -48,6 +48,7 @@ Header Driver::header() const {
 
 void Driver::save_to(const scenario::OutputFile& file) {
   ENSURE(file_ == nullptr);
+  if (!search_->is_planned()) return;
   if (file.has_content()) {
     const Header saved = Header::read(file.path().string());
     expect_resumable(header(), saved);
@@ -113,12 +114,6 @@ void Driver::append_unsaved() {
   for (Document& result : search_->take_unsaved()) append(packed(std::move(result)));
 }
 
-std::optional<kraft::Duration> Driver::time_left() const {
-  if (!settings_.budget) return std::nullopt;
-  const auto used = std::chrono::duration_cast<kraft::Duration>(Clock::now() - began_);
-  return std::max(kraft::Duration{}, *settings_.budget - used);
-}
-
 void Driver::run(const Pieces& pieces, const Execution& execution) {
   std::atomic<bool> is_interrupted = false;
   Clock::time_point saved_at = Clock::now();
@@ -126,7 +121,7 @@ void Driver::run(const Pieces& pieces, const Execution& execution) {
   own.keeps_unsaved = file_ != nullptr;
   own.keep_going = [&] {
     if (!execution.keep_going()) is_interrupted = true;
-    return !is_interrupted && time_left() != kraft::Duration{};
+    return !is_interrupted && !deadline_.has_passed();
   };
   own.on_step = [&](const Step& step) {
     execution.on_step(step);
@@ -139,9 +134,7 @@ void Driver::run(const Pieces& pieces, const Execution& execution) {
   // A signal that is sent to all processes of a job also ends the engine.
   if (is_interrupted || !execution.keep_going()) engine_error_.reset();
   if (engine_error_ && engine_error_->kind() == external::EngineError::Kind::kInterrupted) engine_error_.reset();
-  cause_ = engine_error_                      ? Ending::kEngineError
-           : time_left() == kraft::Duration{} ? Ending::kBudget
-                                              : Ending::kInterrupted;
+  cause_ = engine_error_ ? Ending::kEngineError : deadline_.has_passed() ? Ending::kBudget : Ending::kInterrupted;
 }
 
 void Driver::close() {
@@ -153,6 +146,7 @@ scenario::PassRule Driver::rule() const {
   const bool is_complete = missing().empty() || (search_->is_open_ended() && cause_ == Ending::kBudget);
   const bool is_whole = search_->count(planned()) == search_->count(search_->planned());
   Ending ending = cause_;
+  if (!search_->is_planned()) return {.ending = deadline_.has_passed() ? Ending::kBudget : Ending::kInterrupted};
   if (is_complete) ending = is_whole ? Ending::kComplete : Ending::kShardComplete;
   if (is_complete && search_->has_stopped_at_failure()) ending = Ending::kFirstFailure;
   return {.max_inconclusive = settings_.max_inconclusive, .ending = ending};

@@ -9,6 +9,7 @@
 
 #include "sim/analysis/search/search.hpp"
 #include "sim/run/pass_rule.hpp"
+#include "sim/support/deadline.hpp"
 #include "sim/support/output_file.hpp"
 
 namespace kraftsim::search {
@@ -42,7 +43,7 @@ class Driver {
   [[nodiscard]] Pieces planned() const { return search_->planned(settings_.shard); }
   [[nodiscard]] Pieces missing() const { return search_->missing(planned()); }
   /// What remains of the budget; none without one.
-  [[nodiscard]] std::optional<kraft::Duration> time_left() const;
+  [[nodiscard]] std::optional<kraft::Duration> time_left() const { return deadline_.time_left(); }
   /// Runs missing pieces until `execution.keep_going` returns false, the budget ends or the engine fails.
   void run(const Pieces& pieces, const Execution& execution);
   /// Whether the search was complete and has now planned more runs, as a sweep with a target precision does.
@@ -57,7 +58,7 @@ class Driver {
   [[nodiscard]] scenario::PassRule rule() const;
 
  private:
-  using Clock = std::chrono::steady_clock;  // tidy: allow(wall-clock) because it only decides when to save and stop
+  using Clock = std::chrono::steady_clock;  // tidy: allow(wall-clock) because it only decides when to save
 
   LastLine restore(const Header& saved);
   /// Calls the function, and returns whether there is a results file that lacks some of what it has restored.
@@ -68,7 +69,7 @@ class Driver {
 
   Search* search_;
   DriverSettings settings_;
-  Clock::time_point began_ = Clock::now();
+  scenario::Deadline deadline_;
   const scenario::OutputFile* file_ = nullptr;
   std::string write_error_;
   std::vector<std::string> warnings_;

@@ -1,27 +1,56 @@
-// The limits are not part of the plan, so saved episodes can be judged again with other limits.
+// The limits and the precision are not part of the plan, so saved episodes can be judged again with others.
 #include "sim/analysis/search/forecast_search.hpp"
 
+#include <cmath>
 #include <mutex>
 
 #include "core/base/check.hpp"
-#include "sim/analysis/forecast/sampling.hpp"
 #include "sim/support/workers.hpp"
 
 namespace kraftsim::search {
+namespace {
 
-std::optional<Header> plan_forecast(const forecast::Model& model, const std::string& command,
-                                    const Execution& execution) {
-  const std::optional<forecast::Plan> plan = make_plan(model, execution.jobs, execution.keep_going);
-  if (!plan) return std::nullopt;
+/// It follows those of the pieces.
+void add_position(Pieces& pieces, std::uint64_t episode) {
+  if (pieces.empty() || pieces.back().end != episode) pieces.push_back({0, episode, episode});
+  ++pieces.back().end;
+}
+
+}  // namespace
+
+Header plan_forecast(const forecast::Model& model, const std::string& command, const Execution& execution,
+                     const forecast::OnRoughYear& on_rough_year) {
+  forecast::RoughYear rough;
+  const forecast::Plan plan = make_plan(model, execution.jobs, execution.keep_going, [&](const auto& year) {
+    rough = year;
+    if (on_rough_year) on_rough_year(year);
+  });
+  for (double& value : rough.values) value = std::round(value);  // the sum's order depends on the threads
   return Header::of_this_build(Kind::kForecast, command,
-                               {{"plan", saved_plan(*plan)},
+                               {{"plan", saved_plan(plan)},
                                 {"path", model.configurations.front().scenario.path},
-                                {"limits", model.settings.limits}});
+                                {"limits", model.settings.limits},
+                                {"precision", model.settings.precision},
+                                {"rough_year", {rough.sources, rough.all_sources, rough.values}}});
 }
 
 ForecastSearch::ForecastSearch(Header header, const forecast::Model* model)
     : header_(std::move(header)), model_(model) {
-  header_.with_json([&](const Document& json) { plan_ = forecast::parse_plan(json.at("plan")); });
+  header_.with_json([&](const Document& json) {
+    plan_ = forecast::parse_plan(json.at("plan"));
+    stopping_ = {.precision = json.value("precision", 0.0), .limits = json.at("limits")};
+    if (const auto rough = json.find("rough_year"); rough != json.end())
+      rough_year_ = {.sources = rough->at(0), .all_sources = rough->at(1), .values = rough->at(2)};
+  });
+  chosen_ = first_round(plan_, stopping_);
+}
+
+Pieces ForecastSearch::planned(report::Shard shard) const {
+  if (stopping_.precision == 0) return shard_of(1, plan_.episodes.size(), shard);
+  if (shard.of > 1) throw scenario::OptionError("precision", "a shard cannot stop early; state the number of episodes");
+  Pieces pieces;
+  for (const std::uint64_t episode : chosen_) add_position(pieces, episode);
+  return pieces;
 }
 
 Document ForecastSearch::saved_episode(std::uint64_t episode) const {
@@ -42,9 +71,7 @@ Pieces ForecastSearch::missing(const Pieces& wanted) const {
   Pieces gaps;
   for (const Piece& piece : wanted) {
     for (std::uint64_t episode = piece.first; episode < piece.end; ++episode) {
-      if (outcomes_.contains(episode)) continue;
-      if (gaps.empty() || gaps.back().end != episode) gaps.push_back({0, episode, episode});
-      ++gaps.back().end;
+      if (!outcomes_.contains(episode)) add_position(gaps, episode);
     }
   }
   return gaps;

@@ -67,6 +67,8 @@ class Search {
   [[nodiscard]] virtual bool has_stopped_at_failure() const = 0;
   /// It is meant to end with its time budget, so no run is missing then.
   [[nodiscard]] virtual bool is_open_ended() const { return false; }
+  /// False if it was stopped before it could choose its runs. It then has nothing to run or to save.
+  [[nodiscard]] virtual bool is_planned() const { return true; }
   /// The time budget if the user gives none.
   [[nodiscard]] virtual std::optional<kraft::Duration> default_budget() const { return std::nullopt; }
   /// Is called when no planned run is missing. Returns whether it has planned more.

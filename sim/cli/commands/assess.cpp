@@ -50,6 +50,7 @@ void add_options(Options& options) {
       "assess only this case, such as crash:broker:1, and print the timeline of its worst run");
   add("seeds", po::value<Seeds>()->default_value(Seeds{{1, 3}}, "1-3")->value_name("A-B"),
       "seed range or list; every failure runs with each seed");
+  add_budget_option(options);
   add_jobs_option(options);
   add("no-suggestions", po::bool_switch(), "skip the reruns that look for a helpful change");
   add("limit", po::value<std::vector<std::string>>()->value_name("METRIC=VALUE")->composing(),
@@ -119,12 +120,16 @@ report::AssessmentReport simulate(scenario::ScenarioInput input, const scenario:
                                   assess::Options options, const Arguments& arguments) {
   Progress progress("runs", 0, flag(arguments, "quiet"));
   report::RunCounter counter;
-  options.keep_going = [] { return !interrupted(); };
+  options.keep_going = [&, end = deadline(arguments)] {
+    progress.show_answer();
+    return !interrupted() && !end.has_passed();
+  };
   options.on_progress = [&](const assess::Progress& now) {
     counter.update(now);
     progress.set_total(counter.planned());
     progress.update(counter.done(), fmt::format("{} ({})", phase_text(now.phase), line(now.mode)));
   };
+  options.on_rows = [&](const std::vector<assess::Row>& rows) { progress.answer(report::provisional_text(rows)); };
   watch_for_interrupt();
   return report::assess_input(std::move(input), read, options, request_of(arguments));
 }
@@ -159,7 +164,7 @@ int assess_and_report(const Arguments& arguments) {
   const report::AssessmentReport found = simulate(std::move(input), read, options, arguments);
   const int code = outputs.write(assessment_result(found));
   if (!options.only.empty() && outputs.prints_text()) print_runs(found, read, arguments);
-  if (!found.result.interrupted && !interrupted()) return code;
+  if (!interrupted()) return code;
   std::fputs("kraftsim: interrupted; the assessment is incomplete\n", stderr);
   return kInterrupted;
 }

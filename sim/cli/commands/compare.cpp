@@ -43,6 +43,7 @@ void compare_options(Options& options) {
   search::ComparisonSettings defaults;
   add_options(options, options_of(defaults));
   add_sweep_options(options, {{1, report::kMostComparedSeeds}}, "1-1000, with early stopping");
+  add_budget_option(options);
   add_search_options(options);
 }
 

@@ -40,12 +40,13 @@ void explain_options(Options& options) {
       "metric", po::value<std::string>()->value_name("NAME"),
       "explain the worst value of this metric (see 'kraftsim list metrics')")(
       "reruns", po::value<std::uint64_t>()->value_name("N"),
-      "number of additional seeds for each counterfactual (default: 20 to 320, until it is decided)")(
+      "number of additional seeds for each counterfactual: 0, or at least 4 (default: 20 to 320, until it is decided)")(
       "forks", po::value<std::uint64_t>()->value_name("N"),
       "number of forks at each time of the probability curve; 0 omits it (default: within a budget, and 0 on the "
       "Kafka engine)")(
       "seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000 with 'sweep'")->value_name("A-B"),
       "seeds of 'explain sweep'; without 'sweep', the seeds of each counterfactual, instead of --reruns");
+  add_budget_option(options);
   add_jobs_option(options);
   add_run_options(options);
 }
@@ -164,7 +165,7 @@ int explain_main(const Arguments& arguments) {
     if (given.front() != "sweep") {
       throw UsageError(fmt::format("expected FILE or sweep FILE, got '{} {}'", given.front(), given.back()));
     }
-    for (const char* option : {"seed", "event", "at", "reruns", "forks"}) {
+    for (const char* option : {"seed", "event", "at", "reruns", "forks", "for"}) {
       if (request_of(arguments).options.contains(option))
         throw UsageError(fmt::format("--{} does not apply to 'explain sweep'", option));
     }
@@ -202,12 +203,18 @@ int explain_main(const Arguments& arguments) {
   prepare_engines(arguments, {&one_mode});
   scenario::Explanation explanation;
   {
-    std::optional<Progress> progress;
-    options.keep_going = [] { return !interrupted(); };
-    options.on_progress = [&](std::uint64_t done, std::uint64_t of) {
-      if (done == 1) progress.emplace("runs", of, flag(arguments, "quiet"));
-      progress->update(done);
+    Progress progress("runs", 0, flag(arguments, "quiet"));
+    std::uint64_t before = 0;  // the reruns of earlier batches
+    std::uint64_t all = 0;
+    options.keep_going = [&, end = deadline(arguments)] {
+      progress.show_answer();
+      return !interrupted() && !end.has_passed();
     };
+    options.on_progress = [&](std::uint64_t done, std::uint64_t of) {
+      if (done == 1) progress.set_total((before = all) + of);
+      progress.update(all = before + done);
+    };
+    options.on_provisional = [&](const auto& so_far) { progress.answer(report::provisional_text(so_far)); };
     try {
       explanation = scenario::explain(document(arguments, text, scenario), path, asked, options);
     } catch (const std::invalid_argument& error) {
@@ -215,7 +222,7 @@ int explain_main(const Arguments& arguments) {
     }
   }
   const int code = outputs.write(report::explanation_result(scenario, explanation, request));
-  if (!explanation.interrupted) return code;
+  if (!explanation.interrupted || !interrupted()) return code;
   std::fputs("kraftsim: interrupted; some counterfactual reruns were not completed\n", stderr);
   return kInterrupted;
 }

@@ -81,8 +81,9 @@ int plan_main(const Arguments& arguments) {
     print_diagnostic("kraftsim: {}\n", error.what());
     return kBadScenario;
   }
-  const int code =
-      outputs->write(report::migration_result(plan, request_of(arguments).with("seeds", line(seed_list(arguments)))));
+  const scenario::Request request = request_of(arguments);
+  const int code = outputs->write(report::migration_result(
+      plan, flag(arguments, "no-runs") ? request : request.with("seeds", line(seed_list(arguments)))));
   if (interrupted()) {
     print_diagnostic("kraftsim: interrupted after {} of {} runs\n", plan.runs, seed_list(arguments).count());
     return kInterrupted;

@@ -22,6 +22,7 @@ void sweep_options(Options& options) {
   add_sweep_options(options);
   search::SweepSettings defaults;
   add_options(options, options_of(defaults));
+  add_budget_option(options);
   add_search_options(options);
 }
 

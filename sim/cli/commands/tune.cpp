@@ -28,6 +28,7 @@ void tune_options(Options& options) {
        "highest acceptable rate of false failovers, from 1/week to 60/hour; lower rates take longer to verify")
       ("metric", po::value<std::string>()->value_name("NAME")->default_value("controller_failover"),
        "rank settings by their effect on this metric (see 'kraftsim list metrics')");
+  add_budget_option(options);
   add_jobs_option(options);
   add_coordination_option(options, "metadata mode to tune (default: the scenario's first)", /*modes=*/2);
   add_set_option(options);
@@ -46,7 +47,7 @@ int tune_main(const Arguments& arguments) {
                                  arguments["metric"].as<std::string>()));
   }
   how.jobs = jobs(arguments);
-  how.keep_going = [] { return !interrupted(); };
+  how.keep_going = [end = deadline(arguments)] { return !interrupted() && !end.has_passed(); };
 
   scenario::ReadOptions options{.overrides = overrides(arguments), .only = only(arguments)};
   const scenario::Scenario scenario = first_mode_of(scenario::read_text(text, path, options));
@@ -67,7 +68,7 @@ int tune_main(const Arguments& arguments) {
   }
   const int code = outputs.write(report::tuning_result(scenario, tuned, how, command));
   if (engine_failed(tuned.engine_error)) return report_engine_error(*tuned.engine_error, "the results are partial");
-  return tuned.interrupted ? kInterrupted : code;
+  return tuned.interrupted && interrupted() ? kInterrupted : code;
 }
 
 }  // namespace

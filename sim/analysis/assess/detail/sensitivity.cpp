@@ -189,12 +189,7 @@ void weigh_alternatives(const Subject& subject, const Scope& scope, Survey& surv
     if (differs_only_in_release(each) && std::ranges::any_of(assessment.rows, ignores_load)) continue;
     const std::optional<Subject> other = subject.alternative(each);
     const std::optional<Verdict> verdict = other ? other_verdict(*other, scope, surveyed, batches) : std::nullopt;
-    if (batches.interrupted()) {
-      if (assessment.verdict != Verdict::kPass) return;
-      assessment.verdict = Verdict::kInconclusive;
-      assessment.reasons.emplace_back("the assessment was interrupted");
-      return;
-    }
+    if (batches.interrupted()) return;
     if (!verdict) continue;
     const bool fails_less = *verdict == Verdict::kInconclusive && assessment.verdict != Verdict::kPass;
     return set_deciding(assessment, fmt::format("{}; the cluster {} with {}, and {} with {}", each.doubt,

@@ -20,7 +20,7 @@ inline constexpr std::uint64_t kRerunBudget = 40'000'000;
 
 class Explainer {
  public:
-  /// `result` has the original run and its effect. All arguments must outlive the explainer.
+  /// `result` has the original run, its effect and the faults to try. All arguments must outlive the explainer.
   Explainer(const Document& document, const Scenario& scenario, const ExplainOptions& options, Explanation& result,
             Effect& effect)
       : document_(document),
