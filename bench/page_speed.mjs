@@ -52,9 +52,9 @@ try {
         return sorted[Math.floor(0.95 * sorted.length)];
       });
     };
-    await page.evaluate(() => show([0, whole[1] * 0.9]));
+    await page.evaluate(() => repaint.forEach(({view}) => view.show([0, view.end * 0.9])));
     const far = await drag();
-    await page.evaluate(() => show([15e9, 15.2e9]));
+    await page.evaluate(() => repaint.forEach(({view}) => view.show([15e9, 15.2e9])));
     const near = await drag(), size = statSync(file).size, open = opened.sort((a, b) => a - b)[1];
     const held = wanted < 1e6 || size <= MOST.size && open <= MOST.open && Math.max(far, near) <= MOST.frame;
     if (!held) ++missed;

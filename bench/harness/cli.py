@@ -22,6 +22,7 @@ from . import (
     instructions,
     jobs,
     kafka,
+    matrix,
     partitions,
     python_sweep,
     results,
@@ -61,6 +62,9 @@ BENCHMARKS = {
     "jobs": Benchmark("speed-up of a sweep with --jobs 2; needs two idle cores", jobs.run),
     "partitions": Benchmark("clusters with 2,000,000 partitions", partitions.run, partitions.ROWS),
     "data_path": Benchmark("clusters without clients against a base commit", data_path.run, data_path.ROWS, False),
+    "matrix": Benchmark(
+        "every analysis on three sizes of cluster; Python must import kraftsim", matrix.run, matrix.ROWS, False
+    ),
     "import": Benchmark("`kraftsim import` of ten times the partitions or brokers", importing.run),
     "python": Benchmark(
         "Python's sweep against the command; needs a --program that pip installed",
