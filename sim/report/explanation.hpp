@@ -29,5 +29,7 @@ void add_explanation(const scenario::Scenario& scenario, const scenario::Explana
 [[nodiscard]] std::string in_common_summary(const scenario::InCommon& found);
 /// `command` explains the seed that follows it.
 void add_in_common(const scenario::InCommon& found, const std::string& command, doc::Page& page);
+/// The symptom, its causal chain and any repairs, before the reruns have tested the causes.
+[[nodiscard]] std::string provisional_text(const scenario::Explanation& explanation);
 
 }  // namespace kraftsim::report

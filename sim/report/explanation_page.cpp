@@ -151,6 +151,14 @@ void add_explanation(const scenario::Scenario& scenario, const scenario::Explana
   page.tail.push_back(doc::command("Next", command + " --html run.html", 0));
 }
 
+std::string provisional_text(const scenario::Explanation& explanation) {
+  ENSURE(explanation.effect.has_value());
+  std::string text = explanation.effect.value().text;
+  for (const scenario::Step& step : explanation.steps)
+    text += fmt::format("\n  {:>8}  {}", measure::moment(step.at), step.text);
+  return explanation.repairs ? text + repair_lines(*explanation.repairs) : text;
+}
+
 scenario::InCommon explain_sweep(const std::vector<const scenario::RunResult*>& runs, const measure::Metric* metric) {
   constexpr std::uint64_t kWorstPerMille = 10;
   if (metric != nullptr) return scenario::in_common(runs, *metric, kWorstPerMille);

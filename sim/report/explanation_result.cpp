@@ -177,7 +177,7 @@ Field probability() {
 /// The options that select the run, for another command.
 scenario::Request for_command(std::string command, scenario::Request request) {
   request.command = std::move(command);
-  for (const char* flag : {"event", "at", "metric", "reruns", "forks", "seeds"}) request.options.erase(flag);
+  for (const char* flag : {"event", "at", "metric", "reruns", "forks", "seeds", "for"}) request.options.erase(flag);
   return request;
 }
 
@@ -220,8 +220,10 @@ Result explanation_result(const scenario::Scenario& scenario, const scenario::Ex
   if (heading.summary.empty())
     heading.summary =
         explanation.effect ? explaining::no_cause_text(explanation) : explaining::no_effect_text(explanation);
-  if (explanation.interrupted)
-    heading.conclude(scenario::conclude({.passed = 1}, {.ending = scenario::Ending::kInterrupted}));
+  if (explanation.interrupted) {
+    const auto ending = request.options.contains("for") ? scenario::Ending::kBudget : scenario::Ending::kInterrupted;
+    heading.conclude(scenario::conclude({.passed = 1}, {.ending = ending}));
+  }
   for (const measure::NotModelled& gap : explanation.run.measures.not_modelled)
     heading.caveats.push_back("Not modelled: " + gap.text);
   const std::string run = explanation_declaration::for_command("run", request).text();

@@ -100,7 +100,10 @@ void leave_undecided(ExpectationResult& result, ReasonCode why, std::string obse
 /// Exact if rounding would make it equal to the limit.
 std::string observed_text(const Expectation& expected, Duration observed) {
   const std::string rounded = measure::about(observed);
-  return rounded == measure::about(expected.within) ? kraft::line(observed) : rounded;
+  const auto looks_equal = [&](std::optional<Duration> limit) { return limit && measure::about(*limit) == rounded; };
+  const bool is_close = expected.metric.empty() ? looks_equal(expected.within)
+                                                : looks_equal(expected.below) || looks_equal(expected.above);
+  return is_close ? kraft::line(observed) : rounded;
 }
 
 ExpectationResult judge(const Expectation& expected, std::optional<kraft::Duration> recovery, kraft::Duration watched,

@@ -38,7 +38,8 @@ std::string durations_text(const Narrative& narrative, const Wave& wave) {
     if (!is_uneven(wave, longest_over)) return "for up to " + about(longest_over);
     return fmt::format("half of them for up to {}, some for {}", about(wave.median()), about(longest_over));
   }
-  if (longest_over == Duration{}) return (one ? "" : "all of them ") + narrative.lasting(longest_open, /*open=*/true);
+  if (longest_over == Duration{} || open >= wave.peak().partitions)
+    return (one ? "" : "all of them ") + narrative.lasting(longest_open, /*open=*/true);
   return fmt::format("{} of them {}, the others for up to {}", grouped(open),
                      narrative.lasting(longest_open, /*open=*/true), about(longest_over));
 }

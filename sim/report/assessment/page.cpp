@@ -124,13 +124,22 @@ void add_mode(const AssessmentReport& report, const ModeAssessment& mode, doc::P
 }  // namespace
 }  // namespace assessment_page
 
+std::string provisional_text(const std::vector<assess::Row>& rows) {
+  const std::string done = count_text(rows.size(), "failure", "failures");
+  const auto failed = std::ranges::find_if(rows, [](const assess::Row& row) { return !row.breaches.empty(); });
+  if (failed == rows.end()) return fmt::format("none of {} fails; the most severe is {}", done, rows.front().title);
+  return fmt::format("of {}, the worst is {}: {}{}", done, failed->title, failed->breaches.front(),
+                     failed->causes.empty() ? "" : "; " + failed->causes.front().text);
+}
+
 void add_assessment(const AssessmentReport& report, doc::Page& page) {
   using namespace assessment_wording;
   page.subject = subject_name(report);
   page.tail.clear();  // the main assumptions include the caveats
   name_import(page, report.input);
   if (report.result.interrupted)
-    page.lead.push_back({.label = "Caveat", .text = "Interrupted: only the completed failures are shown.", .rank = 0});
+    page.lead.push_back(
+        {.label = "Caveat", .text = "Stopped early: only the completed failures are shown.", .rank = 0});
   for (const assess::ModeAssessment& mode : report.result.modes) assessment_page::add_mode(report, mode, page);
   for (const NoteSection& section : note_sections(report)) {
     if (section.title == kWeaknessesTitle && report.only.empty()) continue;

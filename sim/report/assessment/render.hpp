@@ -28,5 +28,7 @@ void add_assessment(const AssessmentReport& report, doc::Page& page);
 [[nodiscard]] Result assessment_result(const AssessmentReport& report);
 /// One test suite per metadata mode, and one test case per failure.
 [[nodiscard]] std::string assessment_junit(const AssessmentReport& report);
+/// The answer from some rows, which are ranked. There is at least one.
+[[nodiscard]] std::string provisional_text(const std::vector<assess::Row>& rows);
 
 }  // namespace kraftsim::report

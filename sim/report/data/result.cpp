@@ -25,7 +25,7 @@ doc::Items doubts_of(const Heading& heading) {
     const std::string advice = advice_for(reason.code);
     if (advice.empty()) continue;
     const std::string runs = reason.runs > 1 ? "in " + count_text(reason.runs) + " runs, " : "";
-    if (!heading.summary.contains(reason.text))
+    if (!heading.summary.contains(reason.text) && !heading.summary.contains(doc::sentence(reason.text)))
       items.push_back({.label = "Unknown", .text = doc::sentence(runs + reason.text), .rank = rank});
     if (advised.insert(advice).second) items.push_back({.label = "Change", .text = advice, .rank = rank});
     rank += 3;

@@ -30,7 +30,8 @@ std::string advice_for(std::string_view code) {
       return "Correct the cause of the outage, or use a scenario whose fault has a stated duration.";
     case kFaultInEffect: return "Give the fault an end with \"for\" or \"restart_after\", or raise /duration.";
     case kActionNotDone: return "Correct the action or its time; the timeline has its error.";
-    case kRunsMissing: return "Repeat the command with more time, or merge all shards. With --save FILE, it resumes.";
+    case kRunsMissing:
+      return "Give the command more time. If it has --save, it resumes; if it has --shard, merge all shards.";
     case kNoRunPassed: return "Correct what makes the runs inconclusive; 'kraftsim run' shows it for one seed.";
     case kMarkerNotHit: return "Run more seeds, or add faults that reach this situation.";
     case kTooFewSeeds: return "Run more seeds with --seeds.";

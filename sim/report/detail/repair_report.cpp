@@ -112,6 +112,13 @@ void add_repairs(const scenario::Explanation& explanation, const std::string& co
   page.section("Not a repair by itself", 9).add(std::move(failed));
 }
 
+std::string repair_lines(const scenario::Repairs& repairs) {
+  std::string text;
+  for (const scenario::Repair& repair : repairs.found)
+    text += fmt::format("\n    repair  {} ({})", repair_report::title(repair), repair_report::outcome_text(repair));
+  return text;
+}
+
 Field repairs_field() {
   using scenario::FailedRepair;
   using scenario::Repair;

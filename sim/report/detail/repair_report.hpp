@@ -14,5 +14,7 @@ namespace kraftsim::report {
 void add_repairs(const scenario::Explanation& explanation, const std::string& command, doc::Page& page);
 /// The scope needs an Explanation and its Measures.
 [[nodiscard]] Field repairs_field();
+/// Each repair and its outcome, after a line break.
+[[nodiscard]] std::string repair_lines(const scenario::Repairs& repairs);
 
 }  // namespace kraftsim::report

@@ -12,7 +12,7 @@ namespace kraftsim::report::doc {
 namespace briefing {
 namespace {
 
-constexpr std::size_t kLongestProse = 250;  // three lines beside a label
+constexpr std::size_t kLongestProse = 275;  // three lines beside a label
 
 /// Ends at a clause if it can.
 std::string shortened(const std::string& text) {

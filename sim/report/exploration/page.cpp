@@ -104,8 +104,12 @@ void add_worst(const Report& report, doc::Page& page) {
       all.push_back({.text = title + ": " + worst_value_text(metric, worst),
                      .rank = worst.value == 0                      ? 20
                              : &worst == longest_of(report).second ? 0
-                                                                   : 2 + std::ssize(all),
+                                                                   : 1,
                      .details = worst.value == 0 ? doc::Items() : worst_items(report, worst)});
+      // The brief form has every value, but the details of only two.
+      if (all.size() > 1 && all.back().rank > 0) {
+        for (doc::Item& detail : all.back().details) detail.rank = doc::kVerbose;
+      }
       if (worst.value > 0)
         add_plots(report.plan, metric, worst,
                   plots.emplace_back(doc::Section{.title = "By the time of the fault: " + title}));

@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
+#include <ranges>
 #include <set>
 
 #include "sim/observe/measure/catalogue/queries.hpp"
@@ -25,6 +27,8 @@ namespace {
 using measure::Entry;
 using measure::Kind;
 using measure::Measures;
+
+constexpr std::size_t kMostOutages = 3;  // in the answer
 
 /// The longest outage of one kind. It lasted at least measure::kNoticed.
 struct Outage {
@@ -69,6 +73,9 @@ std::string outage_phrase(const Measures& measures, const Outage& outage) {
   const Entry* const event = outage.event;
   const std::string length =
       (outage.length.open ? "for at least " : "for ") + measure::about(kraft::Duration(outage.length.value));
+  const std::int64_t peak = measures.unavailable.partitions_most;
+  if (outage.kind == Kind::kPartitionsUnserved && event != nullptr && peak > event->count.value_or(peak))
+    return fmt::format("up to {} partitions had no leader, some {}", measure::grouped(peak), length);
   const std::string partitions =
       event != nullptr && event->count && event->total
           ? measure::grouped(*event->count) + " of " + support::plural(*event->total, "partition", "partitions")
@@ -107,11 +114,70 @@ std::string fault_sentence(const Measures& measures, std::size_t fault) {
   return fmt::format("At {}, {}.", measure::moment(measures.faults.at(fault).at), text);
 }
 
+/// In order of time: those of the event, and of the outages that the answer states. If none is recorded for slow
+/// clients, they are the faults in effect when that began.
+std::set<std::size_t> faults_behind(const Measures& measures, const Entry& event) {
+  std::set<std::size_t> faults(event.faults.begin(), event.faults.end());
+  for (const Outage& outage : outages_of(measures) | std::views::take(kMostOutages)) {
+    if (outage.event == nullptr ||
+        std::ranges::find_first_of(outage.event->faults, faults) == outage.event->faults.end())
+      continue;
+    faults.insert(outage.event->faults.begin(), outage.event->faults.end());
+  }
+  for (std::size_t i = 0; event.faults.empty() && event.kind == Kind::kClientsSlow && i < measures.faults.size(); ++i) {
+    const measure::Struck& fault = measures.faults[i];
+    if (fault.at <= event.at + measure::kNoticed && event.at < fault.to.value_or(kraft::kNever)) faults.insert(i);
+  }
+  return faults;
+}
+
+/// Such a reason says no more than the sentence of its fault.
+bool repeats_fault(const cluster::Reason& reason) {
+  using enum cluster::Reason::Kind;
+  return reason.kind == kCut || reason.kind == kSlowNetwork || (reason.kind == kPaused && reason.request.empty());
+}
+
+/// The fencing of a broker that kept running because of the same fault, if clients suffered from it; otherwise null.
+const Entry* unaware_leader(const Measures& measures, const Entry& event) {
+  const bool is_stall = (event.kind == Kind::kWritingStood || event.kind == Kind::kReadingStood) &&
+                        std::ranges::all_of(event.reasons, repeats_fault);
+  if (event.faults.empty() || (!is_stall && event.kind != Kind::kRecordsLost)) return nullptr;
+  const kraft::Time end = event.at + event.duration.value_or(kraft::Duration{});
+  const auto found = std::ranges::find_if(measures.events, [&](const Entry& fencing) {
+    const auto stops_it = [&](const measure::Stretch& each) {
+      return (each.is_down() || is_stall) && std::ranges::contains(fencing.nodes, each.node) &&
+             each.from <= fencing.at && each.to.value_or(kraft::kNever) > measures.faults.at(event.faults.front()).at;
+    };
+    return fencing.kind == Kind::kBrokersFenced && fencing.faults == event.faults &&
+           fencing.at + (is_stall ? std::chrono::seconds(2) : kraft::Duration{}) <= end &&
+           std::ranges::none_of(measures.processes, stops_it);
+  });
+  return found == measures.events.end() ? nullptr : &*found;
+}
+
+/// How the faults led to the event. It is empty if their sentences say that already.
+std::string mechanism_of(const Measures& measures, const Entry& event, bool has_faults) {
+  if (const Entry* const fencing = unaware_leader(measures, event)) {
+    return fmt::format("{} cannot learn of being replaced as leader at {}, and {}",
+                       cluster::names(fencing->nodes, measures.naming()), measure::moment(fencing->at),
+                       event.kind == Kind::kRecordsLost ? "acknowledged records never reach the new leaders"
+                                                        : "clients keep waiting there");
+  }
+  if (event.reasons.empty()) {
+    const bool is_part = event.kind == Kind::kRecordsLost && tally(measures.events, event.kind).entries > 1;
+    return is_part ? "the largest part of the loss: " + event.text : event.text;
+  }
+  const cluster::Reason& first = event.reasons.front();
+  if (first.kind == cluster::Reason::Kind::kDown && first.peer && cluster::is_coordinator(*first.peer))
+    return "without a majority of the quorum, there is no controller, so no partition gets a new leader";
+  if (has_faults && std::ranges::all_of(event.reasons, repeats_fault)) return {};
+  return measure::because(event.reasons, measures.naming()).substr(2);
+}
+
 }  // namespace
 }  // namespace run_answer
 
 std::string impact_phrase(const measure::Measures& measures) {
-  constexpr std::size_t kMostOutages = 3;
   const std::vector<run_answer::Outage> outages = run_answer::outages_of(measures);
   // The summary words everything but outages with care, such as losses, unfinished operations and what is unknown.
   const bool has_more = measure::data_loss(measures) || !measures.migration.empty() ||
@@ -120,7 +186,7 @@ std::string impact_phrase(const measure::Measures& measures) {
   if (outages.empty() || has_more)
     parts.push_back(outages.empty() ? measures.summary : measures.summary.substr(0, measures.summary.find("; ")));
   for (const run_answer::Outage& outage : outages) {
-    if (parts.size() < kMostOutages) parts.push_back(outage_phrase(measures, outage));
+    if (parts.size() < run_answer::kMostOutages) parts.push_back(outage_phrase(measures, outage));
   }
   if (measures.data.failed > 0 && !outages.empty())
     parts.push_back(support::plural(measures.data.failed, "record", "records") + " failed");
@@ -166,13 +232,20 @@ const measure::Entry* leading_event(const scenario::Scenario& scenario, const sc
 }
 
 std::string cause_of(const measure::Measures& measures, const measure::Entry& event) {
-  const std::set<std::size_t> faults(event.faults.begin(), event.faults.end());  // in order of time
+  std::set<std::size_t> faults = run_answer::faults_behind(measures, event);
+  // The last step of a rolling restart stands for those before it.
+  const auto is_step = [&](std::size_t fault) {
+    return std::ranges::any_of(measures.events, [&](const measure::Entry& entry) {
+      return is_roll_step(entry) && std::ranges::contains(entry.faults, fault);
+    });
+  };
+  if (faults.size() > 1 && std::ranges::all_of(faults, is_step)) faults = {*faults.rbegin()};
   std::vector<std::string> sentences;
   if (!faults.empty()) sentences.push_back(run_answer::fault_sentence(measures, *faults.begin()));
   if (faults.size() > 2) sentences.push_back(fmt::format("{} more faults contribute.", faults.size() - 2));
   if (faults.size() > 1) sentences.push_back(run_answer::fault_sentence(measures, *faults.rbegin()));
-  const std::string reasons = measure::because(event.reasons, measures.naming());
-  sentences.push_back(doc::sentence(reasons.empty() ? event.text : reasons.substr(2)));
+  if (std::string mechanism = run_answer::mechanism_of(measures, event, !faults.empty()); !mechanism.empty())
+    sentences.push_back(doc::sentence(std::move(mechanism)));
   return fmt::format("{}", fmt::join(sentences, " "));
 }
 

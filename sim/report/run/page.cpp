@@ -210,7 +210,7 @@ void add_sections(const scenario::Scenario& scenario, const std::vector<RunResul
   section("Timeline", 6).add(timeline_viewer(measures, index));
   section("Longest acks=all outages", 20).add(longest_outages(measures));
   section("Elections", 22).add(election_items(measures));
-  add_final_state(measures, section("Final state", 12));
+  add_final_state(measures, section("Final state", measures.ends_degraded() ? 7 : 12));
   page.sections.back().is_collapsed = !measures.ends_degraded();
   section("Details", doc::kVerbose)
       .add(harm_table(measures))
@@ -248,7 +248,7 @@ doc::Items impact_items(const scenario::Scenario& scenario, const scenario::RunR
                              : is_loss               ? doc::Tone::kBad
                                                      : doc::Tone::kWarning,
                      .rank = row.status == kAffected ? of_affected
-                             : row.status == kOk     ? 9
+                             : row.status == kOk     ? (is_loss ? 4 : 9)
                                                      : 14});
   }
   return items;

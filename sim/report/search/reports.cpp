@@ -43,12 +43,14 @@ report::exploration::Report report_of(const ExplorationSearch& search, const sce
 report::year::Report report_of(const ForecastSearch& search, const scenario::PassRule& rule) {
   const Header header = search.header();
   report::year::Report summed;
-  header.with_json([&](const Document& json) {
-    const auto limits = json.at("limits").get<std::vector<std::string>>();
-    summed = report::year::report_of(search.plan(), search.outcomes(),
-                                     forecast::estimate(search.plan(), search.outcomes(), limits, rule));
+  header.with_json([&](const Document& /*json*/) {  // a saved limit can be invalid
+    summed =
+        report::year::report_of(search.plan(), search.outcomes(),
+                                forecast::estimate(search.plan(), search.outcomes(), search.stopping().limits, rule));
   });
   summed.command = header.command;
+  summed.rough_year = search.rough_year();
+  summed.precision = search.stopping().precision;
   summed.rule = rule;
   summed.model = search.model();
   return summed;

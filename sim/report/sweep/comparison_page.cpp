@@ -7,6 +7,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "sim/observe/measure/catalogue/queries.hpp"
 #include "sim/report/comparison_notes.hpp"
 #include "sim/report/run/answer.hpp"
 #include "sim/report/sweep/page.hpp"
@@ -121,11 +122,15 @@ std::string variant_summary(const Sides& sides, const Comparison& comparison, st
                 ? "No run differs in the compared metrics, but there are too few runs to show equivalence."
                 : no_difference_sentence(sides, comparison, side));
   }
+  std::vector<std::string> found;
+  for (const Finding finding : {Finding::kWorse, Finding::kBetter, Finding::kOpen}) {
+    if (count(finding) > 0) found.push_back(fmt::format("{} {}", count(finding), finding_cell(finding).text));
+  }
   const std::string counts =
-      fmt::format("It is worse in {} of {}, better in {}, and inconclusive in {}.", count(Finding::kWorse),
-                  count_text(rows.size(), "metric", "metrics"), count(Finding::kBetter), count(Finding::kOpen));
+      found.empty() ? ""
+                    : fmt::format(" Of {}: {}.", count_text(rows.size(), "metric", "metrics"), fmt::join(found, ", "));
   std::erase_if(rows, std::not_fn(is_decided));
-  if (rows.empty()) return fmt::format("{}: no difference is shown. {}", subject, counts);
+  if (rows.empty()) return fmt::format("{}: no difference is shown.{}", subject, counts);
   std::ranges::stable_partition(
       rows, [](const Versus* versus) { return versus->metric->subject == measure::Subject::kRecords; });
   const auto contrary = std::ranges::find_if(rows, [&](const Versus* versus) {
@@ -138,7 +143,7 @@ std::string variant_summary(const Sides& sides, const Comparison& comparison, st
     parts.push_back(fmt::format("{} {} instead of {}", of_entry(versus->metric->title, versus->entry),
                                 means.variant_text, means.baseline_text));
   }
-  return fmt::format("{}: {}.{}", subject, fmt::join(parts, "; "), sides.size() > 2 ? "" : " " + counts);
+  return fmt::format("{}: {}.{}", subject, fmt::join(parts, "; "), sides.size() > 2 ? "" : counts);
 }
 
 /// The seeds that would decide the first inconclusive metric; empty if more would not help.
@@ -168,10 +173,12 @@ void add_variant(const Sides& sides, const Comparison& comparison, std::size_t s
     const Metric& metric = *versus->metric;
     const std::string title = of_entry(metric.title, versus->entry);
     const Means means = means_of(sides, *versus);
-    const bool is_routine = comparison.question.metrics.empty() && is_identical(comparison, *versus);
+    const bool is_harm = (metric.is_outage_duration() || std::ranges::contains(measure::harm_metrics(), &metric)) &&
+                         means.baseline + means.variant > 0;
+    const bool is_routine = comparison.question.metrics.empty() && !is_harm && is_identical(comparison, *versus);
     table.add({title, means.baseline_text, means.variant_text, difference_text(versus->judged, metric.unit),
                finding_cell(versus->judged.finding)},
-              is_routine ? doc::kVerbose : std::ssize(table.rows) + (is_decided(versus) ? 0 : 6));
+              is_routine ? doc::kVerbose : std::ssize(table.rows) / 2 + (is_decided(versus) ? 0 : 1));
     if (!metric.is_outage_duration() || metric.unit != Unit::kNanoseconds) continue;
     bars.bars.push_back({title + ", " + table.header[1], means.baseline, means.baseline_text});
     bars.bars.push_back({title + ", " + table.header[2], means.variant, means.variant_text});

@@ -1,8 +1,10 @@
 // The results of a grid: tables with one row for each point and metadata mode, and a chart for each metric.
 // One parameter gives a plot with a line for each mode, and two give a heat map for each mode.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "sim/report/sweep/page.hpp"
 #include "sim/report/sweep_notes.hpp"
@@ -156,6 +158,11 @@ void add_grid(const SweepView& sweep, doc::Page& page) {
                  4 + static_cast<doc::Rank>(first * sides.size()))
         .add(grid_table(sides, std::span(columns).subspan(first, std::min(kColumnsPerTable, columns.size() - first))));
   }
+  std::vector<std::string> others;
+  for (const auto& [metric, entry] : columns | std::views::drop(kColumnsPerTable))
+    others.push_back(of_entry(metric->title, entry));
+  if (!others.empty())
+    page.lead.push_back({.label = "Also", .text = fmt::format("measured: {}.", fmt::join(others, ", ")), .rank = 3});
   const std::size_t parameters = sides.front().side->point.size();
   for (const GridColumn& column : std::span(columns).first(std::min(kColumnsPerTable, columns.size()))) {
     if (parameters == 1) page.section({}).add(line_plot(sides, column));

@@ -228,7 +228,8 @@ doc::Table metric_table(const Sides& sides, const measure::Metrics& metrics, boo
       const std::string side = sides.size() > 1 ? shown_label(*summary.side) : "";
       if (const std::optional<Missing> missing = why_missing(summary, *metric)) {
         if (!with_counts || missing == Missing::kNotRecorded)
-          table.add({std::string(metric->title), side, "-", "-", "-", "-", missing_label(*missing)});
+          table.add({std::string(with_counts ? metric->name : metric->title), side, "-", "-", "-", "-",
+                     missing_label(*missing)});
         continue;
       }
       for (const Samples& row : all.entries.empty() ? std::span(&all, 1) : std::span(all.entries)) {
@@ -260,7 +261,15 @@ doc::Table event_table(const Summary& summary) {
 
 void add_details(const SweepView& sweep, doc::Page& page) {
   const Sides& sides = *sweep.sides;
-  if (!sides.front().side->point.empty()) return;
+  if (!sides.front().side->point.empty()) {
+    doc::Items markers;
+    for (const Summary& summary : sides) {
+      if (const std::string hit = markers_text(summary.markers); !hit.empty())
+        markers.push_back({.text = shown_label(*summary.side) + ": coverage markers hit: " + hit});
+    }
+    page.section("Coverage").add(std::move(markers)).is_collapsed = true;
+    return;
+  }
   measure::Metrics others;
   for (const Metric& metric : measure::metrics()) {
     if (sweep.facts->metrics.empty() && metric.per != "failover") others.push_back(&metric);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "sim/observe/measure/causes/payloads.hpp"
 #include "sim/run/reaction_time.hpp"
@@ -133,6 +134,14 @@ class Finder {
     if (!item.nodes.empty() || will_expire) add(std::move(item));
   }
 
+  /// An outage itself has only its peak.
+  [[nodiscard]] std::optional<std::int64_t> unserved_now() const {
+    using enum measure::PartitionCondition;
+    if (!measures_.availability) return std::nullopt;
+    const auto counts = measures_.availability->at(measures_.end).partitions;
+    return counts.at(std::to_underlying(kNoLeader)) + counts.at(std::to_underlying(kLeaderUnavailable));
+  }
+
   void add_partitions() {
     const auto unless_empty = [](Nodes nodes) {
       return nodes.empty() ? std::nullopt : std::optional(std::move(nodes));
@@ -150,7 +159,7 @@ class Finder {
     });
     for (const measure::Missed& outage : measures_.missed) {
       if (outage.what != Outage::kPartitions || outage.to || offline.partitions > 0) continue;
-      offline.partitions = outage.partitions.value_or(1);
+      offline.partitions = std::max<std::int64_t>(1, unserved_now().value_or(outage.partitions.value_or(1)));
     }
     if (offline.partitions == 0 && !has_item(Kind::kNoController)) {
       offline.partitions = of_partitions(Kind::kOffline, [&](const ReplicaSet& set) {

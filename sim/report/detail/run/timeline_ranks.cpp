@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <numeric>
 #include <set>
 
@@ -32,6 +33,7 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
 }
 
 /// The first occurrence of each fault of the scenario, the first new controller, and the steps of a migration.
+/// A shutdown that ends with a kill comes first, because the scenario does not state it.
 std::vector<std::size_t> landmarks(const std::vector<Entry>& story) {
   std::vector<std::size_t> found;
   std::set<std::pair<Kind, std::optional<std::size_t>>> seen;
@@ -41,6 +43,7 @@ std::vector<std::size_t> landmarks(const std::vector<Entry>& story) {
                              kind == Kind::kMove || is_kill(story[i]);
     if (is_landmark && seen.emplace(kind, story[i].planned).second) found.push_back(i);
   }
+  std::ranges::stable_partition(found, [&](std::size_t i) { return is_kill(story[i]); });
   return found;
 }
 
@@ -51,15 +54,17 @@ std::vector<std::size_t> by_relevance(const std::vector<Entry>& story) {
   std::iota(order.begin(), order.end(), 0U);
   std::ranges::stable_sort(order, std::greater(),
                            [&](std::size_t i) { return story[i].duration.value_or(kraft::Duration{}); });
-  std::set<Kind> kinds;
+  constexpr int kMostOfAKind = 3;  // further ones come after every other kind that matters
+  std::map<Kind, int> kinds;
   std::set<std::pair<Kind, std::size_t>> kinds_by_fault;
   std::vector<int> weight(story.size());
   for (const std::size_t i : order) {
     const Entry& entry = story[i];
-    const bool is_longest = kinds.insert(entry.kind).second;
+    const int place = ++kinds[entry.kind];
     const bool is_longest_of_fault =
         !entry.faults.empty() && kinds_by_fault.emplace(entry.kind, entry.faults.front()).second;
-    weight[i] = 2 * importance(story, i) + (is_longest ? 2 : is_longest_of_fault ? 1 : 0);
+    weight[i] = 2 * importance(story, i) + (place == 1 ? 2 : is_longest_of_fault ? 1 : 0);
+    if (place > kMostOfAKind && !is_longest_of_fault) weight[i] = std::min(weight[i], 2);
   }
   std::ranges::stable_sort(order, std::greater(), [&](std::size_t i) { return weight[i]; });
   return order;
