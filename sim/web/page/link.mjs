@@ -2,8 +2,11 @@
 // Every release has written this format. Only "&mode=" is newer.
 import {workOf} from "./work.mjs";
 
+/// It does not use a Response, for which Firefox reports a failure of the stream even if that is caught.
 async function through(stream, bytes) {
-  return new Uint8Array(await new Response(new Blob([bytes]).stream().pipeThrough(stream)).arrayBuffer());
+  const reader = new Blob([bytes]).stream().pipeThrough(stream).getReader(), chunks = [];
+  for (let part; !(part = await reader.read()).done;) chunks.push(part.value);
+  return new Uint8Array(await new Blob(chunks).arrayBuffer());
 }
 
 export async function toFragment(text, mode) {

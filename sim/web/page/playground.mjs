@@ -88,7 +88,7 @@ async function takeLink() {
 }
 
 async function reportLink({work, isDamaged}, exported) {
-  if (isDamaged) notify("The link is damaged, so it was not opened. Check that all of it was copied.", "damaged");
+  if (isDamaged) notify("The link is incomplete or corrupt, so it was not opened. Check that all of it was copied.", "damaged");
   if (!work) return;
   const opened = works.work, response = await exported(opened);
   if (!response || opened !== works.work) return;
