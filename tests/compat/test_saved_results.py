@@ -86,12 +86,13 @@ def test_format_1_is_merged_with_the_values_that_it_stores() -> None:
 
 
 def test_what_format_1_lacks_is_not_recorded_and_never_zero() -> None:
-    text = kraftsim("merge", *FORMAT1).stdout
+    text, verbose = (kraftsim("merge", *FORMAT1, *more).stdout for more in ([], ["--verbose"]))
     assert "KRaft: acknowledged records lost in 4 of 4 runs, count not recorded" in text
     sides = json.loads(kraftsim("merge", *FORMAT1, "--format", "json").stdout)["configurations"]
     table, summary = rows("merge", *FORMAT1, "--table", "runs"), rows("merge", *FORMAT1, "--format", "csv")
     for metric in ("records_lost", "unavailable_writing_longest", "metadata_lost", "zookeeper_writes"):
-        assert {line.split(None, 5)[5] for line in text.splitlines() if line.startswith(metric)} == {"not recorded"}
+        lines = [line for line in verbose.splitlines() if line.startswith(f"  {metric} ")]
+        assert lines and all(line.endswith("not recorded") for line in lines)
         assert (sides[1]["metrics"][metric]["recorded"], sides[1]["metrics"][metric]["max"]) == (False, None)
         assert {row[metric] for row in table} == {""}
         assert {(row["recorded"], row["max"]) for row in summary if row["metric"] == metric} == {("0", "")}

@@ -15,8 +15,8 @@ try {
     panel.render({model, el: document.querySelector("main")});`});
   const asked = () => page.evaluate(() => model.get("asked"));
   const run = page.frameLocator("iframe");
-  await run.locator(".run h2").waitFor();
-  expect(await run.locator(".run h2").textContent() === "KRaft", "the viewer is there");
+  await run.locator(".run canvas").first().waitFor();
+  expect(await run.locator("section:has(.run) h2").textContent() === "KRaft", "the timeline is shown");
   await page.getByRole("button", {name: "1 s", exact: true}).click();
   const {do: what, to_s} = await asked();
   expect(what === "go" && to_s === 6, "a button asks to go on by a second");

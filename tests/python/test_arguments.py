@@ -74,7 +74,7 @@ def test_durations_of_a_simulation() -> None:
 
 def test_durations_whose_numbers_are_seconds() -> None:
     times: list[Any] = [1.5, "1500ms", timedelta(seconds=1.5)]
-    assert len({str(kraftsim.explain(SMALL, at=at, reruns=1)) for at in times}) == 1
+    assert len({str(kraftsim.explain(SMALL, at=at, reruns=0)) for at in times}) == 1
     run = kraftsim.run(SMALL)
     assert {run.plot(start, "4s").get_xlim() for start in times} == {(1.5, 4)}
 

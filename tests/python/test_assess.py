@@ -44,7 +44,7 @@ def test_rows_are_typed_and_ranked(found: kraftsim.Assessment) -> None:
     frame = found.to_pandas()
     assert list(frame["id"]) == [row.id for row in found.failures]
     assert frame["worst.until_failure_ends.partitions"][0] == 4
-    assert found._repr_html_().startswith("<iframe srcdoc=")
+    assert found.summary in found._repr_html_()
     assert pickle.loads(pickle.dumps(found)).failures == found.failures
 
 

@@ -64,7 +64,7 @@ def test_python_names_the_entry(compared: kraftsim.Comparison) -> None:
     assert (restored.verdict, restored.within("produce_latency", 0.1)) == ("failed", False)
     difference = restored["produce_latency"]
     assert (difference.entry, difference.mean) == ("orders", pytest.approx(10e6, rel=0.1))
-    assert "exceeded, clients:orders" in str(restored)
+    assert "exceeded for clients:orders" in str(restored)
     assert set(NAMES) <= set(restored.findings["entry"]) & set(restored.quantiles["entry"])
 
 
@@ -79,7 +79,7 @@ def test_a_longer_outage_of_another_entry_hides_nothing(command: Path, tmp_path:
 
 def test_an_entry_that_a_variant_lacks_passes_no_limit(command: Path, tmp_path: Path) -> None:
     options = ("--variant", "/workload/2/clients/name=other", "--limit", "produce_latency=10%")
-    assert "for clients:batch2\n" in output(command, tmp_path, SCENARIO, "compare", *options, code=4)
+    assert "for clients:batch2 " in " ".join(output(command, tmp_path, SCENARIO, "compare", *options, code=4).split())
 
 
 @pytest.mark.long

@@ -46,10 +46,10 @@ def cli(command: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cli:
 
 def test_diff(cli: Cli) -> None:
     same = kraftsim.diff("small.json")
-    assert (same.same, same.first_difference, same.text) == (True, None, cli("diff", "small.json"))
+    assert (same.same, same.first_difference, str(same)) == (True, None, cli("diff", "small.json"))
     found = kraftsim.diff("small.json", seed=3, against_seed=4)
     assert not found.same and f"after {found.first_difference} identical entr" in found.text
-    assert found.text == cli("diff", "small.json", "--seed", "3", "--against-seed", "4")
+    assert str(found) == cli("diff", "small.json", "--seed", "3", "--against-seed", "4")
 
 
 def test_replay_and_its_trace(cli: Cli) -> None:
@@ -57,10 +57,10 @@ def test_replay_and_its_trace(cli: Cli) -> None:
     Path("saved.json").write_text(json.dumps(SMALL | {"replay": saved}))
     replayed = kraftsim.replay("saved.json")
     run = replayed.run
-    assert cli("replay", "saved.json").startswith(f"saved.json: seed 9, digest {run.digest}: {replayed.outcome}\n")
+    assert f"saved.json: seed 9, digest {run.digest}: {replayed.outcome}\n" in cli("replay", "saved.json")
     assert replayed.digest_changed and run.digest != kraftsim.run("saved.json", 9).digest
-    explained = json.loads(cli("explain", "saved.json", "--reruns", "1", "--format", "json"))
-    assert without(kraftsim.explain("saved.json", reruns=1)) == without(explained)
+    explained = json.loads(cli("explain", "saved.json", "--reruns", "0", "--format", "json"))
+    assert without(kraftsim.explain("saved.json", reruns=0)) == without(explained)
     options = ["run", "saved.json", "--seed", "9", "--shuffle-ties", "--format"]
     assert run.to_perfetto() == cli(*options, "perfetto")
     assert run.to_openmetrics() == cli(*options, "openmetrics")
@@ -159,4 +159,4 @@ def test_a_comparison_has_a_line_for_each_configuration() -> None:
         expected = sorted(value / 1e9 for value in comparison.samples("unavailable_controller", configuration=name))
         assert list(lines[name].get_xydata()[1:-1, 0]) == expected  # type: ignore[index, call-overload]
     assert lines["baseline"].get_color() != lines["five"].get_color()
-    assert '"configuration":"five"' in comparison.show().page
+    assert '"label":"five"' in comparison.show().page

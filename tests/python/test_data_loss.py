@@ -30,10 +30,6 @@ UNCLEAN_ELECTION = {
 }
 
 
-def losses_in(page):
-    return json.loads(re.search(r'"passes_with_loss":(".*?")', page)[1])
-
-
 @pytest.mark.parametrize(
     ("scenario", "loss", "suffix"),
     [
@@ -45,20 +41,20 @@ def losses_in(page):
 def test_a_pass_names_its_data_loss(tmp_path, scenario, loss, suffix):
     result = run(scenario)
     assert (result["verdict"], result["data_loss"]) == ("passed", loss)
-    assert f"KRaft: passed{suffix}\n" in on_scenario("run", scenario)
+    finding = {None: "OUTAGE", "observed": "DATA LOSS", "possible": "POSSIBLE DATA LOSS"}[loss]
+    assert on_scenario("run", scenario).startswith(f"{finding} (invariants only: PASS)")
 
     page = tmp_path / "sweep.html"
-    text = on_scenario("sweep", scenario, "--seeds", "1", "--html", str(page))
-    assert (f"All runs passed, but 1{suffix}." if loss else "All runs passed: ") in text
-    assert losses_in(page.read_text()) == (f"1{suffix}" if loss else "")
+    text = " ".join(on_scenario("sweep", scenario, "--seeds", "1", "--html", str(page)).split())
+    passes = f"1 passed (1{suffix})," if loss else "1 passed,"
+    assert text.startswith(finding) and passes in text and passes in page.read_text()
 
     loaded = kraftsim.load({"version": 1, "description": "test", "duration": "60s"} | scenario)
     in_python = kraftsim.run(loaded)
     assert (in_python.passed, in_python.data_loss) == (True, loss)
-    assert f"passed{suffix}\n" in str(in_python) and f"passed{suffix}," in repr(in_python)
+    assert str(in_python).startswith(finding)
     sweep = pickle.loads(pickle.dumps(kraftsim.sweep(loaded, "1-1")))
-    assert losses_in(sweep.to_html()) == losses_in(page.read_text())
-    assert (f"1 passed (1{suffix})," if loss else "1 passed,") in repr(sweep)
+    assert passes in sweep.to_html() and passes in " ".join(repr(sweep).split())
 
 
 def test_a_swarm_of_a_file_counts_its_passes_with_data_loss(tmp_path):

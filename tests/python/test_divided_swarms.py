@@ -46,7 +46,7 @@ def test_dask_with_a_property() -> None:
 
 def test_a_shard_has_the_verdict_of_its_runs_and_can_be_resumed() -> None:
     part = kraftsim.swarm(seeds="1-6,9", shard=(1, 2))
-    assert (part.missing, part.verdict) == ([range(4, 7), range(9, 10)], "passed") and "3 of 7 runs" in repr(part)
+    assert (part.missing, part.verdict) == ([range(4, 7), range(9, 10)], "passed") and "3 runs" in repr(part)
     assert kraftsim.merge([part]).verdict == "inconclusive"
     told: list[tuple[int, int]] = []
     whole = kraftsim.swarm(seeds=[9, *range(1, 7)], resume=part, progress=lambda *counts: told.append(counts))

@@ -67,7 +67,7 @@ def test_shards_give_the_whole(scenario, whole):
     shards = [kraftsim.sweep(scenario, "1-6", grid=GRID, shard=(number, 5)) for number in (3, 1, 5, 2, 4)]
     assert same(pickle.loads(pickle.dumps(kraftsim.merge(shards))), whole)
     part = kraftsim.merge(shards[1:])
-    assert part.missing and " of 24 runs" in repr(part)
+    assert part.missing and "Only 19 runs completed" in repr(part)
     assert same(kraftsim.sweep(scenario, "1-6", grid=GRID, resume=part), whole)
     assert same(kraftsim.merge([*shards, shards[0]]), whole)  # a repeated run counts once
     with pytest.raises(ValueError, match="expected parts of one sweep"):

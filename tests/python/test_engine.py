@@ -91,7 +91,7 @@ def test_zookeeper_mode_has_no_engine() -> None:
     assert (run.engine, run.engine_release, run.known_bugs, run.engine_log) == ("native", None, [], [])
     assert run.digest == kraftsim.run(both).digest
     assert kraftsim.materialise(on_kafka).engine == "native"
-    assert str(kraftsim.explain(on_kafka, reruns=1, jobs=1))
+    assert str(kraftsim.explain(on_kafka, reruns=4, jobs=1))
 
 
 def test_an_engine_replaces_those_of_single_controllers() -> None:

@@ -10,8 +10,8 @@ def test_the_cause_is_named():
     told = kraftsim.explain("demo", 1, coordination="kraft", reruns=4)
     assert told.summary == ("controller 3, the active controller, is killed and restarts after 30 s; "
                             "controller.quorum.fetch.timeout.ms = 2000, the default (1 s shorter if set to 1000)")
-    assert str(told).startswith("Symptom: no active controller for 1.9 s (controller.quorum.fetch.timeout.ms: 2 s)\n"
-                                "Causes:\n  - controller 3")
+    assert " ".join(str(told).split()).startswith("EXPLAINED (analysis: PASS) No active controller for 1.9 s "
+                                                  "(controller.quorum.fetch.timeout.ms: 2 s). Cause controller 3")
     symptom = told.to_dict()["symptom"]
     assert (symptom["kind"], symptom["at_ns"]) == ("controller_lost", 10_000_000_000)
     assert told.to_dict()["candidates"][0]["recurrences"] == 0

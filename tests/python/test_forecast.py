@@ -60,7 +60,7 @@ def test_two_replicas_are_lost_only_by_an_overlap():
 def test_a_loss_that_was_never_observed_is_an_upper_bound(pauses):
     loss = pauses.estimate("loss_probability")
     assert loss.value is None and loss.high > 0 and "never observed" in str(pauses)
-    assert "<rect" in pauses.to_html() and len(pauses.plot().axes) == 3
+    assert "Downtime per year" in pauses.to_html() and len(pauses.plot().axes) == 3
 
 
 def test_every_estimate_is_plotted_with_a_title_and_a_unit(pauses):

@@ -11,6 +11,7 @@ import kraftsim
 import numpy
 import pandas
 import pytest
+from report_pages import charts
 from kraftsim import spec
 
 PAUSES = ["1500ms", timedelta(seconds=3), "500ms", "30s"]
@@ -103,11 +104,10 @@ def test_the_heat_map_shows_each_point_in_its_place(sweep):
 
 def test_a_sweep_displays_itself(sweep):
     table = sweep._repr_html_()
-    assert table.count("<tr>") == 9 and table.count("<td>&gt; ") >= 2
+    assert table.count("<tr>") == 9 and table.count(">&gt;= ") >= 2
     marked_up = kraftsim.sweep("demo", "1", grid={"/description": ["<img>"]}, coordination="kraft")
     assert "<img>" not in marked_up._repr_html_()
-    sides = json.loads(re.search(r'id="many">(.*?)</script>', sweep.to_html(), re.S)[1])["sides"]
-    assert sides[1]["point"] == [{"name": "timeout", "value": "2000"}, {"name": "pause", "value": "3s"}]
+    assert charts(sweep.to_html())[0]["sides"][1]["label"].endswith("timeout 2000, pause 3s")
 
 
 def test_a_sweep_has_the_warnings_of_its_points():

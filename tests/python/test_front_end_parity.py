@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import pickle
-import re
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -12,6 +11,7 @@ from typing import Any
 import kraftsim
 import pytest
 from json_results import without
+from report_pages import charts
 
 FETCH_TIMEOUT = "/cluster/controllers/config/controller.quorum.fetch.timeout.ms"
 # With the longer timeout, only some of the runs complete their failover.
@@ -33,11 +33,11 @@ def output(command: Path, *arguments: str | Path) -> str:
 
 
 def page_data(page: str) -> Any:
-    """Without the wall-clock times, and without the instructions for showing a run, which differ on purpose."""
-    found = re.search(r'id="many">(.*?)</script>', page, re.DOTALL)
-    assert found
-    ignored = ("wall_ns", "see", "command", "hash", "path")
-    return json.loads(found[1], object_hook=lambda item: {key: item[key] for key in item if key not in ignored})
+    """Without the instructions for showing a run, which differ on purpose."""
+    found = charts(page)
+    for side in found[0]["sides"]:
+        del side["command"]
+    return found
 
 
 @pytest.fixture
@@ -67,7 +67,9 @@ def test_quantiles_and_notes(command: Path, path: Path, metrics: list[str]) -> N
     options = [f"--metric={name}" for name in metrics]
     theirs = output(command, "compare", path, "--seeds", "1-3", *options, "--format", "json")
     ours = kraftsim.compare(path, seeds="1-3", metrics=metrics)
-    assert without(ours) == without(theirs) and all(note in repr(ours) for note in ours.notes)
+    assert without(ours) == without(theirs) and all(
+        note in " ".join(ours.to_text(verbose=True).split()) for note in ours.notes
+    )
     assert ours["sessions_expired"].missing == "sessions_expired exists only in ZooKeeper mode"
     assert ours["commit_latency"].missing is None
 
@@ -78,8 +80,8 @@ def test_the_report_of_a_sweep_embeds_the_first_failing_run(command: Path, path:
     output(command, "sweep", path, "--seeds", "1-4", "--grid", f"{FETCH_TIMEOUT}=1000,3200", "--html", page)
     data = page_data(kraftsim.sweep(path, "1-4", grid={FETCH_TIMEOUT: [1000, 3200]}).to_html())
     assert data == page_data(page.read_text())
-    assert data["examples"][-1]["result"]["runs"][0]["verdict"] == "failed"
-    assert [example["why"] for example in data["examples"]].count("first run that did not pass") == 1
+    slow = data[0]["sides"][-1]
+    assert min(slow["failed"]) in slow["embedded"] and page.read_text().count("the first that did not pass") == 1
 
 
 @pytest.mark.parametrize("number", [1, 2, 3])

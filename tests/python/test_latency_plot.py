@@ -5,6 +5,7 @@ import re
 
 import kraftsim
 import pytest
+from report_pages import charts
 
 pytest.importorskip("matplotlib")
 
@@ -33,8 +34,7 @@ def test_a_run_without_clients_has_no_latency_to_plot():
 
 
 def test_the_html_report_has_the_same_series():
-    about = re.search(r'id="about"[^>]*>(.*?)</script>', kraftsim.run(SLOW_LINK).to_html(), re.S)[1]
-    series = json.loads(about)["details"][0]["series"]
+    series = charts(kraftsim.run(SLOW_LINK).to_html())[0]["series"]
     for name in ("produce_latency", "end_to_end_latency"):
         slow = [at for at, mean, _, _ in series[name]["points"] if mean > 2e8]
         assert 4.5e9 < min(slow) < 5.5e9 and 9e9 < max(slow) < 11.5e9

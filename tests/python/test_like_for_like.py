@@ -61,8 +61,8 @@ def test_every_rendering_has_the_caveats(command: Path, tmp_path: Path) -> None:
         done = subprocess.run([command, *arguments, "--format", "csv"], capture_output=True, text=True, check=True)
         assert f"note: {sentence}" in done.stderr
     for result in (kraftsim.sweep("demo", "1-2"), kraftsim.compare("demo", seeds="1-2")):
-        assert result.caveats[-1] == sentence and repr(result).count(sentence) == 1
-        assert html.escape(sentence) in result._repr_html_() and sentence in result.to_html()
+        assert result.caveats[-1] == sentence and " ".join(repr(result).split()).count(sentence) == 1
+        assert sentence in html.unescape(result._repr_html_()) and sentence in html.unescape(result.to_html())
 
 
 def test_python_says_that_it_runs_only_one_mode() -> None:

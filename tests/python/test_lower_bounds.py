@@ -12,6 +12,7 @@ from typing import Any
 
 import kraftsim
 import pytest
+from report_pages import charts, prose
 
 WRITING = "unavailable_writing_longest"
 NODES = "/faults/0/crash/node"
@@ -43,26 +44,22 @@ def cli(command: Path, tmp_path: Path) -> Cli:
     return run
 
 
-def page_data(page: str) -> Any:
-    return json.loads(page.split('id="many">')[1].split("</script>")[0])
-
-
 def test_a_sweep_marks_it_in_every_format(cli: Cli, tmp_path: Path) -> None:
     text = cli("sweep", "--seeds", "1-2", "--html", "page.html").stdout
-    assert re.search(rf"^{WRITING}( +> 3[78]\.\d+ s){{4}} +2 runs$", text, re.MULTILINE)
-    assert re.search(r"^unavailable_partitions_longest( +[\d.]+ s){4} +2 runs$", text, re.MULTILINE)
+    assert re.search(rf"( +>= 3[78][.\d]* s){{4}} +{WRITING}$", text, re.MULTILINE)
+    assert re.search(r"outage( +[\d.]+ s){4} +unavailable_partitions_longest$", text, re.MULTILINE)
     metrics = json.loads(cli("sweep", "--seeds", "1-2", "--format", "json").stdout)["configurations"][0]["metrics"]
     assert metrics[WRITING]["lower_bounds"] == 2 and metrics[WRITING]["max_at_least"] == metrics[WRITING]["max"]
     assert metrics["unavailable_partitions_longest"]["lower_bounds"] == 0
     [row] = csv.DictReader(cli("sweep", "--seeds", "1-2", "--format", "csv", "--metric", WRITING).stdout.splitlines())
     assert (row["lower_bounds"], row["max_at_least"]) == ("2", str(metrics[WRITING]["max"]))
     for page in ((tmp_path / "page.html").read_text(), kraftsim.sweep(SCENARIO, "1-2").to_html()):
-        assert page_data(page)["sides"][0]["open"][WRITING] == [True, True]
+        assert [is_open for _, _, is_open in charts(page)[0]["sides"][0]["dots"][WRITING]] == [1, 1]
 
 
 def test_a_failover_that_never_ends_is_not_left_out(cli: Cli) -> None:
-    text = cli("sweep", "--seeds", "1-2", scenario=NO_QUORUM).stdout
-    assert re.search(r"^active( +> 10\.000 s){4} .*\(0 of 2\)$", text, re.MULTILINE)
+    text = cli("sweep", "--seeds", "1-2", "--verbose", scenario=NO_QUORUM).stdout
+    assert re.search(r"^  active( +>= 10 s){4} .*\(0 of 2\)$", text, re.MULTILINE)
     sweep = kraftsim.sweep(NO_QUORUM, "1-2")
     assert list(sweep.failovers["active"]) == [None] * 2 and list(sweep.failovers["active_at_least"]) == [10**10] * 2
     assert "> 10.000000 s" in sweep.failovers._repr_html_().replace("&gt;", ">")
@@ -81,16 +78,16 @@ def test_a_grid_shows_clients_and_labels_its_markers(cli: Cli) -> None:
     text = cli("sweep", *grid).stdout
     assert re.search(r"longest produce outage.*longest consume outage", text, re.DOTALL)
     lost, recovered = (
-        " ".join(row for row in text.splitlines() if row.startswith(nodes)) for nodes in (FOR_GOOD, RECOVERS)
+        " ".join(row for row in text.splitlines() if row.startswith(f"  {nodes}")) for nodes in (FOR_GOOD, RECOVERS)
     )
-    assert re.search(r"> 3[78]\.", lost) and ">" not in recovered
+    assert re.search(r">= 3[78]", lost) and ">" not in recovered
     chosen = cli("sweep", *grid, "--metric", "brokers_fenced").stdout
-    assert "produce outage" not in chosen and re.search(rf"^{re.escape(RECOVERS)} +\| +2 +2 ", chosen, re.MULTILINE)
+    assert "produce outage" not in chosen and re.search(rf"^  {re.escape(RECOVERS)} .* 2 \(2\)$", chosen, re.MULTILINE)
     markers = cli(
         "sweep", *grid, "--verbose", "--set", '/faults/1={"at": "1s", "restart": {"node": "active_controller"}}'
     ).stdout
-    assert re.findall(r"^(.*)coverage markers hit", markers, re.MULTILINE) == [
-        f"KRaft, node {nodes}, " for nodes in (FOR_GOOD, RECOVERS)
+    assert re.findall(r"^  - (.*): coverage markers hit", markers, re.MULTILINE) == [
+        f"KRaft, node {nodes}" for nodes in (FOR_GOOD, RECOVERS)
     ]
 
 
@@ -145,7 +142,7 @@ def test_the_text_of_a_comparison_shows_the_bound(cli: Cli) -> None:
     done = cli(
         "compare", "--seeds", "1-2", "--variant=/duration=20s", "--metric=unavailable_controller", scenario=NO_QUORUM
     )
-    assert re.search(r"^  duration=20s +> 18\.000 s +> 18\.000 s +unknown +- +inconclusive$", done.stdout, re.MULTILINE)
+    assert re.search(r"^  no active controller +>= 10 s +>= 18 s +unknown +inconclusive$", done.stdout, re.MULTILINE)
 
 
 @pytest.mark.parametrize(
@@ -153,11 +150,10 @@ def test_the_text_of_a_comparison_shows_the_bound(cli: Cli) -> None:
 )
 def test_identical_designs_have_one_conclusion(cli: Cli, seeds: str, conclusion: str, finding: str) -> None:
     scenario = NO_QUORUM | {"faults": [{"at": "2s", "crash": {"node": "active_controller"}}], "workload": []}
-    text = " ".join(
-        cli("compare", "--seeds", seeds, "--variant", "/cluster/brokers/count=6", scenario=scenario).stdout.split()
-    )
+    options = ("--seeds", seeds, "--variant", "/cluster/brokers/count=6", "--verbose")
+    text = " ".join(cli("compare", *options, scenario=scenario).stdout.split())
     assert [words for words in ("too few", "no effect") if words in text] == [conclusion]
-    assert set(re.findall(r"% (inconclusive|equivalent)", text)) == {finding}
+    assert set(re.findall(r"\] (inconclusive|equivalent)", text)) == {finding}
 
 
 def test_losses_lead_the_reports(cli: Cli, tmp_path: Path) -> None:
@@ -165,9 +161,9 @@ def test_losses_lead_the_reports(cli: Cli, tmp_path: Path) -> None:
     sweep = kraftsim.sweep(scenario, "1-2")
     most = max(sweep.runs["records_lost"])
     assert sweep.caveats[0].startswith(f"KRaft: acknowledged records lost in 2 of 2 runs, up to {most:,} (seed")
-    assert repr(sweep).startswith(sweep.caveats[0])
+    assert repr(sweep).startswith("DATA LOSS") and sweep.caveats[0] in " ".join(repr(sweep).split())
     for verb in ("sweep", "compare"):
         text = cli(verb, "--seeds", "1-2", "--html", "page.html", scenario=scenario).stdout
-        assert text.index("acknowledged records lost") < text.index("p50")
-        assert "records lost" in page_data((tmp_path / "page.html").read_text())["notes"][0]
+        assert text.startswith("DATA LOSS") and "acknowledged records lost" in text
+        assert prose((tmp_path / "page.html").read_text()).startswith("DATA LOSS")
     assert "records lost" in kraftsim.compare(scenario, seeds="1-2").caveats[0]

@@ -46,7 +46,7 @@ def test_other_cells_and_mistakes_are_seen(leader_killed):
     panel = sim.show()
     sim.run_until("3s")
     assert panel.told["time_ns"] == 3_000_000_000
-    assert panel.told["result"]["runs"][0]["now_ns"] == 3_000_000_000
+    assert panel.told["timeline"]["charts"][0]["ended_ns"] == 3_000_000_000
     json.dumps(panel.told)
     panel.asked = {"do": "pause", "node": "ZooKeeper server 1", "for": "soon"}
     assert "soon" in panel.told["said"] and sim.time_ns == 3_000_000_000

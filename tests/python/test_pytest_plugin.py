@@ -55,23 +55,25 @@ def test_a_failure_shows_what_broke_the_story_and_how_to_see_it_again(project):
     result.stdout.fnmatch_lines([
         "Expectation failed: expected unavailable_controller p100 below 1ms, observed *s",
         "in cluster.kraftsim, kraft, seed 1; 3 of 3 runs failed",
-        "Impact and timeline: no active controller for *",
+        "Impact: no active controller for *",
         "* 2.0 s  fault: controller *, the active controller, is killed and restarts after 2 s",
         "To reproduce:",
         "  kraftsim run cluster.kraftsim.json --coordination kraft --seed 1",
         "FAILED cluster.kraftsim.json::kraft - Expectation failed: *"])
+    failure = result.stdout.str().partition("Expectation failed")[2].partition("\n---")[0].partition("\n===")[0]
+    assert "To reproduce" in failure and len(failure.splitlines()) <= 30
     assert "Traceback" not in result.stdout.str() and "testing.py" not in result.stdout.str()
     report = (project.path / "report.xml").read_text()
-    assert 'name="seeds" value="1-3"' in report and "Impact and timeline: no active controller" in report
+    assert 'name="seeds" value="1-3"' in report and "Impact: no active controller" in report
 
 
 def test_a_failure_shows_a_smaller_scenario_and_how_to_replay_it(project):
     project.write("cluster", MISSED)
     result = project.run_pytest()
     result.stdout.fnmatch_lines([
-        "Impact and timeline: no active controller for *",
+        "Impact: no active controller for *",
         "The shrunk scenario has 1 fault, 4 nodes (originally 1 fault, 4 nodes).",
-        '  "faults": [[]{"at": "*", "crash": *',
+        '  {"at": "*", "crash": *',
         "To reproduce:",
         "  kraftsim replay .kraftsim/cluster.kraftsim.json-kraft/shrunk.json",
         "  kraftsim run cluster.kraftsim.json --coordination kraft --seed 1"])
@@ -91,8 +93,8 @@ def test_a_failure_leaves_files(project):
     left = {str(path.relative_to(project.path / "left")): path for path in (project.path / "left").glob("*/*")}
     by_file, by_test = "cluster.kraftsim.json-kraft", "test_a_failure_leaves_files.py-test_function"
     assert {f"{by_file}/story.txt", f"{by_file}/run.html", f"{by_file}/result.json", f"{by_test}/failed.json"} <= left.keys()
-    assert 'id="events">[{"count":' in left[f"{by_file}/run.html"].read_text()
-    assert "Impact and timeline: no active controller" in left[f"{by_file}/story.txt"].read_text()
+    assert '"events":{"count":' in left[f"{by_file}/run.html"].read_text()
+    assert "Impact: no active controller" in left[f"{by_file}/story.txt"].read_text()
     assert kraftsim.run(left[f"{by_test}/failed.json"], seed=7).verdict == "failed"
     result.stdout.fnmatch_lines([f"E*kraftsim run left/{by_test}/failed.json --coordination kraft --seed 7"])
 
@@ -138,7 +140,7 @@ def test_a_marker_that_no_run_meets_is_no_success(project):
     project.write("cluster", HOLDS | {"sometimes": ["restart_as_resigned", "voters_changed"]})
     result = project.run_pytest()
     result.assert_outcomes(failed=1)
-    result.stdout.fnmatch_lines(["Inconclusive: voters_changed: no run hit this coverage marker"])
+    result.stdout.fnmatch_lines(["INCONCLUSIVE *", "Unknown  voters_changed: no run hit this coverage marker."])
 
 
 def test_the_fixture_is_the_module_with_the_seeds_of_this_run(project):

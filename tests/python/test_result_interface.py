@@ -133,7 +133,7 @@ def test_the_warning_of_a_scenario_is_issued_once_at_the_caller(function):
 def test_an_assessment_has_it_too(tmp_path):
     fragile = BASE | {"cluster": {"topics": [{"partitions": 3, "replication": 1}]}}
     result = kraftsim.assess(fragile, only=["crash"], seeds="1")
-    with pytest.raises(kraftsim.CheckFailed, match="failed"):
+    with pytest.raises(kraftsim.CheckFailed, match="^FAIL  topic"):
         kraftsim.check(result)
     assert_presents_itself(result, tmp_path)
     assert list(result.tables["failures"]["id"]) == [row.id for row in result.failures]
@@ -200,7 +200,7 @@ def test_no_fraction_tolerates_a_search_without_a_pass():
 def test_check_accepts_a_shard_but_not_an_incomplete_merge(search):
     shard = kraftsim.check(search(shard=(1, 2)))
     assert shard.passed and shard.missing
-    with pytest.raises(kraftsim.CheckFailed, match="seeds are missing"):
+    with pytest.raises(kraftsim.CheckFailed, match="Seeds are missing"):
         kraftsim.check(kraftsim.merge([shard]))
 
 

@@ -81,7 +81,7 @@ def generated_call(command, path, dice):
         always("--only", "crash", "--no-suggestions", only="crash", suggestions=False)
         maybe("--limit", "brokers_fenced=0", "limits", ["brokers_fenced=0"])
     elif command == "explain":
-        always("--reruns", "3", "--forks", "0", reruns=3, forks=0)
+        always("--reruns", "4", "--forks", "0", reruns=4, forks=0)
     elif command == "forecast":
         always("--episodes", "40", episodes=40)
         maybe("--limit", "unavailable_acks_all=1s", "limits", ["unavailable_acks_all=1s"])
@@ -197,7 +197,7 @@ def test_parts_with_different_limits_are_not_merged(tmp_path):
 
 
 def test_an_explanation_without_a_cause_says_why(tmp_path):
-    found = json.loads(command("explain", "election_leader_killed", "--reruns=2", "--forks=0", "--format=json").stdout)
+    found = json.loads(command("explain", "election_leader_killed", "--reruns=4", "--forks=0", "--format=json").stdout)
     assert "too few reruns" in found["summary"] and found["reasons"] == []
 
 

@@ -274,7 +274,7 @@ def test_python_opens_the_files_of_earlier_releases(names):
     paths = [COMPAT / name for name in names]
     opened = kraftsim.merge(paths)
     assert essential(opened.to_dict()) == essential(json.loads(cli("merge", *paths, "--format", "json").stdout))
-    assert "Not recorded by kraftsim" in repr(opened)
+    assert "recorded by kraftsim" in repr(opened) and "not recorded" in opened.to_text(verbose=True)
 
 
 def test_merging_a_swarm_writes_its_failing_scenarios(tmp_path):

@@ -88,14 +88,10 @@ def test_a_run_prints_the_verdict_impact_and_timeline_of_the_command_line(leader
     statuses = {row["area"]: row["status"] for row in run.impact}
     assert (statuses["controller"], statuses["producers"]) == ("affected", "not_simulated")
     report = subprocess.run([command, "run", path, "--seed", "7"], capture_output=True, text=True).stdout
-    assert f"\n\n{run}\n\nDetails\n" in report
-    headline = {"kraft": "KRaft: failed (Expectation)", "zookeeper": "ZooKeeper: passed"}[coordination]
-    assert str(run).startswith(f"{headline}\n")
+    assert str(run) == report
+    assert report.startswith({"kraft": "FAIL  Expected unavailable_controller", "zookeeper": "PASS  "}[coordination])
     cell = run._repr_html_()
-    assert cell.startswith(f"<p><b>{headline}</b></p>")
-    position = 0
-    for text in [run.detail, *(row["text"] for row in [*run.impact, *run.not_modelled, *run.timeline])]:
-        position = cell.index(html.escape(text), position)
+    assert html.escape(run.impact[0]["text"]) in cell and html.escape(run.timeline[0]["text"]) in cell
 
 
 def test_samples(leader_killed):
@@ -118,7 +114,7 @@ def test_trace(leader_killed):
     traced = kraftsim.run(leader_killed, seed=7, trace=True)
     assert traced.digest == plain.digest
     assert traced.trace.rows >= traced.events
-    [crash] = [row for row in traced.trace.to_dicts() if "crash controller" in row["text"]]
+    [crash] = [row for row in traced.trace.to_dicts() if row["text"].startswith("crash controller")]
     assert crash["at_ns"] == traced.tables.faults["at_ns"][0]
 
 

@@ -11,6 +11,7 @@ import _thread
 
 import numpy as np
 import pytest
+from report_pages import charts
 
 import kraftsim
 
@@ -46,7 +47,7 @@ def test_rows_stand_by_seed_and_coordination(sweep):
     assert list(sweep.runs["seed"]) == [seed for seed in range(1, 9) for _ in range(2)]
     assert list(sweep.runs["coordination"]) == ["kraft", "zookeeper"] * 8
     assert set(sweep.runs["verdict"]) == {"passed"}
-    assert repr(sweep).splitlines()[-1].startswith("<sweep of leader_killed: 16 runs, 16 passed, ")
+    assert "leader_killed, seeds 1-8: 16 passed, " in repr(sweep)
 
 
 def test_rows_are_those_of_single_runs(sweep):
@@ -183,19 +184,19 @@ def test_a_page_has_every_run(leader_killed):
     pointer = "/cluster/controllers/config/controller.quorum.fetch.timeout.ms"
     sweep = kraftsim.sweep(leader_killed, "3-6", grid={pointer: [1000, 2000]}, jobs=2)
     page = sweep.to_html()
-    many = json.loads(re.search(r'id="many">(.*?)</script>', page, re.S)[1])
+    many, *examples = charts(page)
     assert [side["label"] for side in many["sides"]][:2] == [
         f"{title}, controller.quorum.fetch.timeout.ms 1000" for title in ("KRaft", "ZooKeeper")]
     for side, one in zip(many["sides"], sweep.configurations, strict=True):
         where = {"coordination": one.coordination, pointer.rpartition("/")[2]: one.parameters[pointer]}
         values = sweep.samples("unavailable_controller_longest", **where)
         assert side["seeds"] == ["3", "4", "5", "6"]
-        assert side["values"]["unavailable_controller_longest"] == list(values)
+        assert [value for _, value, _ in sorted(side["dots"]["unavailable_controller_longest"])] == pytest.approx(list(values))
     # What it says of another run makes that run.
-    side, example = many["sides"][-1], many["examples"][-1]
-    assert example["side"] == side["label"]
-    shown = eval(side["see"].format(seed=example["seed"]).removesuffix(".show()"), {"kraftsim": kraftsim, "sweep": sweep})
-    assert shown.digest == example["result"]["runs"][0]["digest"]
+    side = many["sides"][-1]
+    code = side["command"].format(seed=list(side["embedded"])[-1]).removesuffix(".show()")
+    shown = eval(code, {"kraftsim": kraftsim, "sweep": sweep})
+    assert charts(shown.to_html())[0]["tables"] == examples[-1]["tables"]
     assert sweep.show(height=300).height == 300
 
 

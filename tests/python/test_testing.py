@@ -28,7 +28,7 @@ def test_what_did_not_hold_tells_its_story(missed):
         kraftsim.check(run)
     told = str(caught.value)
     parts = ["Expectation failed: expected unavailable_controller p100 below 1ms, observed ",
-             "in leader_killed, kraft, seed 5", "Impact and timeline: ", "the active controller, is killed",
+             "in leader_killed, kraft, seed 5", "Impact: ", "the active controller, is killed",
              run.command]
     assert sorted(parts, key=told.index) == parts
     assert str(pickle.loads(pickle.dumps(caught.value))) == told

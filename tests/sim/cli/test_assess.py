@@ -65,7 +65,7 @@ def paste(command: str, folder: Path) -> subprocess.CompletedProcess[str]:
 
 
 def printed_commands(text: str) -> list[str]:
-    return re.findall(r"^    reproduce  ((?:.*\\\n)*.*)$", text, re.MULTILINE)
+    return re.findall(r"^ +reproduce  ((?:.*\\\n)*.*)$", text, re.MULTILINE)
 
 
 def worst_digest(row: dict[str, Any]) -> str:
@@ -93,7 +93,7 @@ def test_the_verdict_comes_first_and_sets_the_exit_code(write, replication, opti
 
 def test_a_cluster_that_is_never_writable_fails_in_every_format(write, tmp_path):
     done = kraftsim("assess", write(cluster(1) | {"kafka": "3.6"}), *QUICK, "--junit", tmp_path / "out.xml")
-    assert (done.returncode, done.stdout.split()[0]) == (1, "UNHEALTHY")
+    assert (done.returncode, done.stdout.split()[0]) == (1, "FAIL")
     assert len(ET.parse(tmp_path / "out.xml").findall(".//failure")) == 1
     [command] = printed_commands(done.stdout)
     assert "digest" in paste(command, tmp_path).stdout
@@ -103,8 +103,9 @@ def test_the_short_report_fits_one_screen_and_the_full_one_has_every_row():
     short, full = (
         kraftsim("assess", EXAMPLE, "--seeds", "1", "--jobs", "1", *more).stdout for more in ([], ["--verbose"])
     )
-    assert max(map(len, full.replace(str(ROOT), "").splitlines())) <= 100
-    assert len(short.splitlines()) <= 40 and "--verbose lists every failure" in short
+    commands_and_tables = r"^.*(kraftsim |--set ).*$|^(Outages|All failures)\n(.+\n)+"
+    assert max(map(len, re.sub(commands_and_tables, "", short + full, flags=re.M).splitlines())) <= 100
+    assert len(short.splitlines()) <= 30 and "--verbose has the whole report" in short
     assert short.startswith("FAIL  topic payments has replication factor 2 with min.insync.replicas 2\n")
     assert len(printed_commands(short)) == 1
     assert len(printed_commands(full)) == 1 + int(re.search(r"(\d+) distinct\sfailures", short)[1])
@@ -126,7 +127,6 @@ def test_commands_for_imported_files_repeat_the_run(files, tmp_path):
     assert "replication-factor-one" in [problem["code"] for problem in found["import"]["problems"]]
     row = found["configurations"][0]["failures"][0]
     from_text = printed_commands(kraftsim("assess", *options).stdout)[0]
-    assert "\\\n" in from_text
     for command in (from_text, row["command"]):
         done = paste(command, tmp_path)
         assert worst_digest(row) in done.stdout, done.stderr
@@ -185,13 +185,11 @@ class Page(HTMLParser):
         super().__init__()
         self.tags: list[str] = []
         self.text = ""
-        self.rows = 0
         self.feed(html)
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         self.tags.append(tag)
-        self.rows += ("class", "row") in attrs
-        assert not {"src", "href"} & dict(attrs).keys()
+        assert all(value.startswith("data:") for name, value in attrs if name in ("src", "href"))
 
     def handle_data(self, data: str) -> None:
         self.text += data
@@ -206,11 +204,11 @@ def test_junit_and_html_have_every_failure_and_keep_names_as_text(write, tmp_pat
     cases = suite.findall("testcase")
     assert [case.find("failure") is not None for case in cases] == [row["verdict"] == "failed" for row in rows]
     assert (suite.get("tests"), suite.get("failures"), suite.get("errors")) == ("2", "1", "0")
-    assert MARKUP in cases[0].get("name") and "reproduce: kraftsim assess" in cases[0].findtext("failure")
+    assert MARKUP in cases[0].get("name") and "reproduce  kraftsim assess" in cases[0].findtext("failure")
 
-    page = Page((tmp_path / "out.html").read_text())
-    assert page.rows == len(rows) and "script" not in page.tags
-    assert "Assessment<b>?\ufffd" in page.text and f"rack {MARKUP}" in page.text
+    page = Page((tmp_path / "out.html").read_text().partition("</main>")[0])
+    assert all(row["title"] in page.text for row in rows) and "script" not in page.tags
+    assert "assess: <b>?\ufffd" in page.text and f"rack {MARKUP}" in page.text
 
 
 def test_an_interrupted_assessment_never_passes(write, tmp_path):

@@ -84,12 +84,12 @@ def test_it_compares_until_enough_is_known_and_says_what_else_differs():
     done = kraftsim("compare", BOTH, "--quiet")
     assert done.returncode == 0
     assert (
-        "Other differences, ZooKeeper vs KRaft: - controller timeout: 18s (zookeeper.session.timeout.ms) vs 2s "
-        "(controller.quorum.fetch.timeout.ms)"
+        "Differs controller timeout: 18s (zookeeper.session.timeout.ms) in ZooKeeper, 2s "
+        "(controller.quorum.fetch.timeout.ms) in KRaft"
     ) in " ".join(done.stdout.split())
-    assert int(re.search(r"^seeds 1 to (\d+)$", done.stdout, re.M)[1]) in (50, 100, 200, 400, 800, 1000)
+    assert int(re.search(r", seeds 1-(\d+): ", done.stdout, re.M)[1]) in (50, 100, 200, 400, 800, 1000)
     other = kraftsim("compare", "thesis_wan_same_f0", "thesis_wan_same_f1", "--seeds", "1-3", "--quiet").stdout
-    assert re.search(r"Other differences, \S+ vs \S+:\s+- /faults/", other)
+    assert re.search(r"Differs +/faults/", other)
 
 
 @pytest.mark.long

@@ -37,7 +37,7 @@ COMMANDS = [
     ("replay",),
     ("materialise",),
     ("show",),
-    ("explain", "--reruns", "2"),
+    ("explain", "--reruns", "4"),
     ("diff", "--against-seed", "2"),
     ("sweep", "--seeds", "1-2"),
     ("compare", "--seeds", "1-2", "--variant", f"{FETCH_TIMEOUT}=1500"),

@@ -176,7 +176,7 @@ def test_a_tiny_rate_adds_nothing(tmp_path: Path, exponent: int) -> None:
 
 def test_a_limit_in_ppm_is_answered_in_ppm(tmp_path: Path) -> None:
     text = Forecast(tmp_path, {}, "--limit=late_writes_ppm=25").done.stdout
-    assert re.search(r"Limit late_writes_ppm=25 \(kraft\): passed with [\d.]+ ppm \([\d.]+ to [\d.]+\)", text)
+    assert re.search(r"PASS  late_writes_ppm=25.*[\d.]+ ppm \([\d.]+ to [\d.]+\)", text)
 
 
 @pytest.mark.parametrize(

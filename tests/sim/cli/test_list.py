@@ -47,7 +47,7 @@ def test_built_in_scenarios_run_in_any_folder(tmp_path):
         f"{SMALL}: error: no such file or built-in scenario (did you mean '{Path(SMALL).stem}'?)\n")
     (tmp_path / "profiles/lan.json").unlink()
     (tmp_path / Path(SMALL).stem).write_text(json.dumps(GOOD))  # a person's own file comes first
-    assert "d" in elsewhere("run", Path(SMALL).stem).stdout.splitlines()
+    assert "Scenario  d" in elsewhere("run", Path(SMALL).stem, "--verbose").stdout.splitlines()
 
 
 def test_scenarios_are_grouped_by_area_with_the_validation_inputs_last():

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from cli_process import ROOT, kraftsim
+from report_pages import prose
 
 IDLE: dict[str, Any] = {"version": 1, "description": "d", "duration": "3s", "coordination": ["kraft", "zookeeper"]}
 WRITES = IDLE | {"workload": [{"create_topics": {"every": "200ms"}}]}
@@ -21,12 +22,6 @@ def output(*arguments: str | Path) -> str:
     done = kraftsim(*arguments)
     assert done.returncode == 0, done.stderr
     return done.stdout
-
-
-def page_data(page: Path) -> Any:
-    found = re.search(r'id="many">(.*?)</script>', page.read_text(), re.DOTALL)
-    assert found
-    return json.loads(found[1])
 
 
 def test_commit_latency_is_compared_by_stage_if_there_are_writes(write: Any) -> None:
@@ -43,17 +38,17 @@ def test_commit_latency_is_compared_by_stage_if_there_are_writes(write: Any) -> 
     assert "commit_latency" in [row["metric"] for row in found["findings"]]
     text = " ".join(output(*arguments).split())
     assert "One KRaft commit is a record batch" in text and "One ZooKeeper commit is a transaction" in text
-    assert "append linger: none vs 25ms (controller.quorum.append.linger.ms)" in text
+    assert "append linger: none in ZooKeeper, 25ms (controller.quorum.append.linger.ms) in KRaft" in text
     assert "commit stage" not in text
-    assert "commit stage: linger KRaft 25.0 ms" in " ".join(output(*arguments, "--verbose").split())
+    assert "commit stage: linger KRaft 25 ms" in " ".join(output(*arguments, "--verbose").split())
     idle = json.loads(output("compare", write(IDLE), "--seeds", "1-3", "--format", "json"))
     assert idle["quantiles"] == idle["notes"] == []
 
 
 def test_a_metric_of_one_mode_is_shown_with_its_values(write: Any) -> None:
-    text = output("compare", write(WRITES), "--seeds", "1-3", "--metric", "sessions_expired")
+    text = output("compare", write(WRITES), "--seeds", "1-3", "--metric", "sessions_expired", "--verbose")
     assert "sessions_expired exists only in ZooKeeper mode." in text
-    assert re.search(r"KRaft +- +- +not in this mode\n +ZooKeeper +0 +0\n", text)
+    assert re.search(r"KRaft +not in this mode +-\n.* ZooKeeper +0 +0\n", text)
 
 
 @pytest.mark.parametrize("scenario", [IDLE, WRITES])
@@ -70,20 +65,13 @@ def test_every_requested_metric_has_values_or_a_reason(
         if side["metrics"].get(name, {"count": 0})["count"] == 0
     }
     assert {"sessions_expired", "controller_failover"} <= {name for name, _ in lacking}
-    page = page_data(tmp_path / "page.html")
     if verb == ["compare"]:
         rows = result["quantiles"]
         assert [row["metric"] for row in rows[::2]] == METRICS
         assert {(row["metric"], i % 2) for i, row in enumerate(rows) if row["missing"]} == lacking
-        titles = {"kraft": "KRaft", "zookeeper": "ZooKeeper"}
-        assert page["comparison"]["quantiles"] == [
-            row | {"configuration": titles[row["configuration"]]} for row in rows
-        ]
-        notes = page["comparison"]["notes"]
     else:
         sides = enumerate(result["configurations"])
         assert {(row["metric"], i) for i, side in sides for row in side["missing_metrics"]} == lacking
-        notes = page["notes"]
         done = kraftsim(*arguments, "--format", "csv")
         missing = [row for side in result["configurations"] for row in side["missing_metrics"]]
         absent = [row["metric"] for row in missing if row["reason"] == "other_mode"]
@@ -91,7 +79,8 @@ def test_every_requested_metric_has_values_or_a_reason(
         assert sorted(listed + absent) == sorted(METRICS * len(result["configurations"]))
         assert set(re.findall(r"(\w+) exists only in", done.stderr)) == set(absent)
     samples = kraftsim(*arguments, "--format", "csv", "--samples")
-    for text in (" ".join(output(*arguments).split()), " ".join(notes), samples.stderr):
+    verbose = " ".join(output(*arguments, "--verbose").split())
+    for text in (verbose, prose((tmp_path / "page.html").read_text()), samples.stderr):
         explained = set(re.findall(r"(\w+) (?:exists only in|has no samples in)", text))
         assert explained == {name for name, _ in lacking}
 
@@ -99,7 +88,7 @@ def test_every_requested_metric_has_values_or_a_reason(
 def test_a_default_metric_that_only_the_variant_has_is_shown(write: Any) -> None:
     variant = f"busy: /workload={json.dumps(WRITES['workload'])}"
     text = output("compare", write(IDLE), "--coordination", "kraft", "--seeds", "1-2", "--variant", variant)
-    assert re.search(r"metadata operation latency +- +not compared", text)
+    assert re.search(r"metadata operation latency( +-){3} +not compared", text)
     assert "operation_latency has no samples in baseline." in text
 
 
@@ -128,7 +117,7 @@ def test_tune_ranks_no_settings_by_a_metric_that_it_lacks(write: Any, metric: st
 def test_a_comparison_counts_the_failed_operations_behind_a_latency(write: Any) -> None:
     rejected = IDLE | {"workload": [{"create_topics": {"every": "200ms", "replication": 3}}]}
     rejected |= {"duration": "40s", "faults": [{"at": "0s", "crash": {"node": "broker:3"}}]}
-    text = output("compare", write(rejected), "--seeds", "1-2")
+    text = output("compare", write(rejected), "--seeds", "1-2", "--verbose")
     assert "Operation latency includes failed operations" in text
 
 

@@ -184,7 +184,7 @@ def test_streams_are_written_in_place() -> None:
     with open("both", "w") as both:
         assert kraftsim("run s.json --html /dev/stdout", stdout=both).returncode == 0
     report, page = Path("both").read_text().lower().split("<!doctype html>")
-    assert "kraft: passed" in report and "digest" in report and "</html>" in page
+    assert report.startswith("pass ") and "digest" in report and "</html>" in page
     os.mkfifo("pipe")
     received: list[str] = []
     reader = threading.Thread(target=lambda: received.append(Path("pipe").read_text()), daemon=True)
@@ -272,7 +272,7 @@ def test_a_shrunk_scenario_finds_its_side_files_from_another_directory(other_pro
         shutil.copy(ROOT / "scenarios/profiles/wan.json", "sub/profiles/mine.json")
     before = contents()
     assert kraftsim("shrink bad.json --out sub/x.json").returncode == 1
-    assert "with the same digest" in kraftsim("replay sub/x.json").stdout
+    assert "with the same digest" in " ".join(kraftsim("replay sub/x.json").stdout.split())
     assert before.items() <= contents().items()
 
 

@@ -12,7 +12,7 @@ def test_a_plan_says_what_does_not_hold_before_a_migration(write, tmp_path):
     settings = tmp_path / "server.properties"
     settings.write_text("broker.id=3001\nzookeeper.connect=zk:2181/kafka\ninter.broker.protocol.version=3.5\n")
     done = kraftsim("plan", "migration", settings, "--no-runs", "--format", "markdown")
-    assert done.returncode == 1 and "- [problem] inter.broker.protocol.version is 3.9 on every broker. Found 3.5" in done.stdout
+    assert done.returncode == 1 and "- **[problem]** inter.broker.protocol.version is 3.9 on every broker. Found 3.5" in done.stdout
     assert "node.id=4001" in done.stdout and "not simulated" in done.stdout  # 3001 is taken
     assert "bin/zookeeper-shell.sh zk:2181/kafka delete /controller" in done.stdout
     settings.write_text("broker.id=1\nzookeeper.connect=zk:2181\ninter.broker.protocol.version=3.9 # new\n")
@@ -72,8 +72,8 @@ def test_planned_controllers_are_secured_as_the_brokers_are_and_no_secret_is_sai
 def test_a_plan_makes_up_no_brokers_and_topics_that_nobody_told_it_of(tmp_path):
     settings = tmp_path / "server.properties"
     settings.write_text("broker.id=7\nzookeeper.connect=zk1:2181,zk2:2181\n")
-    text = kraftsim("plan", "migration", settings).stdout
-    assert "2 ZooKeeper servers.\nThe number of brokers, topics and partitions is unknown" in text
+    text = kraftsim("plan", "migration", settings, "--verbose").stdout
+    assert "2 ZooKeeper servers.\nUnknown  The number of brokers, topics and partitions is unknown" in text
     assert "Known broker ids: [7]." in " ".join(text.split())
     plan = json.loads(kraftsim("plan", "migration", settings, "--format", "json").stdout)
     assert [plan[key] for key in ("brokers", "topics", "partitions", "metadata_bytes")] == [None] * 4
@@ -83,11 +83,11 @@ def test_a_plan_makes_up_no_brokers_and_topics_that_nobody_told_it_of(tmp_path):
 def test_a_plan_uses_the_addresses_that_it_knows_and_names_its_stand_ins(tmp_path):
     settings = tmp_path / "server.properties"
     settings.write_text(SECURED.replace("listeners=", "advertised.listeners=", 1))
-    known = " ".join(kraftsim("plan", "migration", settings, "--no-runs").stdout.split())
+    known = " ".join(kraftsim("plan", "migration", settings, "--no-runs", "--verbose").stdout.split())
     assert "placeholders with your own values: controller-1 to controller-3, CLUSTER_ID." in known
     assert "--bootstrap-server b1:9094 --command-config" in known and "broker-1" not in known and "zookeeper-1" not in known
     settings.write_text("broker.id=1\nzookeeper.connect=zk:2181\nlisteners=PLAINTEXT://:9092\n")
-    assert "controller-3, broker-1, CLUSTER_ID." in " ".join(kraftsim("plan", "migration", settings, "--no-runs").stdout.split())
+    assert "controller-3, broker-1, CLUSTER_ID." in " ".join(kraftsim("plan", "migration", settings, "--no-runs", "--verbose").stdout.split())
 
 
 def test_a_way_back_names_the_old_settings_and_raises_the_epoch_before_a_broker_takes_control(tmp_path):
@@ -155,7 +155,7 @@ def test_a_plan_takes_the_brokers_settings_beside_a_scenario(write, tmp_path):
     scenario = write(GOOD | {"coordination": "zookeeper", "cluster": cluster})
     settings = tmp_path / "server.properties"
     settings.write_text("broker.id=1\nzookeeper.connect=zk:2181\nnum.partitions=20\n")
-    text = kraftsim("plan", "migration", settings, scenario, "--no-runs").stdout
+    text = kraftsim("plan", "migration", settings, scenario, "--no-runs", "--verbose").stdout
     assert "2 brokers, 3 ZooKeeper servers, 3 topics, 3 partitions." in text and "num.partitions=20" in text
     two = kraftsim("plan", "migration", scenario, "migration_plain")
     assert two.returncode == 2 and f"at most one scenario, got {scenario} and migration_plain" in two.stderr

@@ -80,10 +80,8 @@ def test_a_page_holds_the_result_and_needs_nothing_else(tmp_path):
     page = tmp_path / "run.html"
     printed = json.loads(kraftsim("run", BOTH, "--html", page, "--format", "json").stdout)
     text = page.read_text()
-    held = json.loads(re.search(r'id="result">(.*?)</script>', text, re.S)[1])
-    assert [run["digest"] for run in held["runs"]] == [run["digest"] for run in printed["runs"]]
-    assert json.loads(re.search(r'id="about">(.*?)</script>', text, re.S)[1])["command"].startswith("kraftsim run ")
-    assert not re.search(r"(src|href)=|https?://", text)
+    assert all(f"digest {run['digest']}" in text for run in printed["runs"]) and ">kraftsim run " in text
+    assert not re.search(r'(src|href)="(?!data:)|https?://', text)
 
 
 @pytest.mark.long
@@ -120,7 +118,7 @@ def test_run_prints_the_seed_first():
     done = kraftsim("run", SMALL, "--seed", "7")
     assert done.returncode == 0, done.stderr
     assert done.stderr.splitlines()[0] == f"kraftsim run {SMALL} --seed 7"
-    assert done.stdout.splitlines()[0] == "seed 7"
+    assert ", seed 7; " in done.stdout
     assert kraftsim("run", SMALL, "--seed", "7", "--quiet").stderr == ""
 
 
@@ -136,8 +134,7 @@ def test_a_violated_expectation_ends_with_the_command_that_reproduces_it(write):
                          "expect": [{"metric": "elected", "p50": {"below": "1ns"}}]})
     done = kraftsim("run", path, "--seed", "5", "--set", "/duration=12s")
     assert done.returncode == 1
-    last = done.stdout.strip().splitlines()[-1].split()
-    assert last[0] == "reproduce"
+    last = re.search(r"^Repeat .*", done.stdout, re.M)[0].split()
     again = subprocess.run([BIN, *last[2:]], cwd=ROOT, capture_output=True, text=True, timeout=300)
     assert again.returncode == 1 and again.stdout == done.stdout
 
@@ -153,10 +150,10 @@ def test_trace_and_diff(tmp_path):
     assert kraftsim("run", SMALL, "--trace", trace).returncode == 0
     assert trace.read_text().startswith("# kraft seed 1\n") and len(trace.read_text().splitlines()) > 100
     same = kraftsim("diff", SMALL, "--seed", "1")
-    assert same.returncode == 0 and same.stdout.startswith("identical: ")
+    assert same.returncode == 0 and same.stdout.startswith("PASS  The runs are identical.")
     other = kraftsim("diff", SMALL, "--seed", "1", "--against-seed", "2")
     assert other.returncode == 1
-    assert re.search(r"^- .*seed 1$", other.stdout, re.M) and re.search(r"^\+ .*seed 2$", other.stdout, re.M)
+    assert re.search(r"^  - .*seed 1$", other.stdout, re.M) and re.search(r"^  \+ .*seed 2$", other.stdout, re.M)
     assert kraftsim("run", SMALL, "--trace", tmp_path / "no" / "folder").returncode == 2
 
 
@@ -167,12 +164,12 @@ def test_colour_is_for_terminals():
 
 def test_interrupting_a_run_says_so(write):
     code, out, err = interrupt(["run", str(write(ENDLESS))], after=1.0)
-    assert code == 130 and out.startswith("seed 1") and "interrupted" in err
+    assert code == 130 and out.startswith("INCONCLUSIVE  Interrupted after") and out.count("Interrupted") == 1 and "interrupted" in err
 
 
 def test_what_brokers_said_to_producers_is_counted():
     done = kraftsim("run", "clients_broker_killed", "--coordination", "kraft", "--verbose")
-    assert re.search(r"errors retried by clients: NETWORK_EXCEPTION \d+", done.stdout)
+    assert re.search(r"errors retried +NETWORK_EXCEPTION \d+", done.stdout)
 
 
 def test_every_process_plays_the_recorded_pauses_in_their_order_and_spacing(write):

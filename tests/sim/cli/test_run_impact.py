@@ -53,7 +53,8 @@ def test_an_incomplete_migration_is_reported() -> None:
 def test_the_report_starts_with_the_verdict_and_keeps_internals_for_verbose() -> None:
     command = ("run", "demo", "--coordination", "kraft", "--quiet")
     plain, verbose = kraftsim(*command).stdout, kraftsim(*command, "--verbose").stdout
-    sections = ["KRaft: passed", "Impact", "Timeline", "Details"]
+    assert plain.startswith("PASS  No ")
+    sections = ["Impact", "Timeline"]
     assert [line for line in plain.splitlines() if line in sections] == sections
     assert "digest" in plain
     for internal in ("pre_vote_denied", " events"):

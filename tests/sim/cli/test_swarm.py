@@ -19,7 +19,7 @@ def test_a_swarm_holds_whatever_the_number_of_jobs(tmp_path):
 
 def test_a_swarm_can_be_given_a_time():
     done = kraftsim("swarm", "--for", "1s", "--jobs", "1")
-    assert done.returncode == 0 and re.search(r"^seeds 1-\d+: ", done.stdout, re.M), done.stdout + done.stderr
+    assert done.returncode == 0 and re.search(r"^PASS  Seeds 1-\d+: ", done.stdout, re.M), done.stdout + done.stderr
 
 
 def test_what_a_swarm_draws_is_a_scenario(tmp_path):

@@ -15,7 +15,7 @@ def test_a_sweep_that_never_met_what_it_is_about_is_inconclusive(write):
     assert met.returncode == 0 and "restart_as_resigned 3" in " ".join(met.stdout.split()), met.stdout
     path = write(GOOD | crash | {"sometimes": ["restart_as_resigned", "truncation"]})
     unmet = kraftsim("sweep", path, "--seeds", "1-3")
-    assert unmet.returncode == 4 and "required coverage markers that no run hit: truncation" in unmet.stdout
+    assert unmet.returncode == 4 and "Truncation: no run hit this coverage marker" in unmet.stdout
     [found] = json.loads(kraftsim("sweep", path, "--seeds", "1-3", "--format", "json").stdout)["configurations"]
     assert found["markers_not_hit"] == ["truncation"]
 

@@ -405,7 +405,7 @@ def test_a_migration_needs_a_replica_to_spare(cli, write):
     for min_isr, is_problem in ((2, False), (3, True)):
         topics = write("topics.txt", partitions("t", (1, "1,2,3"), config=f"min.insync.replicas={min_isr}"))
         done = cli("plan", "migration", *files, topics, "--no-runs")
-        assert ("[problem] Every partition has more replicas" in done.stdout) == is_problem
+        assert ("Change   Every partition has more replicas" in done.stdout) == is_problem
 
 
 def test_a_relative_configuration_path_is_matched_or_named(cli, write, deployment):

@@ -104,7 +104,7 @@ def test_a_broker_that_a_complete_deployment_lacks_is_a_problem(cli, zookeeper_c
     files = zookeeper_compose(has_ids=has_ids), topics(ids)
     problem = f"problem: the topics have replicas on brokers that the deployment does not define ({extra})"
     assert problem in cli("import", *files).stderr
-    assert "[problem] Every broker with assigned replicas" in cli("plan", "migration", "--no-runs", *files).stdout
+    assert "Change   Every broker with assigned replicas" in cli("plan", "migration", "--no-runs", *files).stdout
 
 
 def test_a_dedicated_controller_has_no_replicas(cli, kraft, topics):

@@ -89,7 +89,7 @@ def test_snapshots_need_the_logs_of_data_log_dir(plan, cli, data, tmp_path):
     alone = plan(data)
     assert alone.check(LEFT_BEHIND)["state"] == alone.check(IN_SYNC)["state"] == "check"
     assert alone["partitions"] is None and "dataLogDir" in alone["unknown"]
-    assert f"[unknown] {LEFT_BEHIND}" in cli("plan", "migration", data).stdout
+    assert f"[unknown]  {LEFT_BEHIND}" in cli("plan", "migration", data, "--verbose").stdout
     assert "dataLogDir" in cli("import", data).stderr and "dataLogDir" not in cli("import", logs, data).stderr
     assert "provide the dataDir" in cli("plan", "migration", logs).stderr
     for both in (plan(data, logs), plan(logs, data)):

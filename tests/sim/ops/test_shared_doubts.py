@@ -68,12 +68,12 @@ def test_a_forecast_names_the_missing_resource(cli: Cli, tmp_path: Path) -> None
 def test_a_weakness_prevents_a_pass(cli: Cli, tmp_path: Path, command: list[str]) -> None:
     assert cli(*command, saved(tmp_path, {})).returncode == 0
     done = cli(*command, saved(tmp_path, WEAKNESS))
-    assert done.returncode == 4 and "the heap exceeds" in words(done)
+    assert done.returncode == 4 and "the heap exceeds" in words(done).lower()
 
 
 def test_a_weakness_prevents_a_recommended_timeout(cli: Cli, tmp_path: Path) -> None:
     done = cli("tune", saved(tmp_path, WEAKNESS, faults=[], pauses={"after": ["1m"], "for": ["1s"]}))
-    assert done.returncode == 4 and "the heap exceeds" in words(done)
+    assert done.returncode == 4 and "the heap exceeds" in words(done).lower()
 
 
 def test_a_weakness_hides_no_failure_and_needs_a_limit(cli: Cli, tmp_path: Path) -> None:

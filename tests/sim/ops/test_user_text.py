@@ -2,6 +2,7 @@
 
 import csv
 import json
+import re
 import resource
 import shlex
 import shutil
@@ -54,8 +55,9 @@ def test_config_providers_are_carried_over_and_commands_name_a_placeholder(plan)
 
 
 def rendered(markdown):
-    """The types of all inline tokens, and the displayed prose."""
-    tokens = [child for token in MarkdownIt().parse(markdown) for child in token.children or []]
+    """The types of all inline tokens, and the displayed prose. The report's own labels are left out."""
+    unlabelled = re.sub(r"^( *- )?\*\*[^*\n]+\*\*", "", markdown, flags=re.M)
+    tokens = [child for token in MarkdownIt().parse(unlabelled) for child in token.children or []]
     return {token.type for token in tokens}, "".join(token.content for token in tokens)
 
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "sim/analysis/experiment/kept_runs.hpp"
+#include "sim/observe/narrative/timeline.hpp"
 #include "sim/report/document/render.hpp"
 #include "sim/report/run/page.hpp"
 #include "sim/run/run.hpp"

@@ -5,7 +5,7 @@ import {runInThisContext} from "node:vm";
 
 const page = readFileSync(process.argv[2], "utf8");
 const Events = runInThisContext(`${readFileSync("sim/report/html/events.js", "utf8")}; Events`);
-for (const packed of JSON.parse(/id="events">(.*?)<\/script>/s.exec(page)[1])) {
+for (const {events: packed} of JSON.parse(/id="charts">(.*?)<\/script>/s.exec(page)[1])) {
   const events = new Events(packed), lines = [];
   for (let i = 0; i < events.count; ++i) {
     const {node, kind, sender} = events.forms[events.form[i]], [text, did] = events.text(i).split("\n");

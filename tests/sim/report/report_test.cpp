@@ -274,9 +274,8 @@ TEST_CASE("failovers of several faults are told apart by the moment of their fau
   swept.result.runs[0].measures.failovers.push_back(second);
   swept.summarise_all();
   const std::string text = fixture::verbose(sweep_result(fixture::facts(kSeeds), swept.summaries));
-  CHECK(text.find("(21 failovers)") != std::string::npos);
-  CHECK(text.find("crash active_controller at 30s (20 failovers)") != std::string::npos);
-  CHECK(text.find("crash active_controller at 50s (1 failover)") != std::string::npos);
+  CHECK(text.find("crash active_controller at 30s; 20 failovers)") != std::string::npos);
+  CHECK(text.find("crash active_controller at 50s; 1 failover)") != std::string::npos);
 }
 
 TEST_CASE("a long name of a side is in the title of its table, and not above a column") {

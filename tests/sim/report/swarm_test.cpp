@@ -43,7 +43,8 @@ TEST_CASE("a failure that was shrunk is told with its files") {
   facts.kept.push_back(
       {17, "out/seed_17.json", "out/seed_17.shrunk.json", scenario::ShrinkResult{}, "out/seed_17.html"});
   const std::string text = fixture::text(swarm_result(facts, failed()));
-  for (const char* part : {"  kraftsim replay out/seed_17.shrunk.json\n", "  kraftsim explain out/seed_17.shrunk.json\n",
+  for (const char* part : {"  kraftsim replay out/seed_17.shrunk.json\n",
+                           "  kraftsim explain out/seed_17.shrunk.json\n",
                            "  out/seed_17.html\n"}) {
     CHECK(has(text, part));
   }

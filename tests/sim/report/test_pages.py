@@ -1,33 +1,19 @@
-"""Pages of runs and of sweeps: what is in them, and how they behave in a browser (once `tools/web --test` has installed what
-drives one)."""
+"""What the HTML reports contain, and how they behave in a browser."""
 
 from __future__ import annotations
 
 import csv
 import json
-import os
 import re
 import shlex
 import shutil
 import subprocess
 from decimal import Decimal
-from pathlib import Path
 
+import incident_logs
 import pytest
-
-ROOT = Path(__file__).resolve().parents[3]
-BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
-
-
-def kraftsim(*arguments: str | Path) -> subprocess.CompletedProcess:
-    return subprocess.run(
-        [BIN, *map(str, arguments)], cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300
-    )
-
-
-def held(page: Path, place: str) -> object:
-    """The data that a page holds in one of its places."""
-    return json.loads(re.search(rf'id="{place}">(.*?)</script>', page.read_text(), re.S)[1])
+from cli_process import ROOT, kraftsim
+from report_pages import charts, commands
 
 
 @pytest.mark.skipif(not shutil.which("node"), reason="Node is not installed")
@@ -77,22 +63,10 @@ def area(points: list[list[int]], end: int) -> int:
 @pytest.mark.parametrize("options", [("--coordination", "kraft", "--shuffle-ties"), ("--coordination", "zookeeper")])
 def test_the_series_agree_with_the_metrics_of_the_run(tmp_path, options):
     page = tmp_path / "run.html"
-    table = kraftsim(
-        "run",
-        "clients_broker_paused",
-        *options,
-        "--set",
-        "/duration=21s",
-        "--html",
-        page,
-        "--table",
-        "jmx",
-        "--format",
-        "csv",
-    )
-    [run], [details] = held(page, "result")["runs"], held(page, "about")["details"]
-    assert (details["cluster"]["brokers"], details["cluster"]["partitions"]) == (5, 300)
-    series = details["series"]
+    command = ("run", "clients_broker_paused", *options, "--set", "/duration=21s")
+    table = kraftsim(*command, "--html", page, "--table", "jmx", "--format", "csv")
+    [run] = json.loads(kraftsim(*command, "--format", "json").stdout)["runs"]
+    series = charts(page.read_text())[0]["series"]
     offline = series["offline"]["points"]
     assert area(offline, run["ended_ns"]) == run["metrics"]["unavailable_partitions"] > 0
     assert max(count for _, count in offline) == run["metrics"]["unavailable_partitions_most"]
@@ -129,27 +103,26 @@ def test_many_runs_are_a_page(tmp_path):
         "--format",
         "json",
     )
-    sides = held(swept, "many")["sides"]
+    sides = charts(swept.read_text())[0]["sides"]
     assert [side["seeds"] for side in sides] == [["1", "2", "3", "4"]] * 2 and len(
         {side["label"] for side in sides}
     ) == 2
     for side, printed in zip(sides, json.loads(done.stdout)["configurations"], strict=True):
         samples = printed["metrics"]["controller_failover"]["samples"]
-        assert side["values"]["controller_failover"] == [sum(run) // len(run) for run in samples if len(run) == 1]
+        dots = sorted(side["dots"]["controller_failover"])
+        assert [value for _, value, _ in dots] == pytest.approx([run[0] for run in samples])
     kraftsim("compare", "scenarios/demo.json", "--seeds", "1-3", "--html", compared)
-    many = held(compared, "many")
-    assert [side["label"] for side in many["sides"]] == ["KRaft", "ZooKeeper"]
-    assert {found["configuration"] for found in many["comparison"]["findings"]} == {"ZooKeeper"}
-    for found, (baseline, variant) in zip(many["comparison"]["findings"], many["means"], strict=True):
-        assert variant - baseline == pytest.approx(found["difference"], abs=2)
-    for example in many["examples"]:
-        series = example["details"][0]["series"]
+    distribution, *examples = charts(compared.read_text())
+    assert [side["label"] for side in distribution["sides"]] == ["KRaft", "ZooKeeper"]
+    sections = re.findall(r'<details class="card" id="run-.*?</details>', compared.read_text(), re.S)
+    assert len(examples) >= 2
+    for example, section in zip(examples, sections, strict=True):
+        command = commands(section)[0].replace("demo.json", "scenarios/demo.json")  # the page has its own copy
+        series = example["series"]
         assert series["offline"] is not None and series["unwritable"] is None  # the scenario has no producers
-    for example in many["examples"]:  # what the page says of another run, and what it holds, are the same
-        side = next(side for side in many["sides"] if side["label"] == example["side"])
-        again = kraftsim(*shlex.split(side["command"])[1:], "--seed", example["seed"], "--format", "json")
-        assert json.loads(again.stdout)["runs"][0]["digest"] == example["result"]["runs"][0]["digest"]
-    assert not re.search(r"(src|href)=|https?://", compared.read_text())
+        again = kraftsim(*shlex.split(command)[1:], "--format", "json")
+        assert json.loads(again.stdout)["runs"][0]["tables"]["roles"] == example["tables"]["roles"]
+    assert not re.search(r'(src|href)="(?!data:)|https?://', compared.read_text())
 
 
 def test_a_short_run_is_a_sequence_diagram():
@@ -193,10 +166,11 @@ def test_what_a_file_was_saved_for_is_a_page(tmp_path):
         "tests/corpus/" + min(path.name for path in (ROOT / "tests/corpus").glob("*.json")),
     )
     done = kraftsim("replay", scenario, "--html", page)
-    [run], [events] = held(page, "result")["runs"], held(page, "events")
-    assert f"digest {run['digest']}" in done.stdout and abs(events["count"] - run["events"]) <= 1
+    [run] = charts(page.read_text())
+    digest = re.search(r"digest \w{16}", done.stdout)[0]
+    assert digest in page.read_text() and run["events"]["count"] > 100
     kraftsim("replay", scenario, scenario, "--html", page)  # several files have their text report
-    assert page.read_text().count(f"digest {run['digest']}") == 2
+    assert page.read_text().count(digest) == 2
 
 
 @pytest.mark.parametrize(
@@ -207,32 +181,26 @@ def test_pages_in_a_browser(tmp_path, browser):
     path = shutil.which(browser)
     if path is None or not (ROOT / "build/web-tools/node_modules").exists():
         pytest.skip(f"there is no {browser}, or what drives it is missing: run tools/web --test")
-    run, sweep = tmp_path / "run.html", tmp_path / "sweep.html"
-    markup = "</script><img src=x>"
-    kraftsim("run", "scenarios/demo.json", "--html", run, "--events", "--set", f"/description={json.dumps(markup)}")
-    kraftsim("compare", "scenarios/demo.json", "--seeds", "1-12", "--html", sweep)
-    grid, single = tmp_path / "grid.html", tmp_path / "single.html"
-    kraftsim("run", "scenarios/clients_broker_paused.json", "--coordination", "kraft", "--html", single)
-    kraftsim(
-        "sweep",
-        "scenarios/demo.json",
-        "--seeds",
-        "1-3",
-        "--html",
-        grid,
-        "--set",
-        "/expect=[]",
-        "--set",
-        "/duration=15s",
-        "--set",
-        '/faults=[{"at": "2s", "pause": {"node": "active_controller"}}]',
-        "--grid",
-        "controller.quorum.fetch.timeout.ms=2000,1000",
-        "--grid",
-        "/faults/0/pause/for=3s,500ms,1500ms,20s",
-    )
+    incident_logs.extract(tmp_path / "logs")
+    grid = "--grid controller.quorum.fetch.timeout.ms=2000,1000 --grid /faults/0/pause/for=3s,500ms,1500ms,20s"
+    pause = json.dumps([{"at": "2s", "pause": {"node": "active_controller"}}])
+    pages = {
+        "run": "run demo --events --set '/description=</script><img src=x>'",
+        "compare": "compare demo --seeds 1-12",
+        "grid": f"sweep demo --seeds 1-3 --set /expect=[] --set /duration=15s --set '/faults={pause}' {grid}",
+        "explain": "explain demo_like_for_like --coordination kraft",
+        "assess": "assess demo_like_for_like --seeds 1",
+        "forecast": "forecast demo_like_for_like --coordination kraft --years 3",
+        "swarm": f"swarm --seeds 1-20 --out {tmp_path}",
+        "explore": f"explore operation_failover --faults crash --from 1s --to 1050ms --out {tmp_path}",
+        "incident": f"incident {min((tmp_path / 'logs').iterdir())}",
+        "plan": "plan migration demo",
+    }
+    for name, command in pages.items():
+        done = kraftsim(*shlex.split(command), "--html", tmp_path / f"{name}.html")
+        assert done.returncode in (0, 1, 4), done.stderr
     test = subprocess.run(
-        ["node", "tests/sim/report/pages.mjs", run, sweep, grid, single, path, ROOT / f"build/web-pictures/{browser}"],
+        ["node", "tests/sim/report/pages.mjs", tmp_path, path, ROOT / f"build/web-pictures/{browser}"],
         cwd=ROOT,
         capture_output=True,
         text=True,

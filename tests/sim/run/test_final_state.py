@@ -26,7 +26,8 @@ def test_every_output_agrees_on_a_degraded_end(seed):
     statuses = {row["area"]: row["status"] for row in result["impact"]}
     assert (statuses.get("final_state") == "affected") == bool(items) == bool(result["metrics"]["degraded_at_end"])
     assert (result["expect"][0]["passed"] is False) == bool(items)
-    text = " ".join(on_scenario("run", scenario).split())
+    assert ("ends degraded" in " ".join(on_scenario("run", scenario).split())) == bool(items)
+    text = " ".join(on_scenario("run", scenario, "--verbose").split())
     assert all(f"waits for {item['waits_for']}" in text for item in items.values())
 
 
@@ -69,7 +70,7 @@ def test_a_release_upgrade_lowers_a_minimum_that_only_brokers_set(key, level, mi
 
 
 def test_the_printed_precaution_keeps_the_minimum():
-    text = " ".join(on_scenario("assess", upgrade("release_version"), "--only", "crash").split())
+    text = " ".join(on_scenario("assess", upgrade("release_version"), "--only", "crash", "--verbose").split())
     assert f"--entity-default --add-config {MIN_ISR}=2" in text
     scenario = upgrade("release_version", action(5, "alter_config", config={MIN_ISR: 2}))
     assert {row["min_isr"] for row in table(scenario, "final_partitions")} == {"2"} and not warnings(scenario)
@@ -126,7 +127,8 @@ def test_a_short_timeline_keeps_its_kills():
     hasty = [
         word for index in (3, 4, 5, 9, 10, 11) for word in ("--set", f"/faults/{index}/restart/restart_after=10ms")
     ]
-    assert kraftsim("run", "upgrade_rolling", *hasty).count("is killed") == 6
+    assert "is killed" in kraftsim("run", "upgrade_rolling", *hasty)
+    assert kraftsim("run", "upgrade_rolling", *hasty, "--verbose").count("is killed") == 6
 
 
 def test_a_migration_kills_a_broker_after_its_grace_period():

@@ -241,7 +241,7 @@ def test_a_reassignment_does_not_complete_before_it_is_requested():
     }
     first_run(
         lambda seed: timeline(run(scenario, "--seed", str(seed))),
-        lambda text: "to replication factor 4 completes after 0 us" in text,
+        lambda text: "to replication factor 4 completes after 0 s" in text,
         150,
     )
 

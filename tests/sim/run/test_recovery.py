@@ -271,7 +271,7 @@ def test_a_produce_rate_that_cannot_be_replicated_is_reported():
 
 def test_every_report_states_the_assumed_sizes(tmp_path):
     scenario = {"duration": "1s", "cluster": {"topics": [{"partitions": 6, "replication": 2}]}}
-    line = "Assumed: partitions of 100 MB, logs that grow by 3 MB/s, and 3 s to start a process (recovery)."
+    line = "Assumed  Partitions of 100 MB, logs that grow by 3 MB/s, and 3 s to start a process (recovery)."
     assert line in on_scenario("run", scenario).splitlines()
     scenario["recovery"] = {"produce_rate": "1MB/s"}
     sentence = "6 partitions of 100 MB (a default; set cluster.topics[].size or recovery.partition_size), or 400 MB"

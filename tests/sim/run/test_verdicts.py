@@ -45,7 +45,7 @@ def impact(result):
 def test_the_report_marks_a_lower_bound():
     text = " ".join(on_scenario("run", THREE_ZONES | {"faults": ALL_CONTROLLERS_DIE}, "--verbose").split())
     assert "no active controller until the end (at least 50 s)" in text
-    assert "value total longest controller outage > 50.000 s > 50.000 s" in text
+    assert "longest controller outage >= 50 s >= 50 s" in text
 
 
 def test_an_outage_that_ended_is_exact():

@@ -258,8 +258,8 @@ def test_the_page_keeps_user_text_as_text(tmp_path):
     page = tmp_path / "explain.html"
     scenario = DISTANT_VOTERS | {"name": "<script>alert(1)</script>"}
     found = explain(scenario, "--reruns", "4", "--forks", "10", "--html", str(page))
-    assert "<script>" not in page.read_text()
-    assert page.read_text().count('class="interval"') == len(found["probability"]) > 3
+    assert "<script>alert" not in page.read_text()
+    assert page.read_text().count("<circle cx") == len(found["probability"]) > 3
 
 
 def test_a_change_that_moves_the_steps_of_a_rolling_restart_does_not_remove_their_outage():

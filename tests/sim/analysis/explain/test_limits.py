@@ -1,6 +1,7 @@
 """`explain` of a failed expectation measures the limited metric, and offers only changes with which it passes."""
 
 import json
+import re
 import os
 import random
 import shlex
@@ -79,7 +80,7 @@ def test_the_printed_command_passes(tmp_path):
         return subprocess.run([BIN, *arguments], capture_output=True, text=True, cwd=tmp_path, check=False)
 
     report = kraftsim("explain", "a b.json", "--reruns", "8", "--forks", "0", "--html", "page.html").stdout
-    (command,) = [line for line in report.splitlines() if line.startswith("  kraftsim run")]
+    (command,) = re.findall(r"^Change +(kraftsim run .*)", report, re.M)
     assert kraftsim(*shlex.split(command)[1:]).returncode == 0
     assert command.split()[-1] in (tmp_path / "page.html").read_text()
 

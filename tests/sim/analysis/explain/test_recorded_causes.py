@@ -85,7 +85,7 @@ def test_every_repeat_of_a_fault_has_its_failover(command):
         (won,) = [each for each in failover["rounds"] if each["won"] and each["type"] == "vote"]
         assert (won["candidate"], won["epoch"]) == (failover["leader"], failover["epoch"])
         assert {"voter": failover["previous_leader"], "result": "no_response", "after_ns": None} in won["votes"]
-    report = command("sweep", faults, "--seeds", "1-4", workload=[])
+    report = command("sweep", faults, "--seeds", "1-4", "--verbose", workload=[])
     assert "every 10s, 3 times" in report
     assert "no initiating fault" not in report
 

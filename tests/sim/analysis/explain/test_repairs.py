@@ -23,7 +23,7 @@ def verified_repairs(scenario):
     repairs = json.loads(on_scenario("explain", scenario, *QUICK, "--format", "json"))["repairs"]
     assert bool(repairs) == bool(degraded(before))
     found = repairs["found"] if repairs else []
-    lines = re.findall(r"simulate: (.*)", on_scenario("explain", scenario, *QUICK))
+    lines = re.findall(r"simulate  (.*)", on_scenario("explain", scenario, *QUICK, "--verbose"))
     for repair, line in zip(found, lines, strict=True):
         after = run(scenario, *shlex.split(line)[3:])
         items = degraded(after)
@@ -217,4 +217,4 @@ def test_a_repair_outlasts_the_next_preferred_election():
 
 def test_one_eligible_replica_is_started_alone():
     faults = [fault(5, "stop", "broker:1"), fault(15, "stop", "broker:2"), fault(25, "crash", "broker:3")]
-    assert "start broker 2\n" in on_scenario("explain", cluster(faults=faults, min_isr=2), *QUICK)
+    assert "start broker 2\n" in on_scenario("explain", cluster(faults=faults, min_isr=2), *QUICK, "--verbose")

@@ -140,7 +140,7 @@ def test_a_failure_replays_shrinks_and_explains():
     assert replayed.returncode == 1 and failure["digest"] in replayed.stdout
     assert command("shrink", failure["file"], "--out", "small.json").returncode == 1
     assert "two_voter_deadlock" in command("replay", "small.json").stdout
-    assert "controller 1" in command("explain", failure["file"], "--reruns", "2").stdout
+    assert "controller 1" in command("explain", failure["file"], "--reruns", "4").stdout
 
 
 def test_an_allowed_known_bug_is_listed_but_does_not_fail():
@@ -203,7 +203,7 @@ def test_an_expectation_needs_a_value_in_some_placement():
 def test_a_failure_without_a_placed_fault_is_named_as_such():
     scenario = QUORUM | {"expect": [{"metric": "commit_latency", "p50": {"below": "1ns"}}]}
     done = command("explore", file_of(scenario), "--faults", "pause", "--to", "1ms")
-    assert done.returncode == 1 and "also fails without a placed fault" in done.stdout
+    assert done.returncode == 1 and "also fails without a placed fault" in " ".join(done.stdout.split())
 
 
 def test_a_broker_that_exits_for_good_is_never_a_silent_pass():
@@ -279,8 +279,10 @@ def test_an_interrupted_search_resumes(tmp_path):
 def test_the_page_plots_each_type_and_escapes_names():
     report = explore(QUORUM | {"name": "<script>x</script>"}, "--to", "600ms", "--html", "page.html")
     page = Path("page.html").read_text()
-    assert page.count("<svg") == len(report["fault_types"]) and "<script>" not in page
-    assert page.count("<circle") == len(report["worst"][0]["points"])
+    points = report["worst"][0]["points"]
+    harmful = {point["type"] for point in points if point["value"] > 0}  # the others have no plot
+    assert page.count("<svg") == len(harmful) > 1 and "<script>x" not in page
+    assert page.count("<circle") == sum(point["type"] in harmful for point in points)
 
 
 @pytest.mark.parametrize(

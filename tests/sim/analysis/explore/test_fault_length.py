@@ -80,9 +80,7 @@ def test_without_a_limit_such_an_outage_is_reported_as_such():
     assert report["verdict"] == "passed" and worst_of(report, "unavailable_partitions_longest")["until_failure_ends"]
     assert not worst_of(report, "unavailable_controller_longest")["lower_bound"]
     text = command("explore", "given.json", *ONE_INSTANT, "--faults", "crash").stdout
-    assert (
-        "Worst unavailable_partitions_longest: until the failure ends (at least 16." in text
-    )  # with the start of the process
+    assert "(unavailable_partitions_longest): until the failure ends (>= 16." in text  # with the start of the process
 
 
 @pytest.mark.parametrize("length", ["100ms", "20s"])

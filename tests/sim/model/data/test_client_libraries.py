@@ -146,6 +146,6 @@ def test_request_timeout_ms_in_librdkafka_warns_and_names_the_key_that_works():
 
 @pytest.mark.parametrize("command", ["run", "sweep"])
 def test_a_report_names_the_library(command):
-    options = ("--seeds", "1-2") if command == "sweep" else ()
+    options = ("--verbose", "--seeds", "1-2") if command == "sweep" else ("--verbose",)
     assert "producers (Java client)" in on_scenario(command, scenario([{}], [], 2), *options)
     assert "producers (librdkafka)" in on_scenario(command, scenario([{"library": "librdkafka"}], [], 2), *options)

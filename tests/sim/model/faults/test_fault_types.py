@@ -49,7 +49,7 @@ def test_run(tmp_path: Path, examples: dict[str, Json], name: str) -> None:
 def test_forecast(tmp_path: Path, examples: dict[str, Json], name: str) -> None:
     keys = examples[name] | ({"restart_after": "10s"} if name == "restart" else {})
     path = write(tmp_path, failure_rates=[{"rate": "1/year", name: keys}])
-    done = kraftsim("forecast", path, "--episodes", "20", "--jobs", "1", "--out", tmp_path)
+    done = kraftsim("forecast", path, "--episodes", "20", "--jobs", "1", "--out", tmp_path, "--verbose")
     if LEVELS[name] < FORECAST:
         assert done.returncode == INVALID_SCENARIO and name in done.stderr
     else:

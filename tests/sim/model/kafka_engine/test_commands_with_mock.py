@@ -122,7 +122,7 @@ def test_shrink_saves_the_smallest_scenario_so_far(box):
     assert done.returncode == ENGINE_ERROR and "saved in small.json" in done.stderr
     assert json.loads((box.root / "small.json").read_text())["kafka"] == "4.1.0"
     replayed = box.run("replay", "small.json")
-    assert replayed.returncode == 1 and "with the same digest" in replayed.stdout
+    assert replayed.returncode == 1 and "with the same digest" in " ".join(replayed.stdout.split())
 
 
 @pytest.mark.parametrize(("jars", "release"), [("4.1.1", "4.1.1"), ("4.2.9", "4.2.2"), ("9.0.0-SNAPSHOT", "4.4.0")])
@@ -173,7 +173,7 @@ def test_a_replay_names_the_jars_that_a_failure_was_saved_with(box):
     box.scenario.write_text(json.dumps(FAILING))
     home = kafka_home(box, "4.4.0")
     assert box.run("shrink", box.scenario, "--kafka-home", home, "--out", "small.json").returncode == 1
-    assert "saved with" not in box.run("replay", "small.json", "--kafka-home", home).stdout
+    assert "Saved with" not in box.run("replay", "small.json", "--kafka-home", home).stdout
     (home / "libs/kafka-metadata-4.4.0.jar").write_text("patched")
-    replayed = box.run("replay", "small.json", "--kafka-home", home).stdout
-    assert "saved with Kafka 4.4.0 (jars " in replayed and "simulator" not in replayed
+    replayed = " ".join(box.run("replay", "small.json", "--kafka-home", home).stdout.split())
+    assert "Saved with Kafka 4.4.0 (jars " in replayed and "simulator" not in replayed

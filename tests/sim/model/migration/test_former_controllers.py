@@ -84,8 +84,8 @@ def test_a_failover_before_the_copy_is_recorded_needs_a_rollback(seed):
     record = re.search(r"^([\d.]+)s .* message (\d)->\d+ request \S+ set /migration v\d+ .* offset=[1-9]", trace, re.M)
     before_arrival = int(float(record[1]) * 1e6) - 1
     isolation = {"at": f"{before_arrival}us", "partition": {"isolate": f"controller:{record[2]}", "for": "30s"}}
-    report = " ".join(on_scenario("run", scenario | {"faults": [isolation]}, "--seed", seed).split())
+    report = " ".join(on_scenario("run", scenario | {"faults": [isolation]}, "--seed", seed, "--verbose").split())
     assert "a complete copy that /migration does not record; every controller stays INACTIVE" in report
     assert "restart-active-controller" not in report
     assert f"controller {record[2]} exits: Aborting the ZK migration" in report
-    assert "no controller is active waits for a controller that can continue the migration" in report
+    assert "no controller is active; waits for a controller that can continue the migration" in report

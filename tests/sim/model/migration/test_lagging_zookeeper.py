@@ -69,7 +69,7 @@ def test_a_rollback_reports_the_partition_changes_that_zookeeper_missed():
             in_dual_write | {"at": "1s", "stall_disk": {"node": ENSEMBLE, "for": "28s"}},
             in_dual_write | {"at": "2s", "crash": {"node": "broker:2", "restart_after": "40s"}},
         ]
-        return " ".join(on_scenario("run", scenario, "--seed", str(seed)).split())
+        return " ".join(on_scenario("run", scenario, "--seed", str(seed), "--verbose").split())
 
     report = first_run(stall, lambda text: "/controller and /migration are deleted" in text, 5)
     assert "including the leader or ISR of 2 partitions" in report
@@ -95,7 +95,8 @@ def test_an_isr_expansion_that_a_rollback_lost_needs_a_restart_of_the_leader():
 
     def final_state(seed, *faults):
         scenario = with_rollback(duration="100s", faults=[power_loss, *faults])
-        return seed, " ".join(on_scenario("run", scenario, "--seed", str(seed)).split()).partition("Final state:")[2]
+        report = " ".join(on_scenario("run", scenario, "--seed", str(seed), "--verbose").split())
+        return seed, report.partition("Final state:")[2].partition(" Details ")[0]
 
     seed, text = first_run(final_state, lambda found: "broker 2 is outside the ISR" in found[1], 30)
     assert "a restart of the partition leaders" in text

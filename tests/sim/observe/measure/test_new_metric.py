@@ -100,7 +100,7 @@ def test_one_declaration_reaches_every_output(extended):
         "merge s.runs",
         explore,
         f"{explore} --format json",
-        f"explain s.json --metric {NAME} --reruns 2 --forks 0 --format json",
+        f"explain s.json --metric {NAME} --reruns 4 --forks 0 --format json",
         f'run s.json --set /expect=[{{"metric":"{NAME}","most":1}}]',
     ]
     expressions = [

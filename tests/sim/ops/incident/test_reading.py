@@ -192,7 +192,7 @@ def test_outputs_have_no_secret_and_no_markup_from_the_input(incidents, tmp_path
     page = (tmp_path / "page.html").read_text()
     assert "hunter2" not in printed + page + (tmp_path / "out.json").read_text()
     assert "&lt;script&gt;.log" in page
-    assert "<script>" not in page
+    assert "<script>.log" not in page
     assert "<b>logs" not in page
 
 
