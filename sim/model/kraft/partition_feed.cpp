@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
-#include <numeric>
+#include <span>
 #include <string_view>
 
 #include "core/metadata/partition_change.hpp"
@@ -111,6 +111,7 @@ void PartitionFeed::advance(world::World& world, data::DataPlane& data, NodeId c
     (before == nullptr ? decltype(after->partitions){} : before->partitions).diff(after->partitions, add);
   });
   image_ = image;
+  sampled_ = {};  // a name may now be that of another topic
   if (updates.empty()) return;
   const auto of_topic = [&](std::int32_t topic) { return min_insync(*image, id_of({.topic = topic}).topic_id); };
   if (!expansions.empty()) data.decided(world, controller, expansions, of_topic);
@@ -120,63 +121,69 @@ void PartitionFeed::advance(world::World& world, data::DataPlane& data, NodeId c
   changes_until_.emplace_back(image->end_offset, data.classes().changes().size());
 }
 
+std::optional<data::PartitionState> PartitionFeed::state_in(const Image& image, data::Place place) const {
+  const metadata::TopicPartition id = id_of(place);
+  const metadata::Partition* const partition = image.partition(id);
+  if (partition == nullptr) return std::nullopt;
+  data::PartitionState state = placement(*partition);
+  state.min_insync = min_insync(image, id.topic_id);
+  for (const NodeId replica : state.replicas) {
+    if (!image.can_serve(*partition, replica)) continue;
+    state.active.push_back(replica);
+    state.registrations.emplace_back(replica, image.brokers.find(replica)->epoch);
+  }
+  return state;
+}
+
 data::News PartitionFeed::read(const data::DataPlane& data, NodeId broker, const Image& image,
-                               const std::vector<data::ClassId>& classes) {
+                               const boost::dynamic_bitset<>& classes) {
   const auto later =
       std::ranges::upper_bound(changes_until_, image.end_offset, {}, &decltype(changes_until_)::value_type::first);
   readers_[broker] = {.changes = later == changes_until_.begin() ? 0 : std::prev(later)->second,
                       .brokers = image.brokers};
+  std::vector<data::ClassId> own;
+  bool any_is_gone = false;  // the members of a class that has merged are in another one now
+  for (std::size_t bit = classes.find_first(); bit < classes.size(); bit = classes.find_next(bit)) {
+    const auto id = static_cast<data::ClassId>(bit);
+    any_is_gone = any_is_gone || data.classes().members(id).empty();
+    if (data.concerns(broker, id)) own.push_back(id);
+  }
   data::News news;
-  const auto add = [&](data::PartitionIndex index) {
-    const metadata::TopicPartition id = id_of(data.place_of(index));
-    const metadata::Partition* const partition = image.partition(id);
-    if (partition == nullptr) return;
-    data::PartitionState state = placement(*partition);
-    state.min_insync = min_insync(image, id.topic_id);
-    for (const NodeId replica : state.replicas) {
-      if (!image.can_serve(*partition, replica)) continue;
-      state.active.push_back(replica);
-      state.registrations.emplace_back(replica, image.brokers.find(replica)->epoch);
-    }
-    if (data.is_news(broker, index, state)) news.emplace_back(index, std::move(state));
+  const auto add = [&](data::PartitionIndex index, const std::optional<data::PartitionState>& state) {
+    if (state && data.is_news(broker, index, *state)) news.emplace_back(index, *state);
   };
-  // The members of a class that has merged are in another one now.
-  const bool any_is_gone = !data.partitions().empty() && std::ranges::any_of(classes, [&](data::ClassId id) {
-    return data.classes().members(id).empty();
-  });
-  for (std::int32_t index = 0; const data::Place place : data.partitions()) {
-    if (any_is_gone || std::ranges::binary_search(classes, data.classes().class_of(place))) {
-      add(data::PartitionIndex(index));
-    }
-    ++index;
+  const std::vector<data::Place>& places = data.partitions();
+  if (std::exchange(sampled_.history, image.history) != image.history) sampled_.states.clear();
+  sampled_.states.resize(places.size());
+  for (std::size_t index = 0; index < places.size(); ++index) {
+    const data::ClassId id = data.classes().class_of(places[index]);
+    if (!any_is_gone && (id == data::kNoClass || !classes.test(static_cast<std::size_t>(id)))) continue;
+    std::optional<data::PartitionState>& state = sampled_.states[index];
+    if (!state) state = state_in(image, places[index]);
+    add(data::PartitionIndex(static_cast<std::int32_t>(index)), state);
   }
-  for (const data::ClassId id : classes) {
-    if (data.concerns(broker, id)) add(data.index_of(id));
-  }
+  for (const data::ClassId id : own) add(data.index_of(id), state_in(image, data.place_of(data.index_of(id))));
   return news;
 }
 
 data::News PartitionFeed::read_all(const data::DataPlane& data, NodeId broker, const Image& image) {
   if (!data.has_begun()) return {};
-  std::vector<data::ClassId> classes(static_cast<std::size_t>(data.classes().end()));
-  std::iota(classes.begin(), classes.end(), 0);
-  return read(data, broker, image, classes);
+  return read(data, broker, image, boost::dynamic_bitset<>(static_cast<std::size_t>(data.classes().end())).set());
 }
 
 data::News PartitionFeed::read_changes(const data::DataPlane& data, NodeId broker, const Image& image) {
   if (!data.has_begun()) return {};
   const Reader& reader = readers_[broker];
   const std::vector<data::ClassId>& changes = data.classes().changes();
-  std::vector<data::ClassId> classes(changes.begin() + static_cast<std::ptrdiff_t>(reader.changes), changes.end());
   std::vector<NodeId> registered;
   reader.brokers.diff(image.brokers, [&](NodeId id, const auto*, const auto*) { registered.push_back(id); });
-  if (classes.empty() && registered.empty()) return {};
+  if (reader.changes == changes.size() && registered.empty()) return {};
+  boost::dynamic_bitset<> classes(static_cast<std::size_t>(data.classes().end()));
+  for (const data::ClassId id : std::span(changes).subspan(reader.changes)) classes.set(static_cast<std::size_t>(id));
+  const auto is_registered = [&](NodeId replica) { return std::ranges::binary_search(registered, replica); };
   for (data::ClassId id = 0; !registered.empty() && id < data.classes().end(); ++id) {
-    const data::Brokers& replicas = data.classes().key(id).replicas;
-    if (std::ranges::find_first_of(replicas, registered) != replicas.end()) classes.push_back(id);
+    if (std::ranges::any_of(data.classes().key(id).replicas, is_registered)) classes.set(static_cast<std::size_t>(id));
   }
-  std::ranges::sort(classes);
-  classes.erase(std::unique(classes.begin(), classes.end()), classes.end());
   return read(data, broker, image, classes);
 }
 

@@ -2,6 +2,7 @@
 // It only translates, and never decides a leader or an ISR.
 #pragma once
 
+#include <boost/dynamic_bitset.hpp>
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -44,9 +45,17 @@ class PartitionFeed {
     decltype(Image::brokers) brokers{};
   };
 
-  /// Reads these classes, which are in ascending order, and their members that clients use.
+  /// The partitions that clients use in the image that was last read. Every broker reads them, mostly in the same one.
+  struct Sampled {
+    std::uint64_t history = 0;                                  // of that image
+    std::vector<std::optional<data::PartitionState>> states{};  // by index; none if it has not been read
+  };
+
+  /// Reads the classes whose bits are set, and their members that clients use.
   [[nodiscard]] data::News read(const data::DataPlane& data, kraft::NodeId broker, const Image& image,
-                                const std::vector<data::ClassId>& classes);
+                                const boost::dynamic_bitset<>& classes);
+  /// None if the image lacks the partition.
+  [[nodiscard]] std::optional<data::PartitionState> state_in(const Image& image, data::Place place) const;
   [[nodiscard]] data::PartitionState placement(const kraft::metadata::Partition& partition) const;
 
   kraft::Ref<Image> image_ = kraft::share<Image>();
@@ -54,6 +63,7 @@ class PartitionFeed {
   /// The number of changes of classes that the image with each end offset includes, in ascending order.
   std::vector<std::pair<kraft::Offset, std::size_t>> changes_until_;
   std::map<kraft::NodeId, Reader> readers_;
+  Sampled sampled_;
   kraft::NodeId last_broker_;
   bool has_several_log_dirs_;
   bool is_enabled_;
