@@ -143,6 +143,7 @@ void CauseTracker::on(NodeId /*node*/, Time at, const cluster::LeaderlessPartiti
 void CauseTracker::on(NodeId /*node*/, Time at, const cluster::PartitionLed& led) {
   std::vector<Leadership>& terms = leaderships_[led.partition];
   if (terms.empty() || led.epoch >= terms.back().led.epoch) terms.push_back({at, led});
+  ever_led_[led.broker].insert(led.partition);
 }
 
 void CauseTracker::on(NodeId /*node*/, Time at, const cluster::RecordsLost& lost) {

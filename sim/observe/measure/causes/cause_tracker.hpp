@@ -173,6 +173,7 @@ class CauseTracker {
   std::map<cluster::DirectedLink, Causes> damaged_links_;  // likewise
   std::map<world::DamageId, EpisodeId> damages_;
   std::map<std::int32_t, std::vector<Leadership>> leaderships_;  // of the partitions that clients use
+  std::map<NodeId, std::set<std::int32_t>> ever_led_;            // those partitions, by broker
   NodeId controller_ = kWholeCluster;                            // the latest active one
   NodeId ensemble_leader_ = kWholeCluster;                       // likewise
   std::optional<NodeId> elected_;                                // and not active yet

@@ -167,7 +167,8 @@ Causes CauseTracker::behind_leadership(const Leadership& term, NodeId host, Time
 /// The response to an acks=all request waits for all of its partitions.
 Causes CauseTracker::behind_produce_request(NodeId leader, Time from, Time to) const {
   Causes causes;
-  for (const auto& [partition, terms] : leaderships_) {
+  for (const std::int32_t partition : ever_led_.at(leader)) {
+    const std::vector<Leadership>& terms = leaderships_.at(partition);
     const auto next = std::ranges::upper_bound(terms, from, {}, &Leadership::from);
     if (next == terms.begin() || next[-1].led.broker != leader) continue;
     for (const NodeId follower : next[-1].led.replicas) {
