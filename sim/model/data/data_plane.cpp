@@ -40,7 +40,10 @@ void DataPlane::route(world::WorldOptions& options) {
 }
 
 DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed)
-    : seed_(seed), classes_(spec), names_topics_(spec.availability) {
+    : seed_(seed),
+      classes_(spec),
+      rounds_rng_(kraft::Rng::stream(seed, 0, "replication.rounds")),
+      names_topics_(spec.availability) {
   if (spec.kafka_replication) {
     sample_.places = lasting_places(spec);
     latest_.resize(sample_.places.size());
@@ -249,6 +252,8 @@ void DataPlane::ended(world::World& world, NodeId node) {
   broker.coordinator.end();
   broker.requests.clear();
   broker.writes = {};
+  broker.direct.clear();
+  broker.rounds.clear();
   broker.has_stopped = false;
   broker.inbox.clear();
   wake_classes_on(world, node);
@@ -259,6 +264,7 @@ void DataPlane::lose(world::World& world, NodeId broker, const std::vector<Parti
   ReplicaManager& replicas = at(broker).replicas;
   for (const PartitionIndex partition : partitions) {
     if (replicas.is_offline(partition)) continue;
+    end_direct(world, partition);
     if (!is_class(partition)) {
       replicas.lose(clock_of(world, broker), partition, fx);
       continue;
@@ -335,6 +341,9 @@ void DataPlane::apply(world::World& world, NodeId broker, News news) {
     if (!is_creation) wake_class(world, id);
     return false;
   });
+  for (const auto& [index, state] : news) {
+    if (!direct_.empty() && replicas.is_news(index, state)) end_direct(world, index);
+  }
   replicas.learn(clock_of(world, broker), news, fx);
   for (const auto& [index, state] : news) {
     if (is_class(index)) follow(world, class_at(index), state.version < 0 ? Leadership{} : state.now);
@@ -403,9 +412,12 @@ void DataPlane::serve(cluster::ControlPlane& plane, NodeId node, const RequestQu
   } else {
     context.replicas.receive(context.now, request.from, message, fx);
   }
-  if (replicates && at(sender).replicas.is_outdated(node, message.id)) broker.replicas.release(context.now, sender);
+  if (replicates && at(sender).replicas.is_outdated(node, message.id)) {
+    broker.replicas.release(context.now, sender, broker.replicas.is_of_classes(message));
+  }
   if (holds_alternative<ProduceRequest>(message.body)) finish_produce(world, node, request, fx);
   carry_out(world, node, std::move(fx));
+  if (replicates) begin_direct(world, node, get<FetchRequest>(message.body));
 }
 
 void DataPlane::finish_produce(world::World& world, NodeId broker, const RequestQueues::Request& request,
@@ -428,6 +440,7 @@ void DataPlane::broker_timer(cluster::ControlPlane& plane, NodeId node) {
   }
   ReplicaManager::Effects fx;
   GroupCoordinator::Context context = coordinator_context(world, node, fx);
+  confirm_copies(world, node);
   broker.replicas.tick(context.now, fx);
   broker.coordinator.tick(context);
   carry_out(world, node, std::move(fx));
@@ -528,6 +541,7 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
     GroupCoordinator::Context context = coordinator_context(world, node, fx);
     broker.coordinator.complete_writes(context);
   }
+  if (!direct_.empty()) copy_directly(world, node, fx);
   for (const PartitionIndex partition : fx.begun) {
     Leadership& latest = latest_[static_cast<std::size_t>(partition.value())];
     const Leadership begun = broker.state(partition).now;
@@ -576,8 +590,8 @@ void DataPlane::set_timers(world::World& world) {
   while (!stirred_.empty()) {
     const NodeId node = *stirred_.rbegin();
     stirred_.erase(std::prev(stirred_.end()));
-    for (const NodeId leader : at(node).replicas.take_outdated()) {
-      at(leader).replicas.release(clock_of(world, leader), node);
+    for (const auto [leader, of_classes] : at(node).replicas.take_outdated()) {
+      at(leader).replicas.release(clock_of(world, leader), node, of_classes);
       stirred_.insert(leader);
     }
     const bool runs = world.process(node) != world::ProcessState::kDown && !at(node).has_stopped;
@@ -595,6 +609,7 @@ void DataPlane::partition_created(world::World& world, PartitionIndex partition)
 
 void DataPlane::reseed(const engine::Reseed& reseed) {
   for (auto& [id, broker] : brokers_) broker.requests.reseed(reseed);
+  reseed.apply(rounds_rng_);
   for (Client& client : clients_) {
     if (auto* const producers = get_if<Producers>(&client)) {
       producers->reseed(reseed);

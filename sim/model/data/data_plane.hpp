@@ -26,6 +26,7 @@
 #include "core/base/variant.hpp"
 #include "sim/model/data/canary.hpp"
 #include "sim/model/data/client_sample.hpp"
+#include "sim/model/data/direct_copies.hpp"
 #include "sim/model/data/partition_classes.hpp"
 #include "sim/model/faults/fault_process.hpp"
 #include "sim/model/host/observation.hpp"
@@ -115,7 +116,7 @@ class DataPlane {
   // ---- canaries (data_plane_canary.cpp) ----
   /// To be called whenever a link or a broker may have become impaired.
   void note_impairments(world::World& world);
-  /// For tests of the rules by which classes sleep.
+  /// For tests of the rules by which classes sleep and followers get direct copies.
   void never_sleep() { may_sleep_ = false; }
 
   // ---- Kafka's replication code (data_plane_engine.cpp) ----
@@ -190,6 +191,8 @@ class DataPlane {
     RequestQueues requests;
     PageCache page_cache;
     CanaryWrites writes{};
+    std::vector<DirectAppend> direct{};
+    std::vector<FetchRound> rounds{};  // by follower
     bool has_stopped = false;  // see stop_serving
     std::deque<News> inbox{};  // what the thread has not come to yet
     cluster::CrashFault next_crash{};
@@ -206,8 +209,10 @@ class DataPlane {
     }
 
     [[nodiscard]] Time wake_at() const {
-      return std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), writes.due,
-                       engine ? engine->wake_at() : kraft::kNever});
+      Time wake = std::min({replicas.wake_at(), coordinator.wake_at(), requests.wake_at(), writes.due,
+                            engine ? engine->wake_at() : kraft::kNever});
+      for (const DirectAppend& append : direct) wake = std::min(wake, append.due);
+      return wake;
     }
   };
   using Client = kraft::Variant<Producers, Consumers>;
@@ -304,6 +309,20 @@ class DataPlane {
   void tick_canaries(world::World& world);
   void schedule_canaries(world::World& world, Time at);
 
+  // ---- direct copies (data_plane_direct.cpp) ----
+  [[nodiscard]] bool is_healthy(const world::World& world, NodeId broker) const;
+  [[nodiscard]] bool may_copy(const world::World& world, NodeId leader, NodeId follower) const;
+  /// The leader has just handled this request of a follower.
+  void begin_direct(const world::World& world, NodeId leader, const FetchRequest& request);
+  /// `ends` takes the leader and a follower.
+  template <class Ends> void end_direct_if(const world::World& world, PartitionIndex index, Ends ends);
+  void end_direct(const world::World& world, PartitionIndex index);
+  void end_impaired_direct(const world::World& world);
+  /// When the leader learns that the follower has what was appended just now.
+  [[nodiscard]] Time end_of_round(const world::World& world, NodeId leader, NodeId follower);
+  void copy_directly(const world::World& world, NodeId leader, const ReplicaManager::Effects& fx);
+  void confirm_copies(const world::World& world, NodeId leader);
+
   void measure_follower_reads(const world::World& world, NodeId broker, FetchResponse& response) const;
   [[nodiscard]] bool is_latest_leader(NodeId broker, PartitionIndex partition) const;
   [[nodiscard]] bool responds(const world::World& world, NodeId broker, NodeId host) const;
@@ -320,6 +339,8 @@ class DataPlane {
   PartitionClasses classes_;
   std::vector<Canary> canaries_;  // by class
   std::set<ClassId> awake_;
+  std::vector<DirectFollowers> direct_;  // by index; may be shorter
+  kraft::Rng rounds_rng_;
   engine::Handle canary_timer_{};
   Time canary_timer_at_ = kraft::kNever;
   Time next_writes_ = kraft::kNever;

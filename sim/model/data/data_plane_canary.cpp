@@ -53,6 +53,7 @@ bool DataPlane::is_impaired(const world::World& world, NodeId one, NodeId other)
 void DataPlane::note_impairments(world::World& world) {
   if (recovery_) recovery_->wake_if_idle(world);
   if (!has_begun_) return;
+  end_impaired_direct(world);
   std::vector<bool> of_broker;
   for (const auto& [id, broker] : brokers_) of_broker.push_back(is_impaired(world, id));
   std::vector<std::optional<bool>> of_link(brokers_.size() * brokers_.size());
@@ -119,6 +120,7 @@ void DataPlane::wake_class(world::World& world, ClassId id) {
 }
 
 void DataPlane::wake_classes_on(world::World& world, NodeId broker) {
+  end_impaired_direct(world);
   for (ClassId id = 0; id < classes_.end(); ++id) {
     if (!concerns(broker, id)) continue;
     if (canary(id).leadership.leader == broker) canary(id).stage = Canary::Stage::kUnsent;
@@ -172,6 +174,7 @@ bool DataPlane::sleep_if_steady(world::World& world, ClassId id) {
   canary(id).is_awake = false;
   awake_.erase(id);
   for (const NodeId replica : hosts_of(id)) at(replica).replicas.sleep(index_of(id));
+  end_direct(world, index_of(id));
   if (!canary(id).waits()) merge_if_alike(world, id);
   return true;
 }

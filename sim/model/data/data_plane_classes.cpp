@@ -66,6 +66,7 @@ void DataPlane::moved(world::World& world, const PartitionClasses::Move& move, c
     if (names_topics_) changed.moves.push_back(describe({from, from, std::ssize(classes_.members(from))}));
     return;
   }
+  end_direct(world, index_of(from));
   for (const NodeId broker : hosts_of(from)) at(broker).replicas.remove_class(index_of(from));
   awake_.erase(from);
   canary(from) = {};
@@ -107,6 +108,7 @@ void DataPlane::admit(world::World& world, ClassId id) {
 
 /// So far every broker knows the same of both, so the new class is an exact copy.
 void DataPlane::split(world::World& world, ClassId from, ClassId to) {
+  end_direct(world, index_of(from));
   canaries_.push_back(Canary(canary(from)));
   Canary& copy = canary(to);
   for (const NodeId broker : copy.hosts) {

@@ -48,6 +48,7 @@ RecoveryStep DataPlane::advance_recovery(cluster::ControlPlane& plane) {
 
 void DataPlane::set_behind(world::World& world, NodeId broker, PartitionIndex partition, const Brokers& behind) {
   if (!at(broker).replicas.hosts(partition)) return;
+  end_direct(world, partition);
   at(broker).replicas.set_behind(clock_of(world, broker), partition, behind);
   stirred_.insert(broker);
 }

@@ -62,7 +62,7 @@ bool ReplicaManager::awaits_isr_change(Time now) const {
   for_partitions(*this, [&](const Partition& partition) {
     if (!partition.is_awake) return;
     for (const auto& [node, follower] : partition.followers) {
-      const bool is_silent = now - follower.fetched > config_.fetch_wait_max + kIsrRetry;
+      const bool is_silent = !follower.is_direct && now - follower.fetched > config_.fetch_wait_max + kIsrRetry;
       const bool may_join = contains(partition.state.active, node) && !contains(partition.behind, node);
       awaits = awaits || (contains(partition.state.isr, node) ? is_silent : may_join);
     }
@@ -94,6 +94,7 @@ bool ReplicaManager::holds_fetch_of(NodeId follower) const {
 void ReplicaManager::end() {
   for_partitions(*this, [](Partition& partition) {
     partition.state = {};
+    partition.is_direct = false;
     partition.fetch_error = Error::kNone;
     partition.followers.clear();
     partition.joining.clear();
@@ -163,13 +164,13 @@ void ReplicaManager::start_following(Time now, const Partition& partition) {
   refetch(now, partition);
 }
 
-void ReplicaManager::refetch(Time now, const Partition& partition) {
+void ReplicaManager::refetch(Time now, const Partition& partition, bool at_once) {
   if (!partition.is_awake || !follows(partition)) return;
-  const NodeId leader = partition.state.now.leader;
-  Fetcher& fetcher = fetchers_.try_emplace({leader, is_class(partition.index)}, Fetcher{.due = now}).first->second;
+  const Lane lane{partition.state.now.leader, is_class(partition.index)};
+  Fetcher& fetcher = fetchers_.try_emplace(lane, Fetcher{.due = now}).first->second;
   if (fetcher.id == 0 && fetcher.due == kraft::kNever) fetcher.due = now;
-  if (fetcher.id != 0 && is_class(partition.index) && !std::exchange(fetcher.is_outdated, true)) {
-    outdated_.push_back(leader);
+  if (fetcher.id != 0 && (lane.of_classes || at_once) && !std::exchange(fetcher.is_outdated, true)) {
+    outdated_.push_back(lane);
   }
 }
 
@@ -305,7 +306,7 @@ bool ReplicaManager::is_held_by_min_isr(const Partition& partition) const {
 }
 
 bool ReplicaManager::is_caught_up(const Partition& partition, const Follower& follower, Time now) const {
-  return follower.end == partition.log.end() || now - follower.caught_up <= config_.lag_time_max;
+  return follower.is_direct || follower.end == partition.log.end() || now - follower.caught_up <= config_.lag_time_max;
 }
 
 /// Partition.maybeIncrementLeaderHW: all of the ISR have it, and those that are about to join; and the ISR is no
@@ -435,6 +436,7 @@ Error ReplicaManager::mistake_in(const FetchFrom& fetch, NodeId follower) const 
   const auto found = partition.followers.find(from);
   if (found == partition.followers.end() || mistake_in(fetch, kNobody) != Error::kNone || diverges(fetch)) return;
   Follower& follower = found->second;
+  if (follower.is_direct) return;
   const Offset end = partition.log.end();
   if (fetch.offset >= end) {
     follower.caught_up = now;
@@ -557,6 +559,7 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
                    }
                    fetches_.push_back({.from = from,
                                        .request = message,
+                                       .of_classes = is_of_classes(message),
                                        .deadline = now + std::max(request.max_wait, kLeastFetchWait),
                                        .interim_at = request.interim_every > Duration{} ? now : kraft::kNever});
                  },
@@ -575,9 +578,11 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
   const bool has_grown = holds_alternative<ProduceRequest>(message.body);
   const DelayedFetch* const added = holds_alternative<FetchRequest>(message.body) ? &fetches_.back() : nullptr;
   if (has_advanced) serve_produces(now, fx);
+  const bool have_classes_grown = has_grown && !fx.appended.empty() && is_class(fx.appended.back().first);
   std::erase_if(fetches_, [&](DelayedFetch& delayed) {
     const bool is_follower = cluster::is_broker(delayed.from.node);
-    return (&delayed == added || (is_follower ? has_grown : has_advanced)) && serve_fetch(now, delayed, fx);
+    const bool has_changed = is_follower ? has_grown && delayed.of_classes == have_classes_grown : has_advanced;
+    return (&delayed == added || has_changed || delayed.has_news) && serve_fetch(now, delayed, fx);
   });
 }
 
@@ -671,6 +676,7 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
     Partition& partition = at(result.partition);
     // It may have got another leader meanwhile.
     if (!follows(partition) || partition.state.now.epoch != asked.leader_epoch) continue;
+    if (partition.is_direct || partition.log.end() != asked.offset) continue;  // direct copies have overtaken it
     report_backoff(result.partition, leader, result.error, fx);
     if (result.error != Error::kNone) {
       // A long backoff must not carry the creation of the initial topics into the measured part of the run.
@@ -733,10 +739,13 @@ void ReplicaManager::tick(Time now, Effects& fx) {
       report_timeout(lane.leader, fx);
       reconnect_later(now, lane.leader);
     }
-    fetch(now, lane, fx);
+    if (fetcher.id == 0 && now >= fetcher.due) fetch(now, lane, fx);
   }
   serve_produces(now, fx);
-  serve_fetches(now, fx);
+  std::erase_if(fetches_, [&](DelayedFetch& delayed) {
+    const bool waits = cluster::is_broker(delayed.from.node) && now < delayed.deadline && !delayed.has_news;
+    return !waits && serve_fetch(now, delayed, fx);
+  });
 }
 
 Time ReplicaManager::wake_at() const {

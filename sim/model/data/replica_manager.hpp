@@ -54,6 +54,14 @@ class ReplicaManager {
     std::vector<cluster::Reason> reasons{};
     bool writes_records = false;  // as a leader or as a follower
   };
+  /// The partitions of clients and the classes share the connection to their leader. They have separate Fetch requests,
+  /// so that a client's record never waits for the round trip of a canary's.
+  struct Lane {
+    NodeId leader = kNobody;
+    bool of_classes = false;
+
+    friend auto operator<=>(const Lane&, const Lane&) = default;
+  };
 
   ReplicaManager(NodeId self, const ReplicaConfig& config) : self_(self), config_(config) {}
 
@@ -93,11 +101,11 @@ class ReplicaManager {
   void sleep(PartitionIndex index);
   /// Its replicas of the two classes differ at most in their logs.
   [[nodiscard]] bool are_alike(PartitionIndex one, PartitionIndex other) const;
-  /// The leaders that hold a Fetch request of it which lacks a class, since the last call.
-  [[nodiscard]] std::vector<NodeId> take_outdated() { return std::exchange(outdated_, {}); }
+  /// The lanes whose Fetch request lacks a partition that must not wait for it, since the last call.
+  [[nodiscard]] std::vector<Lane> take_outdated() { return std::exchange(outdated_, {}); }
   [[nodiscard]] bool is_outdated(NodeId leader, std::int64_t request) const;
-  /// Ends the wait of the follower's Fetch request for classes, as continuous writes to them would.
-  void release(Time now, NodeId follower);
+  /// Ends the wait of the follower's Fetch request in one lane, as continuous writes would.
+  void release(Time now, NodeId follower, bool of_classes);
   /// As the leader, it knows that the follower has the whole log.
   [[nodiscard]] bool has_whole_log(PartitionIndex index, NodeId follower) const;
   [[nodiscard]] bool is_offline(PartitionIndex index) const { return hosts(index) && at(index).is_offline; }
@@ -105,6 +113,18 @@ class ReplicaManager {
     return contains(at(index).behind, follower);
   }
   [[nodiscard]] bool has_min_isr(PartitionIndex index) const { return isr(index).size() >= min_insync(at(index)); }
+
+  // ---- direct copies (replica_manager_direct.cpp) ----
+  /// It leads the partition, and the other broker is an in-sync replica with the same log and the same metadata.
+  [[nodiscard]] bool is_copy(PartitionIndex index, const ReplicaManager& following) const;
+  /// Both the leader and the follower must be told.
+  void begin_direct(PartitionIndex index, NodeId follower);
+  /// Likewise. The follower has fetched until now, and `committed` is the leader's high watermark.
+  void end_direct(Time now, PartitionIndex index, NodeId follower, Offset committed);
+  /// As a follower, it appends what the leader has just appended.
+  void copy(Time now, PartitionIndex index, const PartitionLog& from);
+  /// As the leader, it learns how far the follower has copied. The next `tick` answers those who waited for that.
+  void confirm_copy(Time now, PartitionIndex index, LeaderEpoch epoch, NodeId follower, Offset end);
 
   /// A Fetch request of this follower waits for records.
   [[nodiscard]] bool holds_fetch_of(NodeId follower) const;
@@ -158,6 +178,7 @@ class ReplicaManager {
     kraft::BrokerEpoch registration{-1};
     bool lacked_epoch = false;   // in its last fetch, which then counts for any registration
     bool has_restarted = false;  // and not fetched since, so it is not eligible for the ISR (KIP-903)
+    bool is_direct = false;      // it gets direct copies, and so is caught up
   };
   using Followers = boost::container::flat_map<NodeId, Follower>;
   struct Partition {
@@ -166,6 +187,7 @@ class ReplicaManager {
     bool is_offline = false;  // nobody can read it
     bool was_replicated = false;  // it has led the partition, or fetched it successfully
     bool is_awake = true;
+    bool is_direct = false;  // it follows by direct copies, and no request names it
     Time fetched_at{};
     Brokers behind{};  // see set_behind
     /// By followers, in a catch-up that the recovery model accounted for.
@@ -179,20 +201,12 @@ class ReplicaManager {
     std::uint8_t expansions = 0;             // of a class: requested in vain
     Error fetch_error = Error::kNone;        // of a follower's last fetch
   };
-  /// The partitions of clients and the classes share the connection to their leader. They have separate Fetch requests,
-  /// so that a client's record never waits for the round trip of a canary's.
-  struct Lane {
-    NodeId leader = kNobody;
-    bool of_classes = false;
-
-    friend auto operator<=>(const Lane&, const Lane&) = default;
-  };
   struct Fetcher {  // one for each lane that it has fetched in
     std::int64_t id = 0;  // of the request under way; 0: none
     std::vector<FetchFrom> asked{};
     Time due{};  // when it has taken too long, or the next one may go
     bool reconnects = false;  // the connection was lost: the request is, or will be, ApiVersions
-    bool is_outdated = false;  // the request lacks a class that the next one will have
+    bool is_outdated = false;  // the request lacks a partition that the next one will have
   };
   /// The partitions that it follows at one leader.
   struct Followed {
@@ -203,6 +217,8 @@ class ReplicaManager {
   struct DelayedFetch {
     Caller from;
     Message request;
+    bool of_classes = false;
+    bool has_news = false;  // it names a class that has been removed since
     Time deadline{};
     Time interim_at = kraft::kNever;
   };
@@ -241,8 +257,8 @@ class ReplicaManager {
   /// These keep `followed_` up to date, around every change of what `follows` and of `is_awake`.
   void stop_following(const Partition& partition);
   void start_following(Time now, const Partition& partition);
-  /// The partition can be fetched again.
-  void refetch(Time now, const Partition& partition);
+  /// The partition can be fetched again. A class never waits for a request that is under way, and others `at_once`.
+  void refetch(Time now, const Partition& partition, bool at_once = false);
   void change_state(Time now, Partition& partition, PartitionState state, Effects& fx);
   void lead(Time now, Partition& partition, const PartitionState& before, Effects& fx);
   [[nodiscard]] bool leads(PartitionIndex partition) const { return leadership(partition).leader == self_; }
@@ -310,7 +326,7 @@ class ReplicaManager {
   std::int64_t last_id_ = 0;
   boost::container::flat_map<Lane, Fetcher> fetchers_;
   boost::container::flat_map<NodeId, Followed> followed_;
-  std::vector<NodeId> outdated_;
+  std::vector<Lane> outdated_;
   std::map<PartitionIndex, Time> delayed_;  // not fetched before then, after an error
   std::vector<DelayedFetch> fetches_;
   std::vector<DelayedProduce> produces_;

@@ -36,6 +36,11 @@ void ReplicaManager::remove_class(PartitionIndex index) {
   if (removed.empty()) return;
   stop_following(removed.mapped());
   delayed_.erase(index);
+  for (DelayedFetch& fetch : fetches_) {
+    if (!fetch.of_classes || fetch.has_news || !contains(removed.mapped().state.replicas, fetch.from.node)) continue;
+    const std::vector<FetchFrom>& asked = get<FetchRequest>(fetch.request.body).partitions;
+    fetch.has_news = std::ranges::binary_search(asked, index, {}, &FetchFrom::partition);
+  }
 }
 
 /// The members of the ISR have fetched all along.
@@ -70,13 +75,14 @@ bool ReplicaManager::are_alike(PartitionIndex one, PartitionIndex other) const {
 }
 
 bool ReplicaManager::is_outdated(NodeId leader, std::int64_t request) const {
-  const auto fetcher = fetchers_.find({.leader = leader, .of_classes = true});
-  return fetcher != fetchers_.end() && fetcher->second.id == request && fetcher->second.is_outdated;
+  const std::optional<Lane> lane = lane_of(leader, request);
+  return lane && fetchers_.at(*lane).is_outdated;
 }
 
-void ReplicaManager::release(Time now, NodeId follower) {
+void ReplicaManager::release(Time now, NodeId follower, bool of_classes) {
   for (DelayedFetch& fetch : fetches_) {
-    if (fetch.from.node == follower && is_of_classes(fetch.request)) fetch.deadline = std::min(fetch.deadline, now);
+    if (fetch.from.node != follower || fetch.of_classes != of_classes) continue;
+    fetch.deadline = std::min(fetch.deadline, now);
   }
 }
 

@@ -14,7 +14,9 @@ using cluster::WriteOutcome;
 WriteTracker::WriteTracker(const std::vector<cluster::DataClients>& clients, const ClientSample& sample)
     : partitions_(sample.places.size()),
       statistics_(clients.size()),
-      lag_after_(cluster::kSlowRecord + longest_fetch_interval(clients) - kShortestFetchInterval) {
+      lag_after_(cluster::kSlowRecord + longest_fetch_interval(clients) - kShortestFetchInterval),
+      acknowledges_uncommitted_(std::ranges::any_of(
+          clients, [](const cluster::DataClients& each) { return !each.reads && each.acks != Acks::kAll; })) {
   for (std::size_t client = 0; client < sample.clients.size(); ++client) {
     if (!clients[client].reads) continue;
     for (const PartitionIndex index : sample.clients[client].used) {
@@ -126,8 +128,8 @@ bool WriteTracker::has_lag(kraft::Time now) const {
   return std::ranges::any_of(partitions_, [&](const Partition& partition) {
     if (partition.unread.empty()) return false;
     const Appended& oldest = partition.unread.front();
-    const bool grows =
-        oldest.written < now - lag_after_ && partition.unread.back().written > now - std::chrono::minutes(1);
+    const bool grows = acknowledges_uncommitted_ && oldest.written < now - lag_after_ &&
+                       partition.unread.back().written > now - std::chrono::minutes(1);
     return grows || oldest.replicated <= now - lag_after_;
   });
 }

@@ -65,7 +65,7 @@ class WriteTracker {
     cluster::WriteStatistics::Skipped records{};
   };
   void begin_sample();
-  /// A consumer has not read records that were committed some time ago.
+  /// A consumer has not read records that were committed some time ago, or acknowledged records pile up uncommitted.
   [[nodiscard]] bool has_lag(kraft::Time now) const;
   void add_skipped(kraft::Time now, kraft::Duration length, const std::vector<SkippedWrites>& writes);
 
@@ -106,6 +106,7 @@ class WriteTracker {
   std::vector<cluster::WriteStatistics> statistics_;
   kraft::Duration lag_after_;  // unread records that have been committed for so long are lag
   kraft::Time lag_measured_at_{};
+  bool acknowledges_uncommitted_ = false;  // some producers have acks=0 or acks=1
 };
 
 }  // namespace kraftsim::data

@@ -127,6 +127,10 @@ class Network {
   [[nodiscard]] bool is_cut(NodeId from, NodeId to) const;
   [[nodiscard]] bool is_whole(NodeId from, NodeId to) const;
   [[nodiscard]] LinkCondition condition(NodeId from, NodeId to) const;
+  [[nodiscard]] const LinkProfile& link_profile(NodeId from, NodeId to) const {
+    const std::uint32_t index = links_.find(from, to);
+    return profiles_[index == PairTable<Link>::kNone ? 0 : links_[index].profile];
+  }
   [[nodiscard]] LinkQuality quality(NodeId from, NodeId to) const;
   DamageId damage(NodeId from, NodeId to, const LinkDamage& damage);
   void mend(NodeId from, NodeId to, DamageId damage);

@@ -203,6 +203,9 @@ class World {
   /// The node has ended of its own will (after a clean shutdown): as a crash, but nothing is lost. No `Crashed`. Others
   /// in its process go on.
   void stop(NodeId node);
+  /// The node's present process has been asked to stop.
+  void announce_stop(NodeId node) { at(node).stopping_boot = at(node).boot(); }
+  [[nodiscard]] bool is_stopping(NodeId node) const { return exists(node) && at(node).stopping_boot == at(node).boot(); }
   /// Freezes the process for `length`; overlapping pauses end with the last.
   void pause(NodeId node, Duration length);
   /// Cuts one direction of a link; cuts count, so that each needs a heal of its own.
@@ -218,6 +221,10 @@ class World {
     return !is_cut(client, server) && !is_cut(server, client) && !is_blocked(client, server);
   }
   [[nodiscard]] LinkCondition link_condition(NodeId from, NodeId to) const { return network_.condition(from, to); }
+  /// The latency of one message on the link without its damages.
+  [[nodiscard]] Duration draw_latency(NodeId from, NodeId to, kraft::Rng& rng) const {
+    return network_.link_profile(from, to).latency.sample(rng);
+  }
   [[nodiscard]] std::vector<Duration> link_busy_times() const { return network_.busy_times(); }
   /// Neither DNS nor a damage of the link keeps `client` from opening a connection. Cuts are not considered.
   [[nodiscard]] bool can_connect(NodeId client, NodeId server) const;
@@ -389,6 +396,10 @@ class World {
   }
   [[gnu::noinline, gnu::flatten]] void arm_timer(Process& process, Thread& thread);
   void rearm_timers(Process& process);
+  /// kNever unless a thread at either end is suspended.
+  [[nodiscard]] Time suspended_at(const Connection& connection) const;
+  /// An attempt that would fail waits while either end is suspended, because the next one would follow at once.
+  [[nodiscard]] bool park(const Handshake& attempt);
   /// Sees to it that the thread takes its next turn once it can.
   [[gnu::noinline]] void arm_cpu(Process& process, Thread& thread);
   void arm_cpus(Process& process);
@@ -510,6 +521,13 @@ class World {
   Network network_;
   NameService names_;
   std::vector<NameFailure> name_failures_;  // not taken yet
+  /// An attempt to connect that waits for the end of a suspension.
+  struct Parked {
+    Handshake attempt;
+    Time since{};
+    Duration after{};  // the start of the suspension
+  };
+  std::vector<Parked> parked_;
   std::vector<Obstruction> obstructions_;
   bool notes_obstructions_ = false;
   engine::Trace trace_;

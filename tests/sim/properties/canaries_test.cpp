@@ -1,5 +1,5 @@
-// The answer for the whole cluster does not depend on what is simulated in detail: clients, sleeping classes, the
-// sample of partitions, or the order of topics.
+// The answer for the whole cluster does not depend on what is simulated in detail: clients, sleeping classes,
+// direct copies, the sample of partitions, or the order of topics.
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -91,6 +91,54 @@ TEST_CASE("classes that sleep have the outages of classes that never do") {
   for_each_case(25, without_workload, [](const Document& document, Coordination mode, std::uint64_t) {
     check_agreement(outcome_of(document, mode), outcome_of(document, mode, /*sleeps=*/false), kOfPartitions);
   });
+}
+
+/// Enough brokers for direct copies, and clients on all partitions.
+Document with_eight_brokers(std::uint64_t seed, Coordination mode) {
+  Document document = faulty_scenario(seed, mode);
+  document["cluster"]["brokers"]["count"] = 8;
+  document["workload"][0]["clients"].erase("partitions");
+  return document;
+}
+
+TEST_CASE("direct copies give the outages and the losses of Fetch requests") {
+  std::vector<Tolerance> tolerances = kOfPartitions;
+  tolerances.insert(tolerances.end(), kOfClients.begin(), kOfClients.end());
+  tolerances.push_back({"unavailable_reading_longest", kSecond});
+  tolerances.push_back({"records_lost", 10});
+  for_each_case(15, with_eight_brokers, [&](const Document& document, Coordination mode, std::uint64_t) {
+    check_agreement(outcome_of(document, mode), outcome_of(document, mode, /*sleeps=*/false), tolerances);
+  });
+}
+
+TEST_CASE("direct copies give the latencies of Fetch requests, with fewer events") {
+  for (const char* const library : {"java", "librdkafka"}) {
+    for (const char* const every : {"250ms", "2ms"}) {
+      Document document = Document::parse(R"({"version": 1, "description": "healthy", "duration": "10s",
+        "cluster": {"brokers": {"count": 12}, "topics": [{"count": 50, "partitions": 12, "replication": 3}]},
+        "network": {"latency": {"p50": "1ms", "p99": "3ms"}},
+        "workload": [{"clients": {"producers": 1, "consumers": 1}}]})");
+      document["workload"][0]["clients"].update({{"library", library}, {"every", every}});
+      const auto run = [scenario = read(document)](bool sleeps) {
+        scenario::Run its(scenario, Coordination::kKraft, 1, {});
+        // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): no user of Run may change its cluster
+        if (!sleeps) const_cast<model::Cluster&>(its.cluster()).data().never_sleep();
+        return its.finish({});
+      };
+      const scenario::RunResult direct = run(true);
+      const scenario::RunResult fetched = run(false);
+      CHECK(2 * direct.events < fetched.events);
+      for (const char* const metric : {"produce_latency", "end_to_end_latency"}) {
+        const std::vector<std::int64_t> one = measure::find_metric(metric)->samples(direct.measures);
+        const std::vector<std::int64_t> other = measure::find_metric(metric)->samples(fetched.measures);
+        for (const std::size_t percent : {10U, 50U, 90U}) {
+          INFO(std::string(library), " ", std::string(every), " ", std::string(metric), " p", percent);
+          const auto at = [&](const auto& all) { return static_cast<double>(all.at(all.size() * percent / 100)); };
+          CHECK(at(one) == doctest::Approx(at(other)).epsilon(0.1));
+        }
+      }
+    }
+  }
 }
 
 TEST_CASE("the sample of partitions gives the figures of all") {
