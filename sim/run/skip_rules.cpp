@@ -6,6 +6,7 @@
 #include "sim/model/data/client_effects.hpp"
 #include "sim/model/data/config.hpp"
 #include "sim/model/kraft/config_keys.hpp"
+#include "sim/model/spec/keys/catalog.hpp"
 #include "sim/model/spec/keys/keys.hpp"
 #include "sim/run/reaction_time.hpp"
 
@@ -93,6 +94,13 @@ Duration longest_retry(const cluster::ClusterSpec& spec) {
     longest = std::max(longest, session + config.response_timeout);
   }
   return longest;
+}
+
+Duration longest_server_timeout(const cluster::ClusterSpec& spec) {
+  const keys::Declaration& key = spec.coordination == Coordination::kKraft ? keys::kInitialBrokerRegistrationTimeout
+                                                                           : keys::kZookeeperConnectionTimeout;
+  const std::chrono::milliseconds start_up(largest_setting(spec, cluster::KeyRole::kBroker, key));
+  return std::max<Duration>(longest_retry(spec), start_up + std::chrono::seconds(1));
 }
 
 Duration longest_wait(const cluster::ClusterSpec& spec) {

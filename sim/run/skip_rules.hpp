@@ -20,7 +20,9 @@ inline constexpr Duration kFirstSkipCheck = std::chrono::seconds(6);
 /// The time in which every timeout and retry of clients and replicas has had its turn, apart from a client's search
 /// for other brokers.
 [[nodiscard]] Duration longest_retry(const cluster::ClusterSpec& spec);
-/// The same including that search and a controlled shutdown, after which an outage no longer ends by itself.
+/// The same, or the time for which a starting broker looks for its controller or for ZooKeeper if that is longer.
+[[nodiscard]] Duration longest_server_timeout(const cluster::ClusterSpec& spec);
+/// `longest_retry` including that search and a controlled shutdown, after which an outage no longer ends by itself.
 [[nodiscard]] Duration longest_wait(const cluster::ClusterSpec& spec);
 
 }  // namespace kraftsim::scenario

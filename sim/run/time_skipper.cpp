@@ -90,7 +90,7 @@ bool has_nearly_full_link(const world::World& world, std::vector<Duration> busy_
                              [&](Duration now, Duration then) { return now - then < sample / 10 * 9; });
 }
 
-Steadiness steadiness_of(const measure::Pending& item, bool is_recovering) {
+Steadiness steadiness_of(const measure::Pending& item, const data::DataPlane& data) {
   using enum measure::Pending::Kind;
   switch (item.kind) {
     case kFault:
@@ -98,9 +98,12 @@ Steadiness steadiness_of(const measure::Pending& item, bool is_recovering) {
     case kLostVoter:
     case kOffline:
     case kMinIsr: return Steadiness::kFlowing;
-    case kReplicas: return is_recovering ? Steadiness::kFlowing : Steadiness::kWaiting;
-    case kQuorumChange:
-    case kRequest: return Steadiness::kChanging;
+    case kReplicas: return data.is_recovering() ? Steadiness::kFlowing : Steadiness::kWaiting;
+    case kNotServing: {
+      const auto is_loading = [&](NodeId node) { return cluster::is_broker(node) && data.is_loading_logs(node); };
+      return std::ranges::all_of(item.nodes, is_loading) ? Steadiness::kFlowing : Steadiness::kWaiting;
+    }
+    case kQuorumChange: return Steadiness::kChanging;
     default: return Steadiness::kWaiting;
   }
 }
@@ -154,7 +157,8 @@ void TimeSkipper::begin(const Scenario& scenario, const cluster::ClusterSpec& sp
   rng_ = kraft::Rng::stream(seed, 0, "skipped time");
   least_sample_ = sample_for_expectations(scenario, spec);
   longest_retry_ = longest_retry(spec);
-  longest_wait_ = longest_wait(spec);
+  longest_timeout_ = longest_server_timeout(spec);
+  longest_wait_ = std::max(longest_wait(spec), longest_timeout_);
   start_ = disturbed_at_ = start;
   check_at(world, start);
 }
@@ -279,11 +283,14 @@ Time TimeSkipper::suspend_control(model::Cluster& cluster, const RunState& run) 
     return later;
 
   if (confirmed_at_ == kraft::kNever) {
-    const bool is_recovering = cluster.data().is_recovering();
+    const bool any_stops = std::ranges::any_of(nodes, [&](NodeId node) { return world.is_stopping(node); });
+    const Duration patience = any_stops ? longest_wait_ : longest_timeout_;
+    // Listing what is pending visits every partition, so it is left until it can make a difference.
+    if (steadiness == Steadiness::kWaiting && quiet < patience) return disturbed_at_ + patience;
     for (const measure::Pending& item : run.pending())
-      steadiness = std::min(steadiness, steadiness_of(item, is_recovering));
+      steadiness = std::min(steadiness, steadiness_of(item, cluster.data()));
     if (steadiness == Steadiness::kChanging) return later;
-    if (steadiness == Steadiness::kWaiting && quiet < longest_wait_) return disturbed_at_ + longest_wait_;
+    if (steadiness == Steadiness::kWaiting && quiet < patience) return disturbed_at_ + patience;
     confirmed_at_ = now;
     Duration lead = std::max(2 * kLead, heartbeats_.end(cluster));
     // Connection attempts all restart at the resumption, and need some rounds to drift apart.

@@ -27,7 +27,9 @@ inline void start_when_possible(world::World& world, NodeId node) {
 /// Sends SIGTERM. A JVM that is still starting has no shutdown hook yet and exits at once.
 inline void send_sigterm(ControlPlane& plane, NodeId node) {
   plane.world().abort_start(node);
-  if (process_exists(plane.world(), node)) plane.stop_cleanly(node);
+  if (!process_exists(plane.world(), node)) return;
+  plane.world().announce_stop(node);
+  plane.stop_cleanly(node);
 }
 
 /// Sends SIGTERM and keeps the supervisor from restarting the process until the next World::start.

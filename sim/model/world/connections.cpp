@@ -212,7 +212,7 @@ bool World::is_connecting(ConnectionRef ref) const {
 }
 
 bool World::handle(Handshake& attempt) {
-  if (!is_connecting(attempt.connection)) return false;
+  if (!is_connecting(attempt.connection) || park(attempt)) return false;
   Connection& connection = network_[attempt.connection.index];
   const Process& server = at(connection.server);
   const auto note_failure = [&](NameProblem problem, Time until) {

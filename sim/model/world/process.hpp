@@ -110,6 +110,7 @@ struct Process {
   Address address = 0;
   Time kernel_lost{Duration(-1)};  // when its sockets last vanished, with the machine or with the pod
   bool start_wanted = false;
+  std::optional<std::uint32_t> stopping_boot{};  // that was last asked to stop
   bool supervised = false;
   bool held = true;                 // see World::hold
   bool restarted_in_place = false;  // the latest start was World::restart

@@ -8,6 +8,12 @@
 #include "sim/model/world/world.hpp"
 
 namespace kraftsim::world {
+namespace {
+
+/// Parked attempts continue in their former order, within the default reconnect.backoff.max.ms.
+constexpr Duration kLongestUnparking = std::chrono::seconds(1);
+
+}  // namespace
 
 void World::suspend(std::span<const ThreadOf> threads) {
   for (const ThreadOf who : threads) {
@@ -15,6 +21,24 @@ void World::suspend(std::span<const ThreadOf> threads) {
     ENSURE(thread.suspended_at == kraft::kNever);
     thread.suspended_at = now_;
   }
+}
+
+Time World::suspended_at(const Connection& connection) const {
+  const ThreadNumber thread = served_by_[connection.channel];
+  return std::min(at(connection.client).threads[thread].suspended_at,
+                  at(connection.server).threads[thread].suspended_at);
+}
+
+bool World::park(const Handshake& attempt) {
+  const Connection& connection = network_[attempt.connection.index];
+  const Time since = suspended_at(connection);
+  if (since == kraft::kNever) return false;
+  const Process& server = at(connection.server);
+  if (server.state != ProcessState::kDown && server.listening && reaches(connection.client, connection.server)) {
+    return false;
+  }
+  parked_.push_back({.attempt = attempt, .since = now_, .after = now_ - since});
+  return true;
 }
 
 void World::resume(std::span<const ThreadOf> threads, Time used_since) {
@@ -30,6 +54,15 @@ void World::resume(std::span<const ThreadOf> threads, Time used_since) {
     queue_.cancel(thread.timer_entry);
     arm_timer(process, thread);
   }
+  std::erase_if(parked_, [&](const Parked& parked) {
+    Handshake attempt = parked.attempt;
+    if (suspended_at(network_[attempt.connection.index]) != kraft::kNever) return false;
+    const Time due = now_ + std::min(parked.after, kLongestUnparking);
+    attempt.sent += due - parked.since;
+    attempt.deadline += due - parked.since;
+    push(due, attempt);
+    return true;
+  });
   for (std::uint32_t index = 0; index < network_.connection_count(); ++index) {
     Connection& connection = network_[index];
     const auto length = lengths.find({connection.client, served_by_[connection.channel]});

@@ -214,6 +214,29 @@ def test_a_controlled_shutdown_times_out_in_skipped_time(workload):
     assert run(scenario)["metrics"]["unavailable_partitions_longest"] == pytest.approx(3310e9, abs=20e9)
 
 
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+@pytest.mark.parametrize(
+    ("kind", "node"),
+    [
+        ("crash", "brokers"),
+        ("crash", ["brokers", "coordinators"]),
+        ("crash", ["broker:1", "coordinators"]),  # the others append records that they cannot commit
+        ("isolate", "active_controller"),
+    ],
+)
+def test_a_lasting_outage_costs_no_more_events_if_it_is_longer(kind, node, mode):
+    def events(hours):
+        if kind == "crash":
+            outage = fault(5, "crash", node, restart_after=f"{hours}h")
+        else:
+            outage = {"at": "5s", "partition": {"isolate": node, "for": f"{hours}h"}}
+        scenario = cluster(faults=[outage], seconds=hours * 3600 + 100) | SKIP | {"coordination": mode}
+        scenario["workload"][0]["clients"]["consumers"] = 1
+        return run(scenario)["events"]
+
+    assert events(20) < 1.3 * events(2)
+
+
 def test_a_long_session_expires_in_skipped_time():
     """The coordinator does not wait for the member that a power loss ended half an hour earlier."""
     scenario = cluster(faults=[fault(20, "crash", "rack:apps", machine=True, restart_after="30m")], seconds=1900)

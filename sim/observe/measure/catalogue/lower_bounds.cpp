@@ -64,7 +64,12 @@ Bound late_writes(const Measures& measures, std::size_t client) {
   return may_block ? Bound(0) : pending_writes(measures, client);
 }
 
-Bound pending_reads(const Measures& measures, std::size_t client) { return pending_records(measures, client, true); }
+Bound consumer_lag(const Measures& measures, std::size_t client) {
+  // Records that time out in skipped time may have been appended all the same, and would have added to the backlog.
+  const ClientImpact& impact = measures.data.impacts[client];
+  if (measures.skipped_data > Duration{} && impact.undelivered > 0 && impact.peak_lag > 0) return impact.peak_lag;
+  return pending_records(measures, client, true);
+}
 
 Bound phase(const Measures& measures, std::size_t failover, Phase phase) {
   const Failover& last = measures.failovers[failover];

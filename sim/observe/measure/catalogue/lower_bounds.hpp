@@ -34,7 +34,7 @@ using Bound = std::optional<std::int64_t>;
 [[nodiscard]] Bound reading(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound pending_writes(const Measures& measures, std::size_t client);
 [[nodiscard]] Bound late_writes(const Measures& measures, std::size_t client);
-[[nodiscard]] Bound pending_reads(const Measures& measures, std::size_t client);
+[[nodiscard]] Bound consumer_lag(const Measures& measures, std::size_t client);
 [[nodiscard]] Bound groups(const Measures& measures, std::size_t);
 [[nodiscard]] Bound offset_commits(const Measures& measures, std::size_t);
 [[nodiscard]] Bound reassignment(const Measures& measures, std::size_t);

@@ -372,7 +372,7 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t i) {
              const ClientImpact& impact = m.data.impacts[i];
              return m.data.clients[i].reads && impact.records > 0 ? Value(impact.peak_lag) : Value();
-           }}.open_if(so_far::pending_reads).of_each(ClientRole::kConsumers, own_row),
+           }}.open_if(so_far::consumer_lag).of_each(ClientRole::kConsumers, own_row),
     Metric{"group_rebalances", "consumer group rebalances", kOutage, kClients, Kind::kGroupRebalance,
            Unit::kCount, "run", "times that a consumer group lost its partitions and rebalanced",
            "kafka.consumer:type=consumer-coordinator-metrics rebalance-total",
