@@ -23,6 +23,7 @@ using scenario::Document;
 constexpr Duration kUnlimited = std::chrono::hours(24 * 3650);
 /// An expectation of recovery fails only after its time has passed.
 constexpr Duration kMargin = std::chrono::milliseconds(100);
+constexpr Duration kLongestRecovery = std::chrono::hours(1);
 
 /// The time of the workload's last operation. A load without an end does not count.
 Duration last_planned_operation(const cluster::ClusterSpec& spec) {
@@ -150,6 +151,12 @@ Settled Trunk::settle(scenario::Run& run, const std::vector<Placement>& faults, 
   }
   const Duration limit = std::max(duration, earliest) + variant_->settle() + kMargin;
   Settled settled = stepper_->settle(run, earliest, limit);
+  // The time in which brokers load their logs or catch up does not count.
+  for (bool was_recovering = false; !settled.pending.empty() && settled.at < limit + kLongestRecovery;) {
+    const bool is_recovering = run.recovery_makes_progress();
+    if (!std::exchange(was_recovering, is_recovering) && !is_recovering) break;
+    settled = stepper_->settle(run, settled.at, settled.at + variant_->settle());
+  }
   // A violation has ended the run. A scenario is valid only if it lasts until its own later faults.
   if (run.is_over()) settled.at = std::max(settled.at + kMargin, duration);
   return settled;

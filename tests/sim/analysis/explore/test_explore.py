@@ -111,6 +111,14 @@ def test_a_controller_that_succeeds_itself_settles():
     assert explore(scenario, "--faults", "crash", "--from", "1s", "--to", "1001ms")["reasons"] == []
 
 
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+def test_a_log_recovery_that_outlasts_the_time_to_settle_is_awaited(mode):
+    cluster = {"brokers": {"count": 3}, "topics": [{"partitions": 3, "replication": 3}]}
+    scenario = {"duration": "2s", "coordination": mode, "cluster": cluster, "recovery": {"log_recovery": "200s"}}
+    found = explore(scenario, "--faults", "crash", "--from", "1s", "--to", "1001ms")
+    assert found["verdict"] == "passed" and found["inconclusive"] == 0
+
+
 def test_no_controller_stays_down_if_a_fault_waits_for_one():
     condition = {"node": "controller:1", "state": "caught_up", "timeout": "1m"}
     fault = {"at": "1s", "when": condition, "crash": {"node": "controller:2", "restart_after": "1s"}}
