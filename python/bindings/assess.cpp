@@ -66,8 +66,13 @@ py::tuple assess_cluster(const std::vector<std::string>& paths, const std::optio
     const std::lock_guard lock(mutex);
     counter.update(now);
   };
+  scenario::ProvisionalAnswer answer;
+  if (on_progress.is_none()) {
+    options.on_rows = [&](const std::vector<assess::Row>& rows) { answer.offer(report::provisional_text(rows)); };
+  }
   std::uint64_t reported = 0;
   const auto report_progress = [&] {
+    show(answer);
     std::unique_lock lock(mutex);
     const report::RunCounter now = counter;
     lock.unlock();

@@ -16,7 +16,9 @@
 #include <utility>
 
 #include "sim/model/kafka_engine/error.hpp"
+#include "sim/report/markup.hpp"
 #include "sim/support/deadline.hpp"
+#include "sim/support/provisional.hpp"
 
 namespace kraftsim::python {
 
@@ -101,6 +103,14 @@ class Progress {
   std::uint64_t planned_;
   std::uint64_t last_ = 0;
 };
+
+/// Prints the answer on sys.stderr if it is due. With the GIL held.
+inline void show(scenario::ProvisionalAnswer& answer) {
+  if (const std::optional<std::string> line = answer.take()) {
+    const std::string text = report::printable_text(*line);
+    PySys_FormatStderr("%s\n", text.c_str());  // NOLINT(cppcoreguidelines-pro-type-vararg)
+  }
+}
 
 /// What was left in `stopped`, as a Python exception; None if there is nothing.
 inline pybind11::object exception_of(const std::exception_ptr& stopped) {

@@ -50,7 +50,10 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
     const std::lock_guard lock(mutex);
     untold.emplace(done, of);
   };
+  scenario::ProvisionalAnswer answer;
+  const auto offer = [&](const scenario::Explanation& so_far) { answer.offer(report::provisional_text(so_far)); };
   const auto tell = [&] {
+    if (told.is_none()) show(answer);
     std::unique_lock lock(mutex);
     const auto counts = std::exchange(untold, std::nullopt);
     lock.unlock();
@@ -66,6 +69,7 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
                                   .shuffle_ties = shuffle_ties,
                                   .keep_going = [&] { return going && !end.has_passed(); },
                                   .on_progress = note,
+                                  .on_provisional = offer,
                                   .has_custom_engine = has_custom_engine});
       },
       tell, stopped);

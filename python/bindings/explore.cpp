@@ -43,6 +43,7 @@ class DrivenExploration final : public DrivenSearch {
         placements_(search::Header::parse("this exploration", header), exploration_.get()) {}
 
   search::ExplorationSearch& search() override { return placements_; }
+  [[nodiscard]] std::string provisional_text() const override { return search::provisional_text(placements_); }
   [[nodiscard]] std::uint64_t end() const override { return placements_.parts().end(); }
   /// A position of depth 2 stands for many runs.
   [[nodiscard]] search::Pieces by_pace(const search::Pieces& pieces) const override {

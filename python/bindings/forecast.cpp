@@ -31,15 +31,19 @@ forecast::Model model_of(const Cluster& cluster, const OptionTexts& texts) {
 }
 
 std::string plan_episodes(const Cluster& cluster, const OptionTexts& texts, int jobs, std::optional<double> seconds,
-                          const GivenRequest& request) {
+                          const GivenRequest& request, bool shows_answers) {
   const scenario::Deadline end = deadline_of(seconds);
   const forecast::Model model = model_of(cluster, texts);
+  scenario::ProvisionalAnswer answer;
+  const auto offer = [&](const forecast::RoughYear& year) {
+    if (shows_answers) answer.offer(report::year::provisional_text(year));
+  };
   const search::Header header = away_from_python(
       [&](const std::atomic<bool>& going) {
         return search::plan_forecast(model, request_of(request).text(),
-                                     {.jobs = jobs, .keep_going = [&] { return going && !end.has_passed(); }});
+                                     {.jobs = jobs, .keep_going = [&] { return going && !end.has_passed(); }}, offer);
       },
-      [] {});
+      [&] { show(answer); });
   return search::one_line(header.json);
 }
 
@@ -51,6 +55,7 @@ class DrivenForecast final : public DrivenSearch {
         episodes_(search::Header::parse("this forecast", header), model_.get()) {}
 
   search::ForecastSearch& search() override { return episodes_; }
+  [[nodiscard]] std::string provisional_text() const override { return search::provisional_text(episodes_); }
 
   py::tuple report(std::int64_t wall_ns) {
     const report::year::Report summed = search::report_of(episodes_, rule());

@@ -151,16 +151,24 @@ py::object DrivenSearch::run(const std::vector<Gap>& gaps, int jobs, const py::o
   const search::Pieces pieces = pieces_of(gaps);
   Progress progress(told, search().count(pieces));
   PythonProperty property(predicate, search().header().scenario_path().value_or("<swarm>"));
+  const auto on_step = [&](const search::Step& step) {
+    progress.done += step.count;
+    if (answer_ && answer_->is_wanted()) answer_->offer(provisional_text());
+  };
+  const auto on_tick = [&] {
+    progress.tell();
+    if (answer_) show(*answer_);
+  };
   std::exception_ptr stopped;
   const auto engine_error = away_from_python(
       [&](const std::atomic<bool>& going) {
         driver().run(pieces, {.jobs = jobs,
                               .keep_going = [&] { return going && !property.raised(); },
-                              .on_step = [&](const search::Step& step) { progress.done += step.count; },
+                              .on_step = on_step,
                               .property = property.get()});
         return driver().engine_error();
       },
-      [&] { progress.tell(); }, stopped);
+      on_tick, stopped);
   property.rethrow();
   if (!stopped) progress.tell();
   return exception_of(stopped, engine_error);
@@ -211,6 +219,7 @@ void bind_search(py::module_& module) {
       .def("by_pace", [](Self& self, const std::vector<Gap>& gaps) { return gaps_of(self.by_pace(pieces_of(gaps))); })
       .def("count", [](Self& self, const std::vector<Gap>& gaps) { return self.search().count(pieces_of(gaps)); })
       .def("run", &Self::run, "Runs missing gaps in this process. Returns what stopped it early.")
+      .def("show_answers", &Self::show_answers, "Makes `run` print provisional answers.")
       .def("extend", changing(&search::Driver::extend))
       .def("stop",
            [](Self& self, bool by_budget) {

@@ -16,6 +16,7 @@
 #include "python/bindings/result.hpp"
 #include "sim/analysis/search/driver.hpp"
 #include "sim/support/options.hpp"
+#include "sim/support/provisional.hpp"
 
 namespace kraftsim::python {
 
@@ -51,6 +52,11 @@ class DrivenSearch {
   /// The same positions, with different points for those whose runs take very different times.
   [[nodiscard]] virtual search::Pieces by_pace(const search::Pieces& pieces) const { return pieces; }
 
+  /// Empty if this kind of search has none.
+  [[nodiscard]] virtual std::string provisional_text() const { return {}; }
+  /// `run` prints provisional answers from now on.
+  void show_answers() { answer_.emplace(); }
+
   /// Is called before the results or the rule change.
   virtual void forget_report() {}
 
@@ -70,6 +76,7 @@ class DrivenSearch {
  private:
   std::optional<scenario::OutputFile> file_;
   std::optional<search::Driver> driver_;
+  std::optional<scenario::ProvisionalAnswer> answer_;
 };
 
 void bind_search(pybind11::module_& module);

@@ -74,7 +74,7 @@ def forecast(  # noqa: PLR0913
     flags: dict[str, Any] = {"set": setting_texts(changes), "coordination": coordination, "for": course.time_limit}
     asked = request("forecast", *paths, tables={"forecast": options}, **flags)
     given = paths, text, changes + [("/coordination", json.dumps(coordination))] * bool(coordination)
-    header = _core.plan_forecast(given, options, checked_jobs(jobs), course.seconds_left, asked)
+    header = _core.plan_forecast(given, options, checked_jobs(jobs), course.seconds_left, asked, progress is None)
     with contextlib.suppress(ValueError, OSError):  # the files of a cluster are not a scenario
         warn(*Scenario(text or _core.text_of(paths[0]), paths[0], tuple(changes)).warnings)
     work = WholeWork(_core.ForecastSearch, (header, given, options))

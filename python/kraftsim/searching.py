@@ -101,7 +101,8 @@ class Course:
 
     @property
     def time_limit(self) -> str | None:
-        return budget_flag(self.seconds)["for"]
+        text: str | None = budget_flag(self.seconds)["for"]
+        return text
 
 
 class Searched(Result):
@@ -189,6 +190,8 @@ def drive[Found: Searched](
     """
     core: _core.Search = work.open()
     core.start(*(course.shard or (1, 1)), course.seconds_left, course.max_inconclusive)
+    if course.progress is None:
+        core.show_answers()
 
     def counts() -> tuple[int, int]:
         planned = core.count(core.planned())

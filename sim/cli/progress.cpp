@@ -28,8 +28,7 @@ Progress::Progress(std::string what, std::uint64_t total, bool silent)
       silent_(silent),
       live_(isatty(STDERR_FILENO) == 1),
       start_(Clock::now()),
-      next_(start_ + (live_ ? Clock::duration(kPatience) : Clock::duration(kPlainPeriod))),
-      next_answer_(start_ + kPatience) {}
+      next_(start_ + (live_ ? Clock::duration(kPatience) : Clock::duration(kPlainPeriod))) {}
 
 Progress::~Progress() {
   if (drawn_ && live_) std::fputs("\r\x1b[K", stderr);
@@ -47,36 +46,16 @@ void Progress::print(const std::string& text) {
 }
 
 void Progress::answer(const std::string& text) {
-  if (silent_ || text.empty()) return;
-  const std::lock_guard lock(mutex_);
-  if (text != answer_) is_answer_shown_ = false;
-  answer_ = text;
-  show_answer(Clock::now());
-}
-
-bool Progress::wants_answer() {
-  const std::lock_guard lock(mutex_);
-  return !silent_ && Clock::now() >= next_answer_;
-}
-
-void Progress::show_answer() {
-  const std::lock_guard lock(mutex_);
-  if (!is_answer_shown_) show_answer(Clock::now());
-}
-
-void Progress::show_answer(Clock::time_point now) {
-  if (now < next_answer_ || answer_.empty()) return;
-  next_answer_ = now + std::min<Clock::duration>(now - start_, kPlainPeriod);
-  if (std::exchange(is_answer_shown_, true)) return;
-  const std::string erase = drawn_ && live_ ? "\r\x1b[K" : "";
-  std::fputs((erase + "so far: " + report::printable_text(answer_) + '\n').c_str(), stderr);
+  if (silent_) return;
+  answer_.offer(text);
+  if (const std::optional<std::string> line = answer_.take()) print(report::printable_text(*line));
 }
 
 void Progress::update(std::uint64_t done, const std::string& note) {
   if (silent_) return;
+  answer();
   const std::lock_guard lock(mutex_);
   const Clock::time_point now = Clock::now();
-  if (!is_answer_shown_) show_answer(now);
   if (now < next_) return;
   next_ = now + (live_ ? Clock::duration(kLivePeriod) : Clock::duration(kPlainPeriod));
   drawn_ = true;

@@ -7,6 +7,8 @@
 #include <mutex>
 #include <string>
 
+#include "sim/support/provisional.hpp"
+
 namespace kraftsim::cli {
 
 class Progress {
@@ -22,20 +24,15 @@ class Progress {
   void update(std::uint64_t done, const std::string& note = {});
   /// A finding that should not wait for the report. It gets a line of its own.
   void print(const std::string& text);
-  /// A provisional answer, which replaces any that has not been shown. Answers appear at growing intervals.
-  void answer(const std::string& text);
-  /// Shows the latest one if it is due. `update` does so too.
-  void show_answer();
-  /// One would be shown now, so it is worth computing.
-  [[nodiscard]] bool wants_answer();
+  /// Offers a provisional answer, and shows the latest one if it is due. `update` does the latter too.
+  void answer(const std::string& text = {});
+  /// See ProvisionalAnswer::is_wanted.
+  [[nodiscard]] bool wants_answer() { return !silent_ && answer_.is_wanted(); }
   /// For work whose total becomes known as it proceeds.
   void set_total(std::uint64_t total);
 
  private:
   using Clock = std::chrono::steady_clock;
-
-  /// With the mutex held.
-  void show_answer(Clock::time_point now);
 
   std::string what_;
   std::uint64_t total_;
@@ -45,9 +42,7 @@ class Progress {
   std::mutex mutex_;
   Clock::time_point start_;
   Clock::time_point next_;
-  Clock::time_point next_answer_;
-  std::string answer_;
-  bool is_answer_shown_ = true;
+  scenario::ProvisionalAnswer answer_;
 };
 
 }  // namespace kraftsim::cli

@@ -15,6 +15,9 @@ nbclient = pytest.importorskip("nbclient")
 NOTEBOOKS = sorted((Path(__file__).resolve().parents[2] / "notebooks").glob("*.ipynb"))
 
 
+PROGRESS = ("kraftsim: shrinking", "so far: ")
+
+
 def texts(cell: nbformat.NotebookNode) -> list[str]:
     """What a code cell printed and returned; pieces of one stream are joined, as their number is chance."""
     out: dict[int | str, str] = {}
@@ -36,7 +39,7 @@ def test_notebook(path: Path, command: Path, monkeypatch: pytest.MonkeyPatch):
     nbclient.NotebookClient(executed, timeout=900, record_timing=False,
                             resources={"metadata": {"path": path.parent}}).execute()
     for cell in (cell for cell in executed.cells if cell.cell_type == "code"):  # progress depends on the machine
-        cell.outputs = [one for one in cell.outputs if not one.get("text", "").startswith("kraftsim: shrinking")]
+        cell.outputs = [one for one in cell.outputs if not one.get("text", "").startswith(PROGRESS)]
     if os.environ.get("KRAFTSIM_REWRITE"):
         executed.metadata = committed.metadata  # not the versions of this machine
         nbformat.write(executed, path)

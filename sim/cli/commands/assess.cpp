@@ -121,7 +121,7 @@ report::AssessmentReport simulate(scenario::ScenarioInput input, const scenario:
   Progress progress("runs", 0, flag(arguments, "quiet"));
   report::RunCounter counter;
   options.keep_going = [&, end = deadline(arguments)] {
-    progress.show_answer();
+    progress.answer();
     return !interrupted() && !end.has_passed();
   };
   options.on_progress = [&](const assess::Progress& now) {

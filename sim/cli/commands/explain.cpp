@@ -207,7 +207,7 @@ int explain_main(const Arguments& arguments) {
     std::uint64_t before = 0;  // the reruns of earlier batches
     std::uint64_t all = 0;
     options.keep_going = [&, end = deadline(arguments)] {
-      progress.show_answer();
+      progress.answer();
       return !interrupted() && !end.has_passed();
     };
     options.on_progress = [&](std::uint64_t done, std::uint64_t of) {

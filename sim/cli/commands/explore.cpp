@@ -67,9 +67,7 @@ int run(const Arguments& arguments) {
   if (!header) return kInterrupted;
   search::ExplorationSearch placements(*header, &exploration);
   command.start(placements);
-  command.run([&] {
-    return result_of(search::report_of(placements, {.ending = scenario::Ending::kInterrupted})).heading.summary;
-  });
+  command.run([&] { return search::provisional_text(placements); });
 
   report::exploration::Report report = search::report_of(placements, command.rule());
   report.wall_ns = std::chrono::duration_cast<kraft::Duration>(std::chrono::steady_clock::now() - began).count();

@@ -62,11 +62,7 @@ int forecast_and_report(const Arguments& arguments) {
   const OutputFile reserved(folder.path, "--out", OutputFile::Mode::kDirectory);
   search::ForecastSearch episodes(plan_episodes(model, command, arguments), &model);
   command.start(episodes);
-  command.run([&] {
-    const forecast::Forecast so_far =
-        estimate(episodes.plan(), episodes.outcomes(), {}, {.ending = scenario::Ending::kInterrupted});
-    return report::year::provisional_text(so_far, episodes.outcomes().size());
-  });
+  command.run([&] { return search::provisional_text(episodes); });
 
   report::year::Report report = search::report_of(episodes, command.rule());
   const std::optional<OutputError> lost = try_saving([&] { save_scenarios(report, folder); });

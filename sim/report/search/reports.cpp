@@ -56,4 +56,14 @@ report::year::Report report_of(const ForecastSearch& search, const scenario::Pas
   return summed;
 }
 
+std::string provisional_text(const ExplorationSearch& search) {
+  return result_of(report_of(search, {.ending = scenario::Ending::kInterrupted})).heading.summary;
+}
+
+std::string provisional_text(const ForecastSearch& search) {
+  const forecast::Forecast so_far =
+      estimate(search.plan(), search.outcomes(), {}, {.ending = scenario::Ending::kInterrupted});
+  return report::year::provisional_text(so_far, search.outcomes().size());
+}
+
 }  // namespace kraftsim::search

@@ -17,4 +17,8 @@ namespace kraftsim::search {
 /// It refers to the search.
 [[nodiscard]] report::year::Report report_of(const ForecastSearch& search, const scenario::PassRule& rule);
 
+/// The answer of the runs so far, in a sentence.
+[[nodiscard]] std::string provisional_text(const ExplorationSearch& search);
+[[nodiscard]] std::string provisional_text(const ForecastSearch& search);
+
 }  // namespace kraftsim::search

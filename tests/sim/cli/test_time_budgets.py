@@ -6,6 +6,7 @@ import json
 import os
 import signal
 import subprocess
+import sys
 
 import pytest
 from cli_process import BIN, GOOD, ROOT, kraftsim
@@ -50,6 +51,23 @@ def test_a_provisional_answer_comes_before_the_end(name, expected, tmp_path):
         answer = next((line for line in process.stderr if line.startswith("so far: ")), "")
         os.kill(process.pid, signal.SIGKILL)
     assert expected in answer and "PASS" not in answer
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        "explain('demo', reruns=1000000",
+        "assess('demo_like_for_like', seeds='1-40', depth=2",
+        "forecast('demo_like_for_like', episodes=100000",
+        "explore('demo'",
+    ],
+)
+def test_python_prints_provisional_answers_too(call):
+    command = [sys.executable, "-c", f"import kraftsim; kraftsim.{call}, jobs=1)"]
+    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as process:
+        answer = next((line for line in process.stderr if line.startswith("so far: ")), "")
+        process.kill()
+    assert answer and "PASS" not in answer
 
 
 @pytest.mark.parametrize("reruns", ["1", "3"])
