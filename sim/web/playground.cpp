@@ -14,11 +14,7 @@ namespace {
 
 Document list() {
   Document all;
-  for (const scenario::BuiltIn& one : scenario::built_in_scenarios()) {
-    // Reading every scenario would delay the page, and the default engine is native.
-    if (one.text.contains("\"engine\"") && needs_external_engine(scenario::read_text(one.text, kPath))) continue;
-    all["scenarios"][one.name] = one.text;
-  }
+  for (const scenario::BuiltIn& one : scenario::built_in_scenarios()) all["scenarios"][one.name] = one.text;
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
     const cluster::FaultInfo& info = cluster::info_of(kind);
     all["faults"][info.name] = Document{{info.name, scenario::parse_document(info.example)}}.dump();

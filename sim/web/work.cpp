@@ -45,7 +45,7 @@ const scenario::Member* engine_key(const Value& object) {
 
 scenario::Scenario read_for_browser(const std::string& text) {
   scenario::Scenario scenario = scenario::read_text(text, kPath);
-  if (!needs_external_engine(scenario)) return scenario;
+  if (std::ranges::none_of(scenario.clusters, cluster::uses_external_engine)) return scenario;
   const Value root = tree_of_text(text);
   const scenario::Member* const key = engine_key(root);
   const scenario::LineColumn place = scenario::line_column(text, key == nullptr ? 0 : key->name_place.begin);
@@ -110,10 +110,6 @@ Reading::Reading(Work source) : work(std::move(source)) {
   std::iota(fault_numbers.begin(), fault_numbers.end(), 0);  // NOLINT(modernize-use-ranges): libc++ 19 lacks it
   std::ranges::stable_sort(fault_numbers, {}, [&](std::size_t number) { return start_of(stated[number]); });
   scenario = std::make_shared<const scenario::Scenario>(std::move(read));
-}
-
-bool needs_external_engine(const scenario::Scenario& scenario) {
-  return std::ranges::any_of(scenario.clusters, cluster::uses_external_engine);
 }
 
 Work with_fault(Work work, const Document& fault, kraft::Duration now) {

@@ -44,8 +44,6 @@ struct Reading {
   std::vector<std::size_t> fault_numbers;      // for each of Scenario::faults, its number in `work`
 };
 
-[[nodiscard]] bool needs_external_engine(const scenario::Scenario& scenario);
-
 /// A fault without a time is injected `now`. Throws ScenarioError if it is invalid.
 [[nodiscard]] Work with_fault(Work work, const Document& fault, kraft::Duration now);
 /// These two keep the comments and the layout of the text.

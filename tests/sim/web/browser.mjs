@@ -121,7 +121,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   await user.goTo(5);
   await user.inject("crash", "broker 2");
   expect(await user.at("#sweep-stale").isVisible(), "the sweep is marked once the faults have changed");
-  await user.at("#so-many").fill("5000");
+  await user.setSeeds(5000);
   await user.at("#run-many").click();
   await user.at("#sweep-stale").waitFor({state: "hidden"});
   await user.at("#run-many").click();

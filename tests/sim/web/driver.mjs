@@ -84,9 +84,11 @@ export class User {
     await this.fill("#long", duration);
     await this.click(this.node(name));
   }
+  /// In Firefox, `fill` appends to a number.
+  setSeeds(seeds) { return this.at("#so-many").evaluate((input, count) => input.value = count, seeds); }
   async sweep(seeds) {
     await this.click("[data-opens=crowd]");
-    await this.at("#so-many").fill(String(seeds));
+    await this.setSeeds(seeds);
     await this.at("#run-many").click();
     await this.page.waitForSelector("#sweep-report[aria-busy=false]", {state: "attached"});
   }

@@ -136,8 +136,8 @@ TEST_CASE("a sweep is inconclusive until it has all its seeds") {
 
 TEST_CASE("errors are responses") {
   Session session;
-  CHECK(session.ask("inject", 1, {{"fault", {{"crash", {{"nod", "broker:1"}}}}}})["problems"][0].at("suggestion") ==
-        "node");
+  const Document misspelt = session.ask("inject", 1, {{"fault", {{"crash", {{"nod", "broker:1"}}}}}});
+  CHECK(find_by(misspelt.at("problems"), "suggestion", "node").at("pointer").get<std::string>().ends_with("/nod"));
   for (const char* what : {"dance", "inject", "end", "remove", "sweep"})
     CHECK(session.ask(what, 0, {{"number", 9}}).contains("error"));
   CHECK(Document::parse(session.playground.answer("{")).contains("error"));
@@ -150,7 +150,7 @@ TEST_CASE("errors are responses") {
 TEST_CASE("the list has the scenarios that a browser can run, and an example of each type of fault") {
   const Document list = Session().ask("list");
   CHECK(list.at("scenarios").contains("demo"));
-  CHECK_FALSE(list.at("scenarios").contains("kafka_bug_17030"));
+  for (const Document& text : list.at("scenarios")) CHECK_FALSE(text.get<std::string>().contains("\"engine\""));
   for (const auto& [type, example] : list.at("faults").items())
     CHECK(Document::parse(example.get<std::string>()).contains(type));
 }
