@@ -99,7 +99,7 @@ std::string as_html(const std::vector<Section>& sections) {
   for (const Section& section : sections) {
     if (section.blocks.empty()) continue;
     std::string title = section.title.empty() ? "" : "<h2>" + markup_text(section.title) + "</h2>";
-    if (section.is_collapsed) title = "<summary>" + title + "</summary>";
+    if (section.is_collapsed) title = fmt::format("<summary>{}</summary>", title);
     const char* const tag = section.is_collapsed ? "details" : "section";
     all += fmt::format("<{} class=\"card\"{}>{}\n", tag,
                        section.anchor.empty() ? "" : " id=\"" + markup_text(section.anchor) + '"', title);

@@ -197,7 +197,8 @@ std::string impact_phrase(const measure::Measures& measures) {
 std::string failure_phrase(const scenario::RunResult& run) {
   const bool is_of_invariant = run.verdict == scenario::Verdict::kViolated && run.invariant != "Expectation";
   if (!is_of_invariant) return run.detail;
-  return fmt::format("{} is violated at {}: {}", invariant_text(run), measure::moment(run.violated_at), run.detail);
+  return fmt::format("{} is violated at {}: {}", run.invariant.value_or("an invariant"),
+                     measure::moment(run.violated_at), run.detail);
 }
 
 Harm harm_of(const measure::Measures& measures) {

@@ -222,6 +222,7 @@ void add_sections(const scenario::Scenario& scenario, const std::vector<RunResul
 /// "pause, seed 1; KRaft digest 0123456789abcdef".
 std::string scope_text(const scenario::Scenario& scenario, const std::vector<RunResult>& runs) {
   std::vector<std::string> digests;
+  digests.reserve(runs.size());
   for (const RunResult& run : runs)
     digests.push_back(fmt::format("{} digest {}", title(run.coordination), kraft::hex(run.digest)));
   return fmt::format("{}, seed {}; {}", scenario.name, runs.front().seed, fmt::join(digests, ", "));
@@ -292,6 +293,7 @@ std::string explain_command(const scenario::Scenario& scenario, const scenario::
 
 std::string run_summary(const std::vector<scenario::RunResult>& runs) {
   std::vector<const scenario::RunResult*> worst_first;
+  worst_first.reserve(runs.size());
   for (const scenario::RunResult& run : runs) worst_first.push_back(&run);
   std::ranges::stable_sort(worst_first, [](const auto* a, const auto* b) {
     return a->verdict != b->verdict && worse_of(a->verdict, b->verdict) == a->verdict;

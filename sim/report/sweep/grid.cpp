@@ -78,6 +78,7 @@ doc::Table grid_table(const std::vector<Summary>& sides, std::span<const GridCol
   for (const auto& [metric, entry] : shown) table.header.push_back(of_entry(metric->title, entry));
   for (const Summary& summary : sides) {
     std::vector<doc::Cell> cells;
+    cells.reserve(summary.side->point.size());
     for (const PointValue& value : summary.side->point) cells.emplace_back(value.value);
     const std::string losses = passes_with_loss({&summary, 1});
     const bool is_clean = summary.verdicts.held == summary.side->runs.size() && losses.empty();

@@ -54,7 +54,7 @@ doc::Items client_latency_items(const measure::Measures& measures) {
     if (hidden_by(measures, measure::Subject::kClients)) figures += " (lower bounds)";
     const std::string entry = measure::distinction(data.clients, client);
     items.push_back({.label = reads ? "end-to-end latency" : "produce latency",
-                     .text = (entry.empty() ? "" : entry + ": ") + figures});
+                     .text = entry.empty() ? figures : fmt::format("{}: {}", entry, figures)});
   }
   return items;
 }
