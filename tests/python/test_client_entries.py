@@ -86,7 +86,7 @@ def test_an_entry_that_a_variant_lacks_passes_no_limit(command: Path, tmp_path: 
 def test_a_sweep_has_the_quantiles_of_each_entry(command: Path, tmp_path: Path, compared: kraftsim.Comparison) -> None:
     options = ("sweep", "--metric", "produce_latency")
     text = output(command, tmp_path, SCENARIO, *options, "--save", "a.runs")
-    assert all(f"produce_latency of clients:{name}" in text for name in NAMES)
+    assert all(f"produce latency of clients:{name}" in text for name in NAMES)
     result = json.loads(output(command, tmp_path, SCENARIO, *options, "--save", "a.runs", "--format", "json"))
     [configuration] = result["configurations"]
     metric = configuration["metrics"]["produce_latency"]

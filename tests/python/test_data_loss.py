@@ -1,6 +1,5 @@
 """Every report distinguishes a run that passed but lost data from one that lost nothing."""
 
-import json
 import pickle
 import re
 

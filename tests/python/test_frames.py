@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-import json
 import pickle
-import re
 from datetime import timedelta
 
 import kraftsim
 import numpy
 import pandas
 import pytest
-from report_pages import charts
 from kraftsim import spec
+from report_pages import charts
 
 PAUSES = ["1500ms", timedelta(seconds=3), "500ms", "30s"]
 ASCENDING = ["500ms", "1500ms", "3s", "30s"]

@@ -1,8 +1,5 @@
 """The plot and the HTML charts of the latency of records."""
 
-import json
-import re
-
 import kraftsim
 import pytest
 from report_pages import charts

@@ -197,7 +197,7 @@ def test_parts_with_different_limits_are_not_merged(tmp_path):
 
 
 def test_an_explanation_without_a_cause_says_why(tmp_path):
-    found = json.loads(command("explain", "election_leader_killed", "--reruns=4", "--forks=0", "--format=json").stdout)
+    found = json.loads(command("explain", "election_leader_killed", "--reruns=0", "--forks=0", "--format=json").stdout)
     assert "too few reruns" in found["summary"] and found["reasons"] == []
 
 
@@ -218,7 +218,7 @@ def test_a_table_is_not_printed_as_json():
     [
         ("run", {}),
         ("sweep", {"seeds": "1-2"}),
-        ("explain", {"reruns": 2, "forks": 0}),
+        ("explain", {"reruns": 4, "forks": 0}),
         ("assess", {"only": "crash", "seeds": [1], "suggestions": False}),
         ("forecast", {"episodes": 20}),
     ],

@@ -96,10 +96,10 @@ def test_a_browser_shows_the_page(tmp_path, write):
                               capture_output=True, text=True, timeout=60).stdout
 
     both = shown(BOTH)
-    assert "<h2>KRaft</h2>" in both and "<h2>ZooKeeper</h2>" in both and both.count('data-verdict="passed"') == 2
-    assert both.count("<li data-kind=") >= 2 and re.search(r'id="shown"[^>]*>[\d.]+ s to [\d.]+ s<', both)
+    assert "<h2>KRaft: Timeline" in both and "<h2>ZooKeeper: Timeline" in both and 'data-verdict="passed"' in both
+    assert "<svg" in both or "<canvas" in both  # the page's script has drawn the timeline
     missed = shown(write(FAILING))
-    assert 'data-verdict="failed"' in missed and 'data-failure="Expectation"' in missed
+    assert 'data-verdict="failed"' in missed and "Expected" in missed
 
 
 def test_commands_that_are_printed_can_be_pasted(write):

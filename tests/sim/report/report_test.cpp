@@ -146,7 +146,7 @@ TEST_CASE("a configuration has the metrics of its metadata mode") {
     for (const measure::Metric& metric : measure::metrics()) {
       const bool has = !metric.only || *metric.only == side.coordination;
       const std::string row = "\n" + side.label + "," + line(side.coordination) + "," + std::string(metric.name) + ",";
-      CHECK((table.find(row) != std::string::npos) == has);
+      CHECK(table.contains(row) == has);
       CHECK(json["configurations"][i]["metrics"].contains(metric.name) == has);
     }
   }

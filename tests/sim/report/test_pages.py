@@ -36,7 +36,7 @@ def test_a_page_has_every_event_as_the_trace_has_it(tmp_path, coordination):
     ]
     expected = []
     notes: dict[int, list[str]] = {}
-    for at, event, cause, node, kind, text in lines:
+    for at, event, cause, _node, kind, text in lines:
         if kind == "note" and expected and expected[-1][0] == event:
             notes.setdefault(len(expected) - 1, []).extend(
                 part for part in text.split("; ") if not re.match(r"wake |(then )?\d+->\d+ ", part)
@@ -190,7 +190,7 @@ def test_pages_in_a_browser(tmp_path, browser):
         "grid": f"sweep demo --seeds 1-3 --set /expect=[] --set /duration=15s --set '/faults={pause}' {grid}",
         "explain": "explain demo_like_for_like --coordination kraft",
         "assess": "assess demo_like_for_like --seeds 1",
-        "forecast": "forecast demo_like_for_like --coordination kraft --years 3",
+        "forecast": f"forecast demo_like_for_like --coordination kraft --episodes 60 --out {tmp_path}",
         "swarm": f"swarm --seeds 1-20 --out {tmp_path}",
         "explore": f"explore operation_failover --faults crash --from 1s --to 1050ms --out {tmp_path}",
         "incident": f"incident {min((tmp_path / 'logs').iterdir())}",

@@ -26,7 +26,7 @@ def test_every_output_agrees_on_a_degraded_end(seed):
     statuses = {row["area"]: row["status"] for row in result["impact"]}
     assert (statuses.get("final_state") == "affected") == bool(items) == bool(result["metrics"]["degraded_at_end"])
     assert (result["expect"][0]["passed"] is False) == bool(items)
-    assert ("ends degraded" in " ".join(on_scenario("run", scenario).split())) == bool(items)
+    assert ("observed degraded" in " ".join(on_scenario("run", scenario).split())) == bool(items)
     text = " ".join(on_scenario("run", scenario, "--verbose").split())
     assert all(f"waits for {item['waits_for']}" in text for item in items.values())
 

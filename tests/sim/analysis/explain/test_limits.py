@@ -1,9 +1,9 @@
 """`explain` of a failed expectation measures the limited metric, and offers only changes with which it passes."""
 
 import json
-import re
 import os
 import random
+import re
 import shlex
 import subprocess
 

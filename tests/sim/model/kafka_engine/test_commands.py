@@ -22,11 +22,11 @@ def test_a_known_bug_is_reported_by_name(kafka_engine, tmp_path):
     log, page, saved = tmp_path / "kafka.log", tmp_path / "run.html", tmp_path / "sweep.runs"
     run = kraftsim("run", BUG, "--engine", "kafka", "--kafka-log", log, "--html", page)
     assert run.returncode == 1, run.stderr
-    assert re.search(r"KRaft: failed \(\w+; known Kafka bug stale_voter_set\)", run.stdout)
-    assert "engine: kafka (Apache Kafka 4.4.0)" in run.stdout
-    assert re.search(r"reproduce  kraftsim run .* --engine kafka\n", run.stdout)
+    assert re.match(r"FAIL \w+ is violated .*? \(known Kafka bug stale_voter_set\)", " ".join(run.stdout.split()))
+    assert "Engine  kafka (Apache Kafka 4.4.0)" in run.stdout
+    assert re.search(r"Repeat  kraftsim run .* --engine kafka\n", run.stdout)
     assert re.search(r"^ +-?\d+\.\d{6} controller \d INFO  \S+: ", log.read_text(), re.MULTILINE)
-    assert re.search(r'"name": ?"stale_voter_set"', page.read_text())
+    assert "known Kafka bug stale_voter_set" in page.read_text()
 
     options = ("--grid", "/engine=native,kafka", "--seeds", "1-2", "--jobs", "1", "--save", saved)
     sweep = kraftsim("sweep", BUG, *options, "--format", "json")
@@ -37,12 +37,14 @@ def test_a_known_bug_is_reported_by_name(kafka_engine, tmp_path):
     assert f"digest {kafka['failures'][0]['digest']}" in run.stdout  # logging does not change a run
     bug = next(bug for bug in kafka["known_bugs"] if bug["name"] == "stale_voter_set")
     assert (bug["violations"], bug["first_seed"]) == (kafka["failed"], "1")
-    assert f"Known Kafka bug stale_voter_set in {bug['runs']} of 2 runs" in kraftsim("merge", saved).stdout
+    assert f"Known Kafka bug stale_voter_set in {bug['runs']} of 2 runs" in " ".join(
+        kraftsim("merge", saved, "--verbose").stdout.split()
+    )
 
 
 def test_the_native_engine_passes_the_scenario_of_the_bug():
     done = kraftsim("run", BUG, "--engine", "native")
-    assert done.returncode == 0 and "engine:" not in done.stdout
+    assert done.returncode == 0 and "Engine" not in done.stdout
 
 
 @pytest.mark.nightly
@@ -90,7 +92,7 @@ def test_a_bug_that_is_declared_fixed_is_unexplained_and_replays_with_the_log(ka
     scenario, log = "scenarios/kafka_bug_observer_busy_loop.json", tmp_path / "kafka.log"
     options = ("--engine", "kafka", "--kafka-home", jars, "--fixed-bug", "observer_busy_loop")
     done = kraftsim("replay", scenario, *options, "--kafka-log", log)
-    assert done.returncode == 1 and "violates NoBusyLoop" in done.stdout, done.stderr
+    assert done.returncode == 1 and "violates NoBusyLoop" in " ".join(done.stdout.split()), done.stderr
     assert "Kafka bug observer_busy_loop" not in done.stdout
     assert "[RaftManager id=4]" in log.read_text()
 
