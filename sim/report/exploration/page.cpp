@@ -106,9 +106,10 @@ void add_worst(const Report& report, doc::Page& page) {
                              : &worst == longest_of(report).second ? 0
                                                                    : 1,
                      .details = worst.value == 0 ? doc::Items() : worst_items(report, worst)});
-      // The brief form has every value, but the details of only two.
-      if (all.size() > 1 && all.back().rank > 0) {
-        for (doc::Item& detail : all.back().details) detail.rank = doc::kVerbose;
+      // The brief form has every value, but only the details of the longest outage and the command of the first value.
+      for (doc::Item& detail : all.back().details) {
+        const bool is_command = &detail == &all.back().details.back();
+        if (all.back().rank > 0 && (all.size() > 1 || !is_command)) detail.rank = doc::kVerbose;
       }
       if (worst.value > 0)
         add_plots(report.plan, metric, worst,

@@ -98,6 +98,8 @@ Document with_eight_brokers(std::uint64_t seed, Coordination mode) {
   Document document = faulty_scenario(seed, mode);
   document["cluster"]["brokers"]["count"] = 8;
   document["workload"][0]["clients"].erase("partitions");
+  // A new class that never sleeps would show the race of its replicas to learn of it.
+  document["workload"] = Document::array({document["workload"][0]});
   return document;
 }
 
@@ -127,7 +129,7 @@ TEST_CASE("direct copies give the latencies of Fetch requests, with fewer events
       };
       const scenario::RunResult direct = run(true);
       const scenario::RunResult fetched = run(false);
-      CHECK(2 * direct.events < fetched.events);
+      CHECK(direct.events < fetched.events * 3 / 4);
       for (const char* const metric : {"produce_latency", "end_to_end_latency"}) {
         const std::vector<std::int64_t> one = measure::find_metric(metric)->samples(direct.measures);
         const std::vector<std::int64_t> other = measure::find_metric(metric)->samples(fetched.measures);

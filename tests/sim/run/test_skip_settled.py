@@ -224,7 +224,7 @@ def test_a_controlled_shutdown_times_out_in_skipped_time(workload):
         ("isolate", "active_controller"),
     ],
 )
-def test_a_lasting_outage_costs_no_more_events_if_it_is_longer(kind, node, mode):
+def test_an_hour_of_a_lasting_outage_costs_few_events(kind, node, mode):
     def events(hours):
         if kind == "crash":
             outage = fault(5, "crash", node, restart_after=f"{hours}h")
@@ -234,7 +234,7 @@ def test_a_lasting_outage_costs_no_more_events_if_it_is_longer(kind, node, mode)
         scenario["workload"][0]["clients"]["consumers"] = 1
         return run(scenario)["events"]
 
-    assert events(20) < 1.3 * events(2)
+    assert (events(20) - events(2)) / 18 < 1000  # simulating it takes more than 30,000
 
 
 def test_a_long_session_expires_in_skipped_time():
