@@ -78,6 +78,12 @@ bool has_short_metadata_retention(const cluster::ClusterSpec& spec) {
   });
 }
 
+bool has_disruptive_voters(const cluster::ClusterSpec& spec) {
+  return spec.coordination == Coordination::kKraft &&
+         std::ranges::any_of(spec.coordinators,
+                             [](const cluster::NodeSpec& node) { return !keys::kQuorumPreVote.enabled(node.config); });
+}
+
 Duration longest_retry(const cluster::ClusterSpec& spec) {
   Duration longest = reaction_time(spec);
   for (const cluster::NodeSpec& broker : spec.brokers) {

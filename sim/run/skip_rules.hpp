@@ -17,6 +17,8 @@ inline constexpr Duration kFirstSkipCheck = std::chrono::seconds(6);
                                                               const cluster::ClusterSpec& spec);
 /// With these settings, a node that is missing for hours can fall behind the start of the metadata log.
 [[nodiscard]] bool has_short_metadata_retention(const cluster::ClusterSpec& spec);
+/// Without pre-vote, a voter that reaches no leader raises its epoch for as long as that lasts.
+[[nodiscard]] bool has_disruptive_voters(const cluster::ClusterSpec& spec);
 /// The time in which every timeout and retry of clients and replicas has had its turn, apart from a client's search
 /// for other brokers.
 [[nodiscard]] Duration longest_retry(const cluster::ClusterSpec& spec);

@@ -187,6 +187,9 @@ void TimeSkipper::before_due(std::uint32_t kind, model::Cluster& cluster) {
 
 void TimeSkipper::after_event(const std::vector<cluster::Observation>& observations, std::size_t faults,
                               model::Cluster& cluster) {
+  for (const cluster::Observation& observation : observations) {
+    if (holds_alternative<cluster::RoundStarted>(observation.fact)) last_round_at_ = observation.at;
+  }
   const bool has_resumed = is_data_suspended() && !cluster.data().is_suspended();
   if (std::exchange(faults_, faults) != faults || has_resumed ||
       !std::ranges::all_of(observations, time_skipping::is_routine)) {
@@ -273,6 +276,7 @@ Time TimeSkipper::suspend_control(model::Cluster& cluster, const RunState& run) 
   const Duration quiet = now - disturbed_at_;
   const Time later = now + quiet / 4;
   if (quiet < fencing_time(*spec_)) return disturbed_at_ + fencing_time(*spec_);
+  if (last_round_at_ > now - fencing_time(*spec_) / 2 && has_disruptive_voters(*spec_)) return later;
   const std::vector<NodeId> nodes = servers_of(*spec_);
   Steadiness steadiness = steadiness_among(nodes, world);
   const bool lacks_node = steadiness != Steadiness::kFlowing ||

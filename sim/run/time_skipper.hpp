@@ -69,6 +69,7 @@ class TimeSkipper {
   kraft::Rng rng_{0};
   Duration least_sample_{};
   Duration longest_retry_{};
+  Time last_round_at_ = Time::min();  // of an election
   Duration longest_timeout_{};
   Duration longest_wait_{};
   Time start_{};

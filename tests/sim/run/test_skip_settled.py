@@ -83,7 +83,7 @@ def distance(first, second, resolution):
 def resolution_of(metric, unit, scenario):
     if metric.startswith("records_") or metric == "consumer_lag":
         return WRITES_RESOLVED * RECORDS_PER_WRITE[scenario["workload"][0]["clients"].get("rate")]
-    if metric == "failed_writes_ppm":
+    if metric in ("failed_writes_ppm", "late_writes_ppm"):
         return WRITES_RESOLVED * 1e6 / int(scenario["duration"].removesuffix("s"))
     named = (value for prefix, value in RESOLUTION_BY_PREFIX.items() if metric.startswith(prefix))
     return next(named, RESOLUTION_BY_UNIT[unit])
