@@ -21,14 +21,16 @@ std::unique_ptr<const explore::Exploration> exploration_of(const GivenScenario& 
 
 /// `arguments` are those of search::Invocation.
 std::string plan_placements(const GivenScenario& given, const OptionTexts& texts, const SeedRanges& seeds,
-                            const GivenInvocation& arguments, int jobs, const PropertyArguments& predicate) {
+                            const GivenInvocation& arguments, int jobs, const PropertyArguments& predicate,
+                            std::optional<double> seconds) {
+  const scenario::Deadline end = deadline_of(seconds);
   const auto exploration = exploration_of(given, texts);
   const PythonProperty property(predicate, exploration->path());
   const std::optional<search::Header> header = away_from_python(
       [&](const std::atomic<bool>& going) {
         return search::plan_exploration(
             *exploration, scenario::SeedList::of(ranges_of(seeds)), invocation_of(arguments),
-            {.jobs = jobs, .keep_going = [&] { return going.load(); }, .property = property.get()});
+            {.jobs = jobs, .keep_going = [&] { return going.load(); }, .property = property.get()}, end);
       },
       [] {});
   if (!header) throw std::logic_error("only a signal stops the planning, and that raises an exception");

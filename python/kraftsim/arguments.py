@@ -37,6 +37,14 @@ def in_seconds(name: str, duration: Duration | None) -> float | None:
     return nanoseconds(name, duration) / SECOND_NS
 
 
+def budget_seconds(time_limit: Duration | None) -> float | None:
+    """Converts and checks a time budget."""
+    seconds = in_seconds("time_limit", time_limit)
+    if seconds is not None and not seconds > 0:
+        raise ValueError(f"time_limit: expected a positive duration, got {time_limit!r}")
+    return seconds
+
+
 def with_seconds(name: str, value: Any) -> Any:
     """Replaces numbers, at any depth, with the text that a scenario has for so many seconds."""
     value = plain(value)

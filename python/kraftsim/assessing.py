@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from . import _core
-from .arguments import Duration, FilePath, in_seconds, plain
+from .arguments import Duration, FilePath, budget_seconds, plain
 from .assessments import Assessment
 from .request import Limits, input_of, limit_texts, parsed_settings, request, setting_texts
 from .results import Interrupted
@@ -82,7 +82,7 @@ def assess(
         "save_scenario": "" if save_scenario is None else os.fspath(save_scenario),
         "anonymise": anonymise,
         "jobs": checked_jobs(jobs),
-        "seconds": (seconds := in_seconds("time_limit", time_limit)),
+        "seconds": (seconds := budget_seconds(time_limit)),
     }
     paths, text, changes = given_cluster(cluster, more, settings)
     if text is not None and (anonymise or save_scenario is not None):

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Literal, NamedTuple
 
 from . import _core
-from .arguments import Duration, FilePath, duration_text, in_seconds, nanoseconds
+from .arguments import Duration, FilePath, budget_seconds, duration_text, nanoseconds
 from .engine import EngineError
 from .engine_choice import choose, engine_for, load_to_run, one_mode, warn_of, with_result
 from .interface import Result
@@ -115,7 +115,7 @@ def tune(
     """
     loaded = load_to_run(scenario, coordination, engine, kafka_home)
     flags = _changed(tune, false_failovers=false_failovers, metric=metric, coordination=coordination)
-    seconds = in_seconds("time_limit", time_limit)
+    seconds = budget_seconds(time_limit)
     asked = request("tune", loaded, **flags, **budget_flag(seconds))
     with engine_for(one_mode(loaded, coordination)):
         rendered, stopped = _core.tune(

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import _core
-from .arguments import SECOND_NS, Duration, duration_text, in_seconds, nanoseconds
+from .arguments import SECOND_NS, Duration, budget_seconds, duration_text, nanoseconds
 from .engine_choice import engine_for, load_to_run, one_mode
 from .interface import Result, Verdict
 from .kafka_home import Directory
@@ -104,7 +104,7 @@ def explain(scenario: Source, seed: int | None = None, *, event: str | None = No
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
     at_ns = None if at is None else nanoseconds("at", at)
     seed = None if seed is None else checked(seed)
-    seconds = in_seconds("time_limit", time_limit)
+    seconds = budget_seconds(time_limit)
     asked = request("explain", scenario, coordination=coordination, event=event, metric=metric, reruns=reruns,
                     forks=forks, at=None if at_ns is None else duration_text(at_ns), **budget_flag(seconds))
     with engine_for(one_mode(scenario, coordination)):

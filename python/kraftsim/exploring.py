@@ -100,7 +100,9 @@ def explore(  # noqa: PLR0913
     invocation = asked, "", argument(home)
     with engine_choice.ready(chosen.releases, home):
         predicate = checked.for_core(home) if checked else None
-        header = _core.plan_exploration(given, options, ranges, invocation, checked_jobs(jobs), predicate)
+        header = _core.plan_exploration(
+            given, options, ranges, invocation, checked_jobs(jobs), predicate, course.seconds_left
+        )
     work = WholeWork(_core.ExplorationSearch, (header, given, options), chosen.releases, home)
     text = input_of(loaded.path, loaded._text)
     return drive(work, course, lambda core, wall_ns: Exploration(core, wall_ns, text), checked)

@@ -15,7 +15,7 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any, Protocol, TypeGuard
 
 from . import _core, elsewhere, engine_choice
-from .arguments import FilePath, in_seconds
+from .arguments import FilePath, budget_seconds
 from .engine import EngineError
 from .interface import Result
 from .kafka_home import KafkaHome, selected
@@ -92,7 +92,7 @@ class Course:
         """From the arguments of a function that has these keywords."""
         given = (arguments[name] for name in ("jobs", "progress", "executor", "shard", "resume", "save"))
         jobs, progress, executor, shard, resume, save = given
-        tolerance, seconds = arguments.get("max_inconclusive", 0), in_seconds("time_limit", arguments.get("time_limit"))
+        tolerance, seconds = arguments.get("max_inconclusive", 0), budget_seconds(arguments.get("time_limit"))
         return Course(jobs, progress, executor, shard, resume, save, tolerance, seconds, time.monotonic_ns())
 
     @property

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from . import _core, saving
-from .arguments import Duration, in_seconds
+from .arguments import Duration, budget_seconds
 from .commands import replay_loaded
 from .engine import EngineError
 from .engine_choice import engine_for, load_to_run, one_mode, with_result
@@ -83,7 +83,7 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     scenario found so far.
     """
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
-    path, seconds = _beside(scenario, "<shrunk>"), in_seconds("time_limit", time_limit)
+    path, seconds = _beside(scenario, "<shrunk>"), budget_seconds(time_limit)
     planned = one_mode(scenario, coordination)
     home = scenario._home if planned.releases else None
     checked = Property.of(holds, fails)

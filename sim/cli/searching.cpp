@@ -66,7 +66,7 @@ void warn_of_damage(const search::Driver& driver) {
 
 SearchCommand::SearchCommand(const Arguments& arguments)
     : arguments_(&arguments),
-      deadline_(deadline(arguments)),
+      deadline_(cli::deadline(arguments)),
       file_(output(arguments, "save", OutputFile::Mode::kAppend)) {
   static_cast<void>(max_inconclusive(arguments));
   watch_for_interrupt();

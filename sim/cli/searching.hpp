@@ -34,6 +34,7 @@ class SearchCommand {
   void start(search::Search& search);
   /// False after Ctrl-C or the end of --for, which began when this object was constructed.
   [[nodiscard]] bool keep_going() const;
+  [[nodiscard]] const scenario::Deadline& deadline() const { return deadline_; }
   /// Runs what is missing, while it may. `answer` gives the provisional answer, or nothing if there is none yet.
   void run(const std::function<std::string()>& answer = {});
 

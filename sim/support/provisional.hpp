@@ -9,6 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "sim/support/threads.hpp"
+
 namespace kraftsim::scenario {
 
 /// Answers appear at growing intervals from its construction on, and none twice in a row. Any thread may use it.
@@ -49,7 +51,7 @@ class ProvisionalAnswer {
     return time + std::min<Clock::duration>(time - began_, kLongestInterval);
   }
 
-  std::mutex mutex_;
+  Mutex mutex_;
   Clock::time_point began_ = Clock::now();
   Clock::time_point due_ = began_ + kFirstAfter;
   Clock::time_point wanted_at_ = due_;

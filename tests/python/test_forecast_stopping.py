@@ -62,3 +62,10 @@ def test_a_variant_runs_only_in_the_modes_that_it_changes():
 def test_a_time_limit_passes_nothing(analysis):
     with pytest.raises(kraftsim.CheckFailed, match="INCONCLUSIVE"):
         kraftsim.check(getattr(kraftsim, analysis)("demo_like_for_like", time_limit="1ms"))
+
+
+@pytest.mark.parametrize("analysis", ["sweep", "explain", "assess", "forecast", "explore"])
+@pytest.mark.parametrize("seconds", [0, -1, float("nan")])
+def test_a_time_limit_must_be_positive(analysis, seconds):
+    with pytest.raises(ValueError, match="time_limit: expected a positive duration"):
+        getattr(kraftsim, analysis)("demo_like_for_like", time_limit=seconds)

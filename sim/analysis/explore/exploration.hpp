@@ -51,13 +51,13 @@ class Exploration {
   /// Runs each seed without a placed fault, and counts its placements. None if it was stopped. Throws EngineError, or
   /// OptionError for too many seeds.
   [[nodiscard]] std::optional<Plan> plan(const scenario::SeedList& seeds, const SearchOptions& options) const;
+  /// It has no placements.
+  [[nodiscard]] Plan empty_plan(const scenario::SeedList& seeds, const SearchOptions& options) const;
   /// Runs the positions of `wanted` that are missing, and adds them to `parts`.
   SearchOutcome run_missing(const Plan& plan, Parts& parts, scenario::Positions wanted,
                             const SearchOptions& options) const;
 
  private:
-  [[nodiscard]] Plan empty_plan(const scenario::SeedList& seeds, const SearchOptions& options) const;
-
   std::string path_;
   std::optional<cluster::Coordination> only_;
   Settings settings_;

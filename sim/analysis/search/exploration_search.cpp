@@ -20,13 +20,19 @@ explore::Plan saved_exploration_plan(const Header& header) {
 }  // namespace
 
 std::optional<Header> plan_exploration(const explore::Exploration& exploration, const scenario::SeedList& seeds,
-                                       const Invocation& invocation, const Execution& execution) {
-  std::optional<explore::Plan> plan = exploration.plan(
-      seeds, {.jobs = execution.jobs, .keep_going = execution.keep_going, .property = execution.property});
-  if (!plan) return std::nullopt;
+                                       const Invocation& invocation, const Execution& execution,
+                                       const scenario::Deadline& deadline) {
+  const explore::SearchOptions options{.jobs = execution.jobs,
+                                       .keep_going = [&] { return execution.keep_going() && !deadline.has_passed(); },
+                                       .property = execution.property};
+  std::optional<explore::Plan> plan = exploration.plan(seeds, options);
+  const bool is_planned = plan.has_value();
+  if (!is_planned && !deadline.has_passed()) return std::nullopt;
+  if (!is_planned) plan = exploration.empty_plan(seeds, options);
   plan->identity += invocation.build_changes;
   return Header::of_this_build(Kind::kExploration, invocation.command,
                                {{"plan", saved_plan(*plan)},
+                                {"is_planned", is_planned},
                                 {"path", exploration.path()},
                                 {"kafka_home_argument", invocation.kafka_home_argument}});
 }

@@ -8,14 +8,15 @@
 #include "sim/analysis/explore/exploration.hpp"
 #include "sim/analysis/explore/saved.hpp"
 #include "sim/analysis/search/part_search.hpp"
+#include "sim/support/deadline.hpp"
 
 namespace kraftsim::search {
 
-/// Runs each seed without a placed fault to find the placements. None if it was stopped. Throws EngineError or
-/// OptionError.
+/// Runs each seed without a placed fault to find the placements. None if it was interrupted. If the deadline
+/// passes first, the search is not planned. Throws EngineError or OptionError.
 [[nodiscard]] std::optional<Header> plan_exploration(const explore::Exploration& exploration,
                                                      const scenario::SeedList& seeds, const Invocation& invocation,
-                                                     const Execution& execution);
+                                                     const Execution& execution, const scenario::Deadline& deadline);
 
 class ExplorationSearch final : public PartSearch<explore::Parts, &explore::parse_part> {
  public:
@@ -28,6 +29,7 @@ class ExplorationSearch final : public PartSearch<explore::Parts, &explore::pars
 
   [[nodiscard]] Header header() const override { return header_; }
   [[nodiscard]] std::string unit() const override;
+  [[nodiscard]] bool is_planned() const override { return header_.json.value("is_planned", true); }
   [[nodiscard]] std::optional<kraft::Duration> default_budget() const override;
   std::optional<external::EngineError> run(const Pieces& pieces, const Execution& execution) override;
 

@@ -36,14 +36,14 @@ void add_all_options(Options& options) {
 
 /// None after Ctrl-C.
 std::optional<search::Header> make_plan(const explore::Exploration& exploration, const search::Invocation& invocation,
-                                        const Arguments& arguments) {
+                                        const Arguments& arguments, const scenario::Deadline& deadline) {
   Progress progress("placements", 0, flag(arguments, "quiet"));
   const auto keep_going = [&] {
     progress.update(0, "finding the instants");
     return !interrupted();
   };
   return plan_exploration(exploration, seed_list(arguments), invocation,
-                          {.jobs = jobs(arguments), .keep_going = keep_going});
+                          {.jobs = jobs(arguments), .keep_going = keep_going}, deadline);
 }
 
 int run(const Arguments& arguments) {
@@ -63,9 +63,12 @@ int run(const Arguments& arguments) {
   warn(arguments, exploration.scenario());
 
   const auto began = std::chrono::steady_clock::now();
-  const std::optional<search::Header> header = make_plan(exploration, invocation, arguments);
+  const std::optional<search::Header> header = make_plan(exploration, invocation, arguments, command.deadline());
   if (!header) return kInterrupted;
   search::ExplorationSearch placements(*header, &exploration);
+  if (!placements.is_planned()) {
+    announce(arguments, "note: --for ended before all instants were found; narrow the window with --from and --to");
+  }
   command.start(placements);
   command.run([&] { return search::provisional_text(placements); });
 

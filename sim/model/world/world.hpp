@@ -205,7 +205,9 @@ class World {
   void stop(NodeId node);
   /// The node's present process has been asked to stop.
   void announce_stop(NodeId node) { at(node).stopping_boot = at(node).boot(); }
-  [[nodiscard]] bool is_stopping(NodeId node) const { return exists(node) && at(node).stopping_boot == at(node).boot(); }
+  [[nodiscard]] bool is_stopping(NodeId node) const {
+    return exists(node) && at(node).stopping_boot == at(node).boot();
+  }
   /// Freezes the process for `length`; overlapping pauses end with the last.
   void pause(NodeId node, Duration length);
   /// Cuts one direction of a link; cuts count, so that each needs a heal of its own.

@@ -243,7 +243,8 @@ std::string cause_of(const measure::Measures& measures, const measure::Entry& ev
   if (faults.size() > 1 && std::ranges::all_of(faults, is_step)) faults = {*faults.rbegin()};
   std::vector<std::string> sentences;
   if (!faults.empty()) sentences.push_back(run_answer::fault_sentence(measures, *faults.begin()));
-  if (faults.size() > 2) sentences.push_back(fmt::format("{} more faults contribute.", faults.size() - 2));
+  if (faults.size() == 3) sentences.emplace_back("One more fault contributes.");
+  if (faults.size() > 3) sentences.push_back(fmt::format("{} more faults contribute.", faults.size() - 2));
   if (faults.size() > 1) sentences.push_back(run_answer::fault_sentence(measures, *faults.rbegin()));
   if (std::string mechanism = run_answer::mechanism_of(measures, event, !faults.empty()); !mechanism.empty())
     sentences.push_back(doc::sentence(std::move(mechanism)));

@@ -34,6 +34,14 @@ def test_a_result_that_its_budget_ends_is_inconclusive(name, tmp_path):
     assert json.loads(done.stdout)["verdict"] == "inconclusive"
 
 
+def test_the_budget_of_an_exploration_includes_the_search_for_its_instants(tmp_path):
+    saved = tmp_path / "instants.runs"
+    options = ("--for", "200ms", "--save", saved, "--out", tmp_path, "--set", "/duration=6h")
+    done = kraftsim("explore", "demo_like_for_like", *options)
+    assert done.returncode == 4 and "time budget ended" in done.stdout and "--from and --to" in done.stderr
+    assert not saved.exists() or saved.read_text() == ""
+
+
 def test_a_forecast_without_a_plan_saves_nothing(tmp_path):
     saved = tmp_path / "year.runs"
     done = kraftsim(*arguments_of("forecast", tmp_path), "--for", "1ms", "--save", saved)
