@@ -70,11 +70,11 @@ class Trio {
       });
     }
   }
-  /// One message of the `which`th pair that has one; false: there is none.
-  bool deliver(std::size_t which) {
+  /// One message of the `which`th pair that has one, unless it is for `deaf`; false: there is none.
+  bool deliver(std::size_t which, NodeId deaf = kNobody) {
     std::vector<Pair> waiting;
     for (const auto& [pair, messages] : wires_) {
-      if (!messages.empty()) waiting.push_back(pair);
+      if (!messages.empty() && pair.second != deaf) waiting.push_back(pair);
     }
     if (waiting.empty()) return false;
     const auto [from, to] = waiting[which % waiting.size()];
@@ -219,6 +219,7 @@ TEST_CASE("property: whoever is elected from the ISR has all that was acknowledg
     kraft::Rng rng(seed);
     Trio trio({{keys::kReplicaLagTimeMax.name, 2000},
                {keys::kMinInsyncReplicas.name, static_cast<std::int64_t>(1 + seed % 2)}});
+    const NodeId slow = seed % 4 < 2 ? trio.nodes().front() : kNobody;  // it stays behind, and out of the ISR
     for (int step = 0; step < 400; ++step) {
       const NodeId node = trio.nodes()[rng.below(3)];
       switch (rng.below(8)) {
@@ -235,7 +236,11 @@ TEST_CASE("property: whoever is elected from the ISR has all that was acknowledg
           trio.change(std::move(left), leader);
           break;
         }
-        default: trio.deliver(rng.below(9)); break;
+        default: {
+          const bool reaches_all = rng.chance(1, 8);
+          trio.deliver(rng.below(9), reaches_all ? kNobody : slow);
+          break;
+        }
       }
       INFO("seed ", seed, " step ", step);
       REQUIRE(trio.lost() == 0);
