@@ -9,6 +9,7 @@
 #include "sim/report/sweep/page.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/values.hpp"
+#include "sim/support/duration_text.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
@@ -52,13 +53,22 @@ double largest_median(const std::vector<Summary>& sides, const GridColumn& colum
   return static_cast<double>(most);
 }
 
-/// The values of one parameter, in the order of the grid.
+/// Of a number or a duration.
+std::optional<double> size_of(const std::string& value) {
+  if (const auto length = scenario::parse_duration(value).value) return static_cast<double>(length->count());
+  const scenario::Document number = scenario::setting_value(value);
+  return number.is_number() ? std::optional(number.get<double>()) : std::nullopt;
+}
+
+/// The values of one parameter: ascending if all have a size, and otherwise in the order of the grid.
 std::vector<std::string> values_of(const std::vector<Summary>& sides, std::size_t parameter) {
   std::vector<std::string> values;
   for (const Summary& summary : sides) {
     const std::string& value = summary.side->point[parameter].value;
     if (std::ranges::count(values, value) == 0) values.push_back(value);
   }
+  if (std::ranges::all_of(values, &std::optional<double>::has_value, size_of))
+    std::ranges::stable_sort(values, {}, size_of);
   return values;
 }
 
@@ -119,6 +129,7 @@ doc::Plot line_plot(const std::vector<Summary>& sides, const GridColumn& column)
       series.points.push_back({x_of(summary.side->point[0].value), static_cast<double>(median->value) / top,
                                shown_label(*summary.side) + ": " + sample_text(median, unit), median->open});
     }
+    std::ranges::stable_sort(series.points, {}, &doc::Plot::Point::x);
   }
   return plot;
 }
