@@ -24,7 +24,7 @@ def test_a_known_bug_is_reported_by_name(kafka_engine, tmp_path):
     assert run.returncode == 1, run.stderr
     assert re.match(r"FAIL \w+ is violated .*? \(known Kafka bug stale_voter_set\)", " ".join(run.stdout.split()))
     assert "Engine  kafka (Apache Kafka 4.4.0)" in run.stdout
-    assert re.search(r"Repeat  kraftsim run .* --engine kafka\n", run.stdout)
+    assert re.search(r"Repeat +kraftsim run .* --engine kafka\n", run.stdout)
     assert re.search(r"^ +-?\d+\.\d{6} controller \d INFO  \S+: ", log.read_text(), re.MULTILINE)
     assert "known Kafka bug stale_voter_set" in page.read_text()
 

@@ -85,8 +85,7 @@ def test_explain_finds_the_fault() -> None:
         ONE_VOTER, engine="kafka-raft", reruns=4, jobs=1, progress=lambda *n: counts.append(n)
     )
     assert "the active controller, pauses" in explanation.summary
-    assert "--engine kafka-raft" in explanation.to_text(verbose=True)
-    assert "Apache Kafka 4.4.0" in str(explanation)
+    assert "Engine  kafka-raft (Apache Kafka 4.4.0)" in str(explanation)
     assert explanation.to_dict()["engine_release"] == "4.4.0"
     assert counts[-1][0] == counts[-1][1]
 
