@@ -43,6 +43,10 @@ def test_a_saved_forecast_stops_at_the_same_episode(tmp_path):
         assert (again.verdict, again.estimates) == ("passed", year.estimates)
 
 
+def test_a_precision_of_zero_runs_all_episodes(whole):
+    assert kraftsim.forecast(YEAR, precision=0).estimates == whole.estimates
+
+
 def test_shards_run_all_episodes(whole):
     assert kraftsim.merge([kraftsim.forecast(YEAR, shard=(i, 2)) for i in (1, 2)]).estimates == whole.estimates
 

@@ -88,14 +88,16 @@ class Estimator {
     return std::max(0.0, harm(episode).values[quantity] - usual);
   }
 
-  [[nodiscard]] StratifiedTotal total(const std::function<double(std::uint64_t)>& of_episode) const {
+  /// Counts often agree by chance in the few episodes of a stratum, so their variance allows for one more without any.
+  [[nodiscard]] StratifiedTotal total(Quantity quantity, const std::function<double(std::uint64_t)>& of_episode) const {
     StratifiedTotal sum;
     for (std::size_t i = 0; i < strata_.size(); ++i) {
       if (!covers(plan_.strata[i].part)) continue;
       std::vector<double> samples;
       for (const std::uint64_t episode : strata_[i])
         samples.push_back(plan_.strata[i].per_year * plan_.episodes[episode].weight * of_episode(episode));
-      sum.add(samples, plan_.strata[i].size_variance);
+      const double of_one_more = quantity >= kLongOutages ? std::pow(static_cast<double>(samples.size() + 1), -2) : 0;
+      sum.add(samples, plan_.strata[i].size_variance + of_one_more);
     }
     return sum;
   }
@@ -132,12 +134,12 @@ class Estimator {
   }
 
   [[nodiscard]] YearlyEstimate estimate_of(Quantity quantity, Hazard highest) const {
-    StratifiedTotal sum = total([&](std::uint64_t episode) { return value(quantity, episode); });
+    StratifiedTotal sum = total(quantity, [&](std::uint64_t episode) { return value(quantity, episode); });
     YearlyEstimate result{.is_observed = sum.mean() > 0};
     const bool is_loss = quantity >= kLoss;
     const std::string name(kQuantities[quantity].name);
     // An episode whose loss the model cannot rule out counts towards the upper bound.
-    StratifiedTotal upper = total([&](std::uint64_t episode) {
+    StratifiedTotal upper = total(quantity, [&](std::uint64_t episode) {
       const Outcome& its = outcome(episode);
       return value(quantity, episode) + harm(episode).growth[quantity] * year_ / 2 +
              (is_loss && its.gaps.contains(name) ? 1 : 0);
@@ -156,12 +158,15 @@ class Estimator {
     if (result.is_observed) {
       result.causes = causes_of(quantity, sum.mean());
       find_main_rate(quantity, sum.mean(), result);
+      for (const std::uint64_t episode : episodes_)
+        result.largest_share =
+            std::max(result.largest_share, per_year(episode) * value(quantity, episode) / sum.mean());
     }
     if (configuration_ > 0 && !scope_.client && kQuantities[quantity].scale == Scale::kNanoseconds) {
       const auto difference = [&](std::uint64_t episode) {
         return value(quantity, episode) - outcomes_.at(episode)[plan_.baseline_of(configuration_)].values[quantity];
       };
-      result.difference = in_unit(quantity, total(difference).symmetric());
+      result.difference = in_unit(quantity, total(quantity, difference).symmetric());
     }
     if (quantity == kLateWrites && plan_.configurations[configuration_].late_share > 0) {
       result.is_observed = true;
@@ -214,7 +219,7 @@ class Estimator {
         return value(quantity, number) * (occurred - its.per_year / year_ * (episode.window + its.mean_window));
       };
       // The counts of a frequent source vary much by chance, so it must be ahead by more than that.
-      const measure::Estimate change = total(derivative).symmetric();
+      const measure::Estimate change = total(quantity, derivative).symmetric();
       const bool is_noise = change.low <= 0 && its.per_year * longest_window() > year_ / 10;
       if (is_noise || change.mean / mean <= result.elasticity) continue;
       result.elasticity = change.mean / mean;

@@ -23,6 +23,7 @@ struct YearlyEstimate {
   std::string gap{};                // why the true value may exceed the interval; empty if nothing suggests that
   std::optional<double> at_most{};  // the upper bound if that gap has its full effect; none if there is no such bound
   std::vector<Cause> causes{};      // the largest first
+  double largest_share = 0;         // of the estimate, that one episode accounts for
   std::string main_rate{};          // the source that it depends on most
   double elasticity = 0;            // its relative change for a small relative change of that rate
   std::optional<measure::Estimate> difference{};  // from Plan::baseline_of; only of times

@@ -111,10 +111,9 @@ class Reader {
       : input_(input), read_(std::move(read)), model_{.settings = settings, .text = input.text} {}
 
   Model read() && {
-    if (model_.settings.episodes == 0) {
-      model_.settings.episodes = kDefaultEpisodes;
-      if (model_.settings.precision == 0) model_.settings.precision = kDefaultPrecision;
-    }
+    Settings& settings = model_.settings;
+    if (settings.precision < 0) settings.precision = settings.episodes == 0 ? kDefaultPrecision : 0;
+    if (settings.episodes == 0) settings.episodes = kDefaultEpisodes;
     uses_defaults_ = scenario::read_text(input_.text, input_.path, read_).failure_rates.empty();
     if (uses_defaults_) {
       read_.overrides.push_back({"/failure_rates", default_rates()});

@@ -31,7 +31,7 @@ inline constexpr double kDefaultPrecision = 0.15;
 struct Settings {
   std::int64_t seed = 1;
   std::int64_t episodes = 0;            // 0: the default; in a Model, about the most that run
-  double precision = 0;                 // of the downtimes, at which it stops; in a Model, 0 runs all episodes
+  double precision = -1;                // of the downtimes, at which it stops; 0: never; negative: the default
   std::optional<Duration> objective{};  // in a Model, none only if the clients entries have different ones
   Duration long_outage = std::chrono::seconds(30);
   std::optional<Duration> repair_time{};

@@ -15,6 +15,9 @@ namespace kraftsim::forecast {
 namespace stopping {
 namespace {
 
+/// An interval that rests on a few episodes is often narrow by chance, and stopping at once would select those.
+constexpr double kLargestShare = 0.1;
+
 /// A quantity of one configuration.
 struct Question {
   std::size_t configuration = 0;
@@ -37,7 +40,8 @@ std::vector<Question> open_questions(const Forecast& forecast, const StoppingRul
     for (const Quantity quantity : {kController, kAcksAll, kWriting}) {
       const YearlyEstimate& estimate = forecast.years[i].estimates[quantity];
       const auto [mean, low, high] = estimate.interval;
-      if (estimate.is_observed && high - low > 2 * rule.precision * mean) open.push_back({i, quantity});
+      const bool is_vague = high - low > 2 * rule.precision * mean || estimate.largest_share > kLargestShare;
+      if (estimate.is_observed && is_vague) open.push_back({i, quantity});
     }
   }
   return open;

@@ -12,7 +12,7 @@
 namespace kraftsim::forecast {
 
 /// With limits, a forecast stops when they are decided. Otherwise it stops when the interval of every downtime is
-/// within `precision` of its estimate. A precision of 0 runs all episodes.
+/// within `precision` of its estimate, and no episode accounts for much of it. A precision of 0 runs all episodes.
 struct StoppingRule {
   double precision = 0;
   std::vector<std::string> limits{};
