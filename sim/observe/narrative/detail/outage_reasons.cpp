@@ -103,7 +103,8 @@ class Delays {
     for (const Outage& outage : narrative_.facts().outages) {
       if (outage.from > wait_.to || outage.to.value_or(wait_.to) < wait_.from) continue;
       if (!is_related(narrative_.episodes().latest(Kind::kControllerLost, kWholeCluster, outage.from))) continue;
-      add_election(outage);
+      // A wait that ends without a controller has not waited for the election.
+      if (outage.to && *outage.to <= wait_.to + kNoticed) add_election(outage);
       add_obstacles(&cluster::is_coordinator, [](const Track&) { return false; });
     }
   }

@@ -128,6 +128,15 @@ def test_elections_without_a_majority_are_not_the_reason_for_its_absence():
         assert (kinds(outage), named(outage)) == (["down"], []), seed
 
 
+def test_elections_are_no_reason_for_a_stall_that_ends_without_a_controller():
+    voters = [{"crash": {"node": f"controller:{number}"}} for number in (1, 2)]
+    scenario = cluster(*voters, {"at": "20s", "crash": {"node": "broker:4"}}, replication=2) | {"duration": "300s"}
+    scenario["cluster"] = {"brokers": {"count": 6}, "topics": [{"partitions": 60, "replication": 2}]}
+    stalls = [entry for entry in run(scenario)["timeline"] if "cannot write" in entry["text"]]
+    assert len(stalls) > 2
+    assert not [key for entry in stalls for key in named(entry) if key.startswith("controller.quorum.")]
+
+
 def test_a_lossy_link_is_the_cause_of_the_acks_all_outages_that_it_brings():
     result = run(cluster({"bad_link": {"from": "brokers", "to": "broker:1", "loss": 0.3, "for": "40s"}}))
     outage = longest(result, "acks_all_unavailable")
