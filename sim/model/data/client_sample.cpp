@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <tuple>
 #include <utility>
@@ -38,6 +37,7 @@ class Stratum {
     Placement& placement = by_leader_[replicas.front()][replicas];
     if (placement.partitions++ < cluster::kSmallestSample) placement.first.push_back(place);
     ++partitions_;
+    roles_.resize(std::max(roles_.size(), position(std::ranges::max(replicas)) + 1));
   }
   [[nodiscard]] std::int64_t partitions() const { return partitions_; }
 
@@ -61,13 +61,22 @@ class Stratum {
 
  private:
   using Placements = std::map<Brokers, Placement>;
+  /// What a broker does in the sample.
+  struct Roles {
+    std::int64_t follows = 0;       // so many partitions
+    std::vector<bool> followers{};  // of those that it leads, by position; empty if it leads none
+  };
+
+  static std::size_t position(NodeId broker) { return static_cast<std::size_t>(broker.value() - cluster::kFirstBroker); }
+  [[nodiscard]] const Roles& roles_of(NodeId broker) const { return roles_[position(broker)]; }
 
   /// The number of roles and pairs that the sample lacks and that these replicas have.
   [[nodiscard]] int gain(const Brokers& replicas) const {
-    int gain = leaders_.contains(replicas.front()) ? 0 : 1;
+    const std::vector<bool>& paired = roles_of(replicas.front()).followers;
+    int gain = paired.empty() ? 1 : 0;
     for (const NodeId follower : std::span(replicas).subspan(1)) {
-      if (!followers_.contains(follower)) ++gain;
-      if (by_leader_.size() <= kMostLeadersForPairs && !pairs_.contains({replicas.front(), follower})) ++gain;
+      if (roles_of(follower).follows == 0) ++gain;
+      if (by_leader_.size() <= kMostLeadersForPairs && (paired.empty() || !paired[position(follower)])) ++gain;
     }
     return gain;
   }
@@ -77,9 +86,7 @@ class Stratum {
     const auto merit = [&](const Placements::value_type& each) {
       const auto& [replicas, placement] = each;
       std::int64_t uses = 0;
-      for (const NodeId follower : std::span(replicas).subspan(1)) {
-        if (const auto used = followers_.find(follower); used != followers_.end()) uses += used->second;
-      }
+      for (const NodeId follower : std::span(replicas).subspan(1)) uses += roles_of(follower).follows;
       const bool remains = placement.taken < std::ssize(placement.first);
       return std::tuple(remains, gain(replicas), -placement.taken, -uses, placement.partitions);
     };
@@ -92,10 +99,11 @@ class Stratum {
     const Brokers& replicas = best->first;
     ++best->second.taken;
     ++taken_;
-    leaders_.insert(replicas.front());
+    std::vector<bool>& paired = roles_[position(replicas.front())].followers;
+    paired.resize(roles_.size());
     for (const NodeId follower : std::span(replicas).subspan(1)) {
-      ++followers_[follower];
-      pairs_.emplace(replicas.front(), follower);
+      ++roles_[position(follower)].follows;
+      paired[position(follower)] = true;
     }
     return true;
   }
@@ -121,9 +129,7 @@ class Stratum {
   std::map<NodeId, Placements> by_leader_;
   std::int64_t partitions_ = 0;
   std::int64_t taken_ = 0;
-  std::set<NodeId> leaders_;
-  std::map<NodeId, std::int64_t> followers_;   // in how many sampled partitions
-  std::set<std::pair<NodeId, NodeId>> pairs_;  // of a leader and a follower
+  std::vector<Roles> roles_;  // by the position of the broker
 };
 
 struct StratumKey {
