@@ -184,7 +184,7 @@ void Run::begin() {
 }
 
 void Run::add(cluster::Fault fault) {
-  if (skipper_.is_active() && cluster_.world().now() >= *began_ + kFirstSkipCheck) skipper_.disturb(cluster_);
+  if (skipper_.is_active() && cluster_.world().now() >= *began_ + scenario_->skip_after) skipper_.disturb(cluster_);
   fault_schedule_.add(cluster_.world(), std::move(fault));
 }
 
@@ -314,6 +314,7 @@ void Run::finish_safety() {
   if (healing_.has_begun() && cluster_.world().now() < ends_at_) return;
   over_ = is_over() || healing_.has_begun() || !demands_liveness();
   if (over_) return;
+  if (skipper_.is_active()) skipper_.end(cluster_);
   supervisor_.detach(cluster_.world());
   fault_schedule_.watchers().abandon(cluster_.control(), recorder_);
   if (const auto until = healing_.begin(*scenario_, stream_seed_, cluster_, judge_)) {

@@ -56,7 +56,7 @@ class Run {
   bool step_until(Time until);
   /// One more fault, after time 0 and with a time that is still to come. The run goes on as if the scenario had had it
   /// from the start.
-  /// With "skip_settled", that holds only before kFirstSkipCheck; later, the cluster resumes at once.
+  /// With "skip_settled", that holds only before "skip_after"; later, the cluster resumes at once.
   void add(cluster::Fault fault);
   /// As if the scenario had had it from the start. Its time is after time 0 and still to come.
   void add(const Reseeding& reseeding);

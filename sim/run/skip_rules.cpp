@@ -54,7 +54,6 @@ std::optional<std::string> obstacle_to_skipping(const Scenario& scenario, const 
   if (cluster::uses_external_engine(spec)) return "the Kafka engine";
   if (spec.coordination == Coordination::kMigration) return "a migration";
   if (spec.raft_paper || scenario.stop_at_first_failover) return "an election study";
-  if (scenario.liveness) return "a liveness phase";
   if (scenario.jmx > Duration{}) return "JMX samples";
   if (!spec.pauses.empty()) return "background GC pauses";
   if (!load.create_topics.empty() || !load.administration.empty() || !load.zookeeper_clients.empty())

@@ -9,9 +9,6 @@
 
 namespace kraftsim::scenario {
 
-/// Nothing is skipped before this time, so runs with different faults are the same until then.
-inline constexpr Duration kFirstSkipCheck = std::chrono::seconds(6);
-
 /// What keeps every run of the scenario from skipping time, such as "background GC pauses"; none if nothing does.
 [[nodiscard]] std::optional<std::string> obstacle_to_skipping(const Scenario& scenario,
                                                               const cluster::ClusterSpec& spec);

@@ -160,12 +160,19 @@ void TimeSkipper::begin(const Scenario& scenario, const cluster::ClusterSpec& sp
   longest_timeout_ = longest_server_timeout(spec);
   longest_wait_ = std::max(longest_wait(spec), longest_timeout_);
   start_ = disturbed_at_ = start;
+  first_check_ = start + scenario.skip_after;
   check_at(world, start);
+}
+
+void TimeSkipper::end(model::Cluster& cluster) {
+  disturb(cluster);
+  first_check_ = kraft::kNever;
+  check_at(cluster.world(), kraft::kNever);
 }
 
 void TimeSkipper::check_at(world::World& world, Time at) {
   world.cancel(timer_);
-  timer_at_ = std::max(at, start_ + kFirstSkipCheck);
+  timer_at_ = std::max(at, first_check_);
   if (at != kraft::kNever) timer_ = schedule(world, timer_at_, Due::kSkip, 0);
 }
 
@@ -177,7 +184,7 @@ void TimeSkipper::disturb(model::Cluster& cluster) {
   if (is_data_suspended()) data_gaps_.back().to = world.now();
   disturbed_at_ = world.now();
   sampled_since_ = confirmed_at_ = kraft::kNever;
-  const Time next = std::max(world.now() + time_skipping::kAfterChange, start_ + kFirstSkipCheck);
+  const Time next = std::max(world.now() + time_skipping::kAfterChange, first_check_);
   if (timer_at_ > next) check_at(world, next);
 }
 

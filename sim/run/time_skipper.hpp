@@ -36,6 +36,8 @@ class TimeSkipper {
   // These require that it is active.
   /// The cluster is about to change, or has just changed.
   void disturb(model::Cluster& cluster);
+  /// Nothing more is skipped.
+  void end(model::Cluster& cluster);
   void before_due(std::uint32_t kind, model::Cluster& cluster);
   /// `faults`: the number that have been injected.
   void after_event(const std::vector<cluster::Observation>& observations, std::size_t faults, model::Cluster& cluster);
@@ -73,6 +75,7 @@ class TimeSkipper {
   Duration longest_timeout_{};
   Duration longest_wait_{};
   Time start_{};
+  Time first_check_{};
   engine::Handle timer_{};
   Time timer_at_ = kraft::kNever;
   std::size_t faults_ = 0;

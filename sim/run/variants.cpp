@@ -20,10 +20,10 @@ auto warm_up_settings(const Scenario& scenario) {
                replay,                                         // the caller passes the seed and the options
                stop_at_first_failover,                         // read after the last fault
                warnings, failure_rates,                        // not read by a run
-               skip_settled,
+               skip_settled, skip_after,                       // compared
                doubts,                         // read at the end of a run
                saved_assumptions] = scenario;  // not read by a run
-  return std::tie(warm_up, cold_start, timer_phase, jmx, reseed, skip_settled);
+  return std::tie(warm_up, cold_start, timer_phase, jmx, reseed, skip_settled, skip_after);
 }
 
 }  // namespace
@@ -32,7 +32,7 @@ std::optional<Time> first_fault_time(const Scenario& scenario) {
   const auto awaits_migration = [](const cluster::Fault& fault) { return !fault.when.empty(); };
   if (scenario.faults.empty() || std::ranges::any_of(scenario.faults, awaits_migration)) return std::nullopt;
   const Time first = std::ranges::min_element(scenario.faults, {}, &cluster::Fault::at)->at;
-  return scenario.skip_settled ? std::min(first, Time(kFirstSkipCheck)) : first;  // a check reads the faults' times
+  return scenario.skip_settled ? std::min(first, Time(scenario.skip_after)) : first;  // a check reads the faults' times
 }
 
 bool has_shareable_warm_up(const Scenario& scenario, Coordination coordination) {

@@ -105,6 +105,7 @@ struct Scenario {
   std::vector<Diagnostic> warnings;    // of settings that contradict each other (warnings.hpp)
   std::vector<FailureRate> failure_rates;  // for a forecast
   bool skip_settled = false;
+  Duration skip_after = std::chrono::seconds(6);  // runs with different faults are the same until then
   std::vector<std::string> doubts;  // about the real cluster that it was imported from (deployment_facts.hpp)
   std::optional<AssumedValues> saved_assumptions;  // from a results file, which is read without the side files
 

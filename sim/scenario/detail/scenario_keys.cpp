@@ -72,7 +72,10 @@ void scenario_keys(Keys& keys, StatedScenario& stated) {
   keys.boolean(
       {.name = "skip_settled", .fallback = "false"}, scenario.skip_settled,
       "Skips the time in which the cluster has settled, which makes long runs much faster. The results have the same "
-      "distribution, but a seed gives another run. `assess` and `forecast` turn it on unless it is stated.");
+      "distribution, but a seed gives another run. `assess`, `forecast` and `explore` turn it on unless it is "
+      "stated.");
+  keys.duration({.name = "skip_after", .fallback = "6s", .min = 1}, scenario.skip_after,
+                "With `skip_settled`, everything before this time is simulated.");
   keys.unbound(list_of("failure_rates", "failure_rate"),
                "How often each kind of failure occurs. Only `kraftsim forecast` reads this.");
   keys.boolean({.name = "cold_start", .fallback = "false"}, scenario.cold_start,

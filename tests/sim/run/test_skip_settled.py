@@ -347,6 +347,19 @@ def test_nothing_is_skipped_while_a_link_is_nearly_full(rate, skips):
     assert (run(scenario)["skipped_data_plane_ns"] > 0) == skips
 
 
+def test_nothing_is_skipped_before_the_stated_time():
+    skipped = run(cluster(seconds=600) | SKIP | {"skip_after": "400s"})["skipped_data_plane_ns"]
+    assert 150e9 < skipped < 200e9
+
+
+@pytest.mark.parametrize("voters", [1, 2])
+def test_the_check_of_liveness_follows_skipped_time(voters):
+    faults = [fault(10, "pause", f"coordinator:{number + 1}") for number in range(voters)]
+    scenario = cluster("kraft", faults, seconds=900) | {"liveness": {"core": "all"}}
+    plain, skipping = run(scenario), run(scenario | SKIP)
+    assert skipping["skipped_ns"] > 500e9 and plain["verdict"] == skipping["verdict"] == "passed"
+
+
 def test_a_long_run_suggests_it():
     assert "skip_settled" in on_scenario("run", {"duration": "1h"}, "--verbose")
     assert "skip_settled" not in on_scenario("run", {"duration": "1m"}, "--verbose")

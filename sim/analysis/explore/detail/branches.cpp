@@ -10,6 +10,7 @@
 #include <iterator>
 #include <utility>
 
+#include "sim/observe/measure/catalogue/metrics.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/scenario/edit.hpp"
@@ -23,6 +24,8 @@ using scenario::Document;
 constexpr Duration kUnlimited = std::chrono::hours(24 * 3650);
 /// An expectation of recovery fails only after its time has passed.
 constexpr Duration kMargin = std::chrono::milliseconds(100);
+/// No time is skipped this long after the window, in which the cluster reacts to the fault.
+constexpr Duration kFailover = std::chrono::seconds(15);
 constexpr Duration kLongestRecovery = std::chrono::hours(1);
 
 /// The time of the workload's last operation. A load without an end does not count.
@@ -48,19 +51,36 @@ void demand_liveness(scenario::Scenario& stated, bool has_faults) {
   stated.liveness->after_last_fault = false;
 }
 
-Document prepared(Document document, const scenario::Scenario& original, Duration settle) {
+/// After each crash of a broker, minutes pass in which it only loads its logs. Skipped time has no instants for a
+/// second fault, and its latencies cannot pass a limit.
+bool may_skip(const Document& document, const scenario::Scenario& original, const Settings& settings) {
+  const auto is_latency = [](const std::string& name) {
+    const measure::Metric* const metric = measure::find_metric(name);
+    return metric != nullptr && metric->role == measure::Role::kLatency;
+  };
+  if (settings.depth > 1) return false;
+  if (document.contains("skip_settled")) return original.skip_settled;
+  return !original.spec(original.coordination.front()).topics.empty() &&
+         std::ranges::none_of(settings.metrics, is_latency) &&
+         std::ranges::none_of(original.expect, is_latency, &scenario::Expectation::metric);
+}
+
+Document prepared(Document document, const scenario::Scenario& original, const Settings& settings) {
+  const bool skips = may_skip(document, original, settings);
   const bool is_kraft = original.coordination.front() == cluster::Coordination::kKraft;
   if (original.faults.empty()) scenario::set_faults(document, {});
   scenario::edit(document, [&](scenario::Scenario& stated) {
     stated.stop_at_first_failover = false;
     stated.sometimes.clear();
+    stated.skip_settled = skips;
+    if (skips) stated.skip_after = std::max(stated.skip_after, settings.to.value_or(original.duration) + kFailover);
     if (is_kraft) {
       demand_liveness(stated, !original.faults.empty());
     } else {
       stated.liveness.reset();
     }
   });
-  if (!is_kraft) scenario::expect_live(document, settle);
+  if (!is_kraft) scenario::expect_live(document, settings.settle);
   scenario::start_replay_section(document, 1);
   return document;
 }
@@ -84,7 +104,7 @@ Variant::Variant(const Document& document, const scenario::Scenario& original, c
                  const Settings& settings)
     : own_expectations_(expectations_per_run(original)),
       settle_(settings.settle),
-      document_(prepared(document, original, settle_)),
+      document_(prepared(document, original, settings)),
       scenario_(scenario::read_text(scenario::text_of(document_), path)),
       catalog_(scenario_, document_, path, settings),
       rule_(scenario_, spec().coordination) {}

@@ -119,6 +119,20 @@ def test_a_log_recovery_that_outlasts_the_time_to_settle_is_awaited(mode):
     assert found["verdict"] == "passed" and found["inconclusive"] == 0
 
 
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+@pytest.mark.parametrize("metric", ["log_recovery", "commit_latency"])
+def test_a_log_recovery_is_skipped_unless_latencies_are_measured(mode, metric):
+    cluster = {"brokers": {"count": 3}, "topics": [{"partitions": 3, "replication": 3}]}
+    scenario = {"duration": "2s", "coordination": mode, "cluster": cluster, "recovery": {"log_recovery": "200s"}}
+    window = ("--faults", "crash", "--from", "1s", "--to", "1001ms")
+    worst = explore(scenario, *window, "--metric", "log_recovery", "--metric", metric)["worst"][0]
+    replayed = command("replay", worst["file"], "--format", "json")
+    assert replayed.returncode == 0, replayed.stderr
+    [again] = json.loads(replayed.stdout)["runs"]
+    assert worst["value"] >= 200 * SECOND
+    assert (again["skipped_data_plane_ns"] > 150 * SECOND) == (metric == "log_recovery")
+
+
 def test_no_controller_stays_down_if_a_fault_waits_for_one():
     condition = {"node": "controller:1", "state": "caught_up", "timeout": "1m"}
     fault = {"at": "1s", "when": condition, "crash": {"node": "controller:2", "restart_after": "1s"}}
