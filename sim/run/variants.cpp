@@ -21,8 +21,8 @@ auto warm_up_settings(const Scenario& scenario) {
                stop_at_first_failover,                         // read after the last fault
                warnings, failure_rates,                        // not read by a run
                skip_settled, skip_after,                       // compared
-               doubts,                         // read at the end of a run
-               saved_assumptions] = scenario;  // not read by a run
+               doubts,                                         // read at the end of a run
+               saved_assumptions] = scenario;                  // not read by a run
   return std::tie(warm_up, cold_start, timer_phase, jmx, reseed, skip_settled, skip_after);
 }
 

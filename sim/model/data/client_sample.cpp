@@ -67,7 +67,9 @@ class Stratum {
     std::vector<bool> followers{};  // of those that it leads, by position; empty if it leads none
   };
 
-  static std::size_t position(NodeId broker) { return static_cast<std::size_t>(broker.value() - cluster::kFirstBroker); }
+  static std::size_t position(NodeId broker) {
+    return static_cast<std::size_t>(broker.value() - cluster::kFirstBroker);
+  }
   [[nodiscard]] const Roles& roles_of(NodeId broker) const { return roles_[position(broker)]; }
 
   /// The number of roles and pairs that the sample lacks and that these replicas have.
