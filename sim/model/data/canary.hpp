@@ -17,6 +17,10 @@ namespace kraftsim::data {
 inline constexpr std::uint32_t kDueCanaries = cluster::kFirstCoordinationDue + 41;
 inline constexpr std::int32_t kCanaryClient = -1;  // Message::client
 inline constexpr kraft::Duration kCanaryInterval = std::chrono::milliseconds(250);
+/// Canaries that stay awake for so many intervals then lag by kCanaryDrift in each. They would otherwise keep their
+/// phase to a producer with the same interval, and that phase decides how often a lost segment delays them.
+inline constexpr std::int64_t kIntervalsBeforeDrift = 240;
+inline constexpr kraft::Duration kCanaryDrift = std::chrono::milliseconds(1);
 /// A shorter pause cannot make a record wait noticeably.
 inline constexpr kraft::Duration kShortestNoticedPause = std::chrono::milliseconds(100);
 

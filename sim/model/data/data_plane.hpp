@@ -344,6 +344,7 @@ class DataPlane {
   engine::Handle canary_timer_{};
   Time canary_timer_at_ = kraft::kNever;
   Time next_writes_ = kraft::kNever;
+  std::int64_t intervals_ = 0;  // in which any canary has been awake without a break
   boost::container::flat_set<NodeId> stirred_;  // brokers that have got work from outside their thread
   ClientSample sample_;
   boost::container::flat_map<NodeId, Broker> brokers_;

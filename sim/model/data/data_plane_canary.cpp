@@ -285,7 +285,7 @@ void DataPlane::schedule_canaries(world::World& world, Time at) {
 void DataPlane::tick_canaries(world::World& world) {
   const Time now = world.now();
   const bool writes = now >= next_writes_;
-  if (writes) next_writes_ = now + kCanaryInterval;
+  if (writes) next_writes_ = now + kCanaryInterval + (++intervals_ > kIntervalsBeforeDrift ? kCanaryDrift : Duration{});
   canary_timer_at_ = now;  // one timer is set for all, below
   Time next = kraft::kNever;
   for (auto each = awake_.begin(); each != awake_.end();) {
@@ -300,7 +300,10 @@ void DataPlane::tick_canaries(world::World& world) {
     if (writes && has_engines_ && its.stage == Canary::Stage::kAppended && its.reported) enqueue(world, id);
     if (its.is_awake && its.waits() && !its.reported) next = std::min(next, its.waits_since + kStallThreshold);
   }
-  if (awake_.empty()) next_writes_ = kraft::kNever;
+  if (awake_.empty()) {
+    next_writes_ = kraft::kNever;
+    intervals_ = 0;
+  }
   canary_timer_at_ = kraft::kNever;
   schedule_canaries(world, std::min(next, next_writes_));
   set_timers(world);

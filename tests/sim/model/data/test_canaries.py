@@ -208,3 +208,15 @@ def test_assess_reports_gray_failures_without_counting_them():
     assert {row["id"].split("/")[0] for row in rows} == {"slow_broker", "lossy_link"}
     assert "slow broker (not counted)" in on_scenario("assess", scenario([{}], [], 10), "--only", "slow_broker")
     assert assess("--fail-on-stalls", "--limit", "unavailable_acks_all_longest=200ms")[0] == "failed"
+
+
+def test_a_long_run_with_packet_loss_does_not_depend_on_the_phase_of_its_producer():
+    """With a fixed phase, most seeds had no outage, and one in six had hundreds."""
+    case = {
+        "duration": "1h",
+        "cluster": {"brokers": {"count": 4}, "topics": [{"partitions": 4, "replication": 3}]},
+        "workload": [{"clients": {"producers": 1, "every": "250ms"}}],
+        "network": {"loss": 0.0005},
+    }
+    totals = [run(case, "--seed", str(seed))["metrics"]["unavailable_acks_all"] for seed in range(1, 7)]
+    assert 0 < max(totals) < 4 * min(totals)
