@@ -2656,8 +2656,9 @@ class ScenarioFields(TypedDict, total=False):
       timers count from the start of the cluster, so a fault meets the same phase in every run. Defaults to `fixed`
       if `warm_up` is a single duration or the file has a `replay` section, and otherwise to `random`.
     - skip_settled: Skips the time in which the cluster has settled, which makes long runs much faster. The results
-      have the same distribution, but a seed gives another run. `assess` and `forecast` turn it on unless it is
-      stated. Default: false.
+      have the same distribution, but a seed gives another run. `assess`, `forecast` and `explore` turn it on unless
+      it is stated. Default: false.
+    - skip_after: With `skip_settled`, everything before this time is simulated. Default: "6s".
     - failure_rates: How often each kind of failure occurs. Only `kraftsim forecast` reads this.
     - cold_start: Makes time 0 the start of the processes, so that faults can affect the first election. The run
       then has no warm-up. Requires KRaft mode and a cluster without initial topics. Default: false.
@@ -2706,6 +2707,7 @@ class ScenarioFields(TypedDict, total=False):
     warm_up: Latency
     timer_phase: Literal["random", "fixed"]
     skip_settled: bool
+    skip_after: Duration
     failure_rates: Sequence[FailureRate]
     cold_start: bool
     jmx: Duration
