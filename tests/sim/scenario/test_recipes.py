@@ -104,7 +104,8 @@ def test_the_additions_reach_every_command(program, tmp_path):
     assert "the name of broker 1 is lost" in output("run", "s.json", faults=[{"at": "1s"} | FAULT])
     assert "lost_name" in output("swarm", "s.json", "--faults", "lost_name", "--seeds", "1", "--print")
     assert "lost_name" in output("explore", "s.json", "--faults", "lost_name", duration="100ms")
-    assert "lost name" in output("forecast", "s.json", "--episodes", "20", failure_rates=[{"rate": "1/year"} | FAULT])
+    rates = [{"rate": "1/year"} | FAULT]
+    assert "lost name" in output("forecast", "s.json", "--episodes", "20", "--verbose", failure_rates=rates)
 
     def load(**keys):
         return [{"create_topics": {"every": "500ms"} | keys}]

@@ -54,7 +54,7 @@ def test_a_shrunk_file_replays_on_its_engine(kafka_engine, tmp_path):
     shrunk = kraftsim("shrink", BUG, "--engine", "kafka-raft", "--for", "20s", "--out", small)
     assert shrunk.returncode == 1 and "known Kafka bug stale_voter_set" in shrunk.stdout
     replayed = kraftsim("replay", small)
-    assert replayed.returncode == 1 and "again, with the same digest" in replayed.stdout
+    assert replayed.returncode == 1 and "again, with the same digest" in " ".join(replayed.stdout.split())
     assert kraftsim("replay", small, "--engine", "native").returncode == 0
 
 

@@ -39,8 +39,9 @@ def saved_failure(home, tmp_path):
 
 def test_the_log_has_the_stack_trace_of_a_fatal_fault(home, tmp_path):
     log = tmp_path / "kafka.log"
-    done = kraftsim("replay", *HALT, "--kafka-home", home, "--fixed-bug", "wiped_leader_halts", "--kafka-log", log)
-    assert done.returncode == 1 and re.search(r"thrown at KafkaRaftClient\.java:\d+", done.stdout), done.stdout
+    options = ("--kafka-home", home, "--fixed-bug", "wiped_leader_halts", "--kafka-log", log, "--verbose")
+    done = kraftsim("replay", *HALT, *options)
+    assert done.returncode == 1 and re.search(r"thrown\s+at\s+KafkaRaftClient\.java:\d+", done.stdout), done.stdout
     trace = log.read_text().partition("Encountered fatal fault")[2]
     assert re.search(r"\tat org\.apache\.kafka\.raft\.KafkaRaftClient\.poll\(KafkaRaftClient\.java:\d+\)", trace)
 
@@ -88,9 +89,9 @@ def diff_of(line, path="raft/src/main/java/org/apache/kafka/raft/QuorumState.jav
 
 def first_line_of(home, method):
     listing = subprocess.check_output(
-        ["javap", "-l", "-p", "-cp", f"{home}/*", "org.apache.kafka.raft.QuorumState"], text=True
+        ["javap", "-c", "-l", "-p", "-cp", f"{home}/*", "org.apache.kafka.raft.QuorumState"], text=True
     )
-    return re.search(rf" {method}\(.*?line (\d+)", listing, re.DOTALL)[1]
+    return re.search(rf" {method}\(.*?\bline (\d+):", listing, re.DOTALL)[1]
 
 
 def test_coverage_tells_executed_from_unexecuted_changes(home, kafka_engine, tmp_path):

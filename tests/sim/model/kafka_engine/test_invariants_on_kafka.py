@@ -16,10 +16,10 @@ def run_on_kafka(directory: Path, scenario: dict[str, Any]) -> str:
     """Returns the report of a run that must pass."""
     path = directory / "scenario.json"
     path.write_text(json.dumps({"version": 1, "description": "Test.", "kafka": "4.4.0", "warm_up": "1s", **scenario}))
-    done = kraftsim("run", str(path), "--engine", "kafka-raft", "--coordination", "kraft")
+    done = kraftsim("run", str(path), "--engine", "kafka-raft", "--coordination", "kraft", "--verbose")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "KRaft: passed" in done.stdout
-    return str(done.stdout)
+    assert "(invariants only: PASS)" in done.stdout
+    return " ".join(done.stdout.split())
 
 
 def test_an_observer_that_is_its_only_bootstrap_server_need_not_converge(kafka_engine: Any, tmp_path: Path) -> None:

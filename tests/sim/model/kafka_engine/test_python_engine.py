@@ -140,5 +140,5 @@ def test_the_plugin_names_a_known_bug_and_reproduces_it(pytester: pytest.Pyteste
     result = pytester.runpytest_subprocess(*options, "--kraftsim-engine", "kafka-raft")
     result.assert_outcomes(failed=1)
     result.stdout.fnmatch_lines(
-        ["*engine kafka-raft, Kafka 4.4.0, seed 1", "Known Kafka bug stale_voter_set: *", "*run * --engine kafka-raft"]
+        ["Engine  kafka-raft (Apache Kafka 4.4.0)", "*known Kafka bug stale_voter_set *", "*run * --engine kafka-raft"]
     )
