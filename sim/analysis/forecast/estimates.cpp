@@ -88,7 +88,7 @@ class Estimator {
     return std::max(0.0, harm(episode).values[quantity] - usual);
   }
 
-  /// Counts often agree by chance in the few episodes of a stratum, so their variance allows for one more without any.
+  /// Counts often agree by chance in a stratum that was cut short, so their variance allows for one more episode.
   [[nodiscard]] StratifiedTotal total(Quantity quantity, const std::function<double(std::uint64_t)>& of_episode) const {
     StratifiedTotal sum;
     for (std::size_t i = 0; i < strata_.size(); ++i) {
@@ -96,7 +96,8 @@ class Estimator {
       std::vector<double> samples;
       for (const std::uint64_t episode : strata_[i])
         samples.push_back(plan_.strata[i].per_year * plan_.episodes[episode].weight * of_episode(episode));
-      const double of_one_more = quantity >= kLongOutages ? std::pow(static_cast<double>(samples.size() + 1), -2) : 0;
+      const bool may_agree_by_chance = quantity >= kLongOutages && samples.size() < kFewestEpisodes;
+      const double of_one_more = may_agree_by_chance ? std::pow(static_cast<double>(samples.size() + 1), -2) : 0;
       sum.add(samples, plan_.strata[i].size_variance + of_one_more);
     }
     return sum;

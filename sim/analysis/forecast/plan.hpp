@@ -35,6 +35,9 @@ enum class Hazard : std::uint8_t { kNone, kOutage, kAllReplicas, kLoss };
 /// The episodes that a report shows on a row of their own.
 enum class Part : std::uint8_t { kOtherFailures, kSiteFailures, kBackground };
 
+/// That a plan has of each stratum. A forecast that stops early can simulate fewer.
+inline constexpr std::size_t kFewestEpisodes = 4;
+
 /// Similar episodes, of which at least two are simulated.
 struct Stratum {
   double per_year = 0;

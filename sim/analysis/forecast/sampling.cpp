@@ -21,7 +21,6 @@ namespace {
 constexpr std::uint64_t kSchedulesPerEpisode = 300;
 constexpr std::uint64_t kMostSchedules = 1'000'000;
 constexpr std::uint64_t kMostFailures = 5'000'000;  // in all schedules together
-constexpr std::size_t kFewestEpisodes = 4;          // of a stratum
 
 /// What the runs are spent on, and in which proportion. The losses are by the number of erased domains.
 /// Failures of the site have an aim of their own, because their length would leave few runs to any other.

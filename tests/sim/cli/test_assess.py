@@ -108,7 +108,7 @@ def test_the_short_report_fits_one_screen_and_the_full_one_has_every_row():
     assert len(short.splitlines()) <= 30 and "--verbose has the whole report" in short
     assert short.startswith("FAIL  topic payments has replication factor 2 with min.insync.replicas 2\n")
     assert len(printed_commands(short)) == 1
-    assert len(printed_commands(full)) == 1 + int(re.search(r"(\d+) distinct\sfailures", full)[1])
+    assert len(printed_commands(full)) == 1 + int(re.search(r"(\d+)\s+distinct\s+failures", full)[1])
     assert "Assumed or ignored by the import" in full and "min.insync.replicas" in full.split("Problems found")[1]
 
 

@@ -354,7 +354,7 @@ def test_nothing_is_skipped_before_the_stated_time():
 
 @pytest.mark.parametrize("voters", [1, 2])
 def test_the_check_of_liveness_follows_skipped_time(voters):
-    faults = [fault(10, "pause", f"coordinator:{number + 1}") for number in range(voters)]
+    faults = [fault(10, "crash", f"coordinator:{number + 1}") for number in range(voters)]
     scenario = cluster("kraft", faults, seconds=900) | {"liveness": {"core": "all"}}
     plain, skipping = run(scenario), run(scenario | SKIP)
     assert skipping["skipped_ns"] > 500e9 and plain["verdict"] == skipping["verdict"] == "passed"

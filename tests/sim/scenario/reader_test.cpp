@@ -169,7 +169,7 @@ TEST_CASE("a slow disk adds what is stated and nothing else") {
 TEST_CASE("every mistake says where it is and what would be right") {
   CHECK(only_mistake(R"("duratoin": "1s")") ==
         "2:1: error: /duratoin: unknown key 'duratoin'; expected one of $schema, version, name, "
-        "description, duration, warm_up, timer_phase, skip_settled, failure_rates, "
+        "description, duration, warm_up, timer_phase, skip_settled, skip_after, failure_rates, "
         "cold_start, jmx, availability, stop_at_first_failover, "
         "coordination, migration, kafka, engine, profile, cluster, deployment, network, disk, service, pauses, "
         "recovery, raft_paper, workload, faults, expect, liveness, sometimes, reseed, replay "

@@ -126,9 +126,8 @@ def test_a_log_recovery_is_skipped_unless_latencies_are_measured(mode, metric):
     scenario = {"duration": "2s", "coordination": mode, "cluster": cluster, "recovery": {"log_recovery": "200s"}}
     window = ("--faults", "crash", "--from", "1s", "--to", "1001ms")
     worst = explore(scenario, *window, "--metric", "log_recovery", "--metric", metric)["worst"][0]
-    replayed = command("replay", worst["file"], "--format", "json")
-    assert replayed.returncode == 0, replayed.stderr
-    [again] = json.loads(replayed.stdout)["runs"]
+    [again] = json.loads(command("run", worst["file"], "--seed", "1", "--format", "json").stdout)["runs"]
+    assert again["digest"] == json.loads(Path(worst["file"]).read_text())["replay"]["digest"]
     assert worst["value"] >= 200 * SECOND
     assert (again["skipped_data_plane_ns"] > 150 * SECOND) == (metric == "log_recovery")
 
