@@ -125,7 +125,8 @@ def test_a_log_recovery_is_skipped_unless_latencies_are_measured(mode, metric):
     cluster = {"brokers": {"count": 3}, "topics": [{"partitions": 3, "replication": 3}]}
     scenario = {"duration": "2s", "coordination": mode, "cluster": cluster, "recovery": {"log_recovery": "200s"}}
     window = ("--faults", "crash", "--from", "1s", "--to", "1001ms")
-    worst = explore(scenario, *window, "--metric", "log_recovery", "--metric", metric)["worst"][0]
+    found = explore(scenario, *window, "--metric", "log_recovery", "--metric", metric)
+    worst = next(each for each in found["worst"] if each["metric"] == "log_recovery")
     [again] = json.loads(command("run", worst["file"], "--seed", "1", "--format", "json").stdout)["runs"]
     assert again["digest"] == json.loads(Path(worst["file"]).read_text())["replay"]["digest"]
     assert worst["value"] >= 200 * SECOND
