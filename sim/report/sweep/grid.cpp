@@ -67,7 +67,7 @@ std::vector<std::string> values_of(const std::vector<Summary>& sides, std::size_
     const std::string& value = summary.side->point[parameter].value;
     if (std::ranges::count(values, value) == 0) values.push_back(value);
   }
-  if (std::ranges::all_of(values, &std::optional<double>::has_value, size_of))
+  if (std::ranges::all_of(values, [](const std::string& value) { return size_of(value).has_value(); }))
     std::ranges::stable_sort(values, {}, size_of);
   return values;
 }
