@@ -159,13 +159,16 @@ bool DataPlane::is_steady(const world::World& world, ClassId id) const {
   const PartitionIndex index = index_of(id);
   const ReplicaManager& leading = at(leader).replicas;
   const PartitionState& state = leading.state(index);
+  // This decides for most classes that are awake, and touches no replica of a follower.
+  if (!std::ranges::all_of(state.isr, [&](NodeId member) { return member == leader || is_unimpaired(member); }))
+    return false;
   return std::ranges::all_of(state.replicas, [&](NodeId replica) {
     const ReplicaManager& following = at(replica).replicas;
     const bool fetches =
         is_serving(world, replica) && !leading.is_behind(index, replica) && !following.is_offline(index);
     if (replica == leader || !fetches) return replica == leader || !contains(state.isr, replica);
     return contains(state.isr, replica) == contains(state.active, replica) && leading.has_whole_log(index, replica) &&
-           following.leadership(index) == state.now && is_unimpaired(replica);
+           following.leadership(index) == state.now && (contains(state.isr, replica) || is_unimpaired(replica));
   });
 }
 

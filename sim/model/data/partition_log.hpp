@@ -62,7 +62,7 @@ class PartitionLog {
     LeaderEpoch epoch;
     Offset offset;
   };
-  std::vector<Start> epochs_;  // in order; each has records
+  kraft::InlineVector<Start, 2> epochs_;  // in order; each has records
   Offset start_{0};
   Offset end_{0};
   Offset high_watermark_{0};

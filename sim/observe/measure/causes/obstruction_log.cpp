@@ -62,10 +62,19 @@ ObstructionLog::Intervals ObstructionLog::during(Time from, Time to, const Path&
   if (nodes.size() == 0) {
     for (const auto& [track, intervals] : tracks_) add(track, intervals);
   }
-  for (const NodeId node : nodes) {
-    const Track first{.node = node, .peer = NodeId(std::numeric_limits<std::int32_t>::min())};
-    for (auto each = tracks_.lower_bound(first); each != tracks_.end() && each->first.node == node; ++each)
+  const auto add_from = [&](const Track& first, auto continues) {
+    for (auto each = tracks_.lower_bound(first); each != tracks_.end() && continues(each->first); ++each)
       add(each->first, each->second);
+  };
+  for (const NodeId node : nodes) {
+    for (const Blocked what : {Blocked::kMessageHeld, Blocked::kMessageDelayed, Blocked::kLinkCut}) {
+      for (const NodeId peer : nodes) {
+        if (peer == node) continue;
+        add_from({what, node, peer},
+                 [&](const Track& track) { return track.what == what && track.node == node && track.peer == peer; });
+      }
+    }
+    add_from({Blocked::kDown, node}, [&](const Track& track) { return track.node == node; });
   }
   if (found.size() > 1) std::ranges::stable_sort(found, {}, &Interval::from);
   return found;

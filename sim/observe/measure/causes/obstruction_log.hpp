@@ -82,7 +82,7 @@ class ObstructionLog {
   /// The obstructions in effect at this time that began at `since` or later, the latest first. Delays are left out.
   [[nodiscard]] Causes at(Time time, const Path& path, Time since = Time::min()) const;
   /// The causes that each obstructed at least a tenth of a wait; a delay counts only if it alone was that long.
-  /// With `nodes`, the path has only tracks whose `node` is one of them, and the others cost no time.
+  /// With `nodes`, the path has only the tracks of these and between them, and the others cost no time.
   [[nodiscard]] Causes behind(Time from, Time to, const Path& path, std::initializer_list<NodeId> nodes = {}) const;
   /// Calls `each` with the track, the cause and the whole extent of every obstruction that overlaps the interval.
   void for_each(Time from, Time to, const Path& path,
