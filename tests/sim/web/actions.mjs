@@ -58,7 +58,7 @@ function actionsOf(user, {below, pick}, seen) {
     },
   };
   const always = {
-    seed: () => user.fill("#seed", pick(["2", "77", "18446744073709551615", "abc", "-1"])),
+    seed: () => user.setSeed(pick(["2", "77", "18446744073709551615", "abc", "-1"])),
     scenario: () => user.select("#scenario", pick(SCENARIOS)),
     scene: () => user.select("#scenes", pick(["0", "2", "4"])),
     write: () => user.write(OWN.replace("20s", pick(["20s", "12s", "20 seconds"]))),

@@ -66,8 +66,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   expect(await user.at("#fault-error").isVisible() && await user.state("broker 1") === "running",
          "a wrong duration gets a message");
   await user.fill("#long", "2.5");
-  await user.at(user.node("broker 1")).dblclick();
-  await user.settle();
+  await user.doubleClick(user.node("broker 1"));
   expect(await user.state("broker 1") === "down" && (await faults()).at(-1).includes("2.5s"),
          "a double click kills once");
   await user.goTo(40);
@@ -129,7 +128,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   expect(await user.text("#sweep-report .badge") === "INCONCLUSIVE", "a stopped sweep reports its runs as incomplete");
 
   // ---- the work is kept ----
-  await user.fill("#seed", "7");
+  await user.setSeed("7");
   const shared = await user.share(), text = await user.at("#text").inputValue();
   expect(JSON.parse(shared.download).faults.length === 2 &&
          kraftsim(shared.download, "replay").includes(shared.digests[0]),
@@ -139,7 +138,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   await user.click("#undo");
   expect(await user.at("#text").inputValue() === text, "the text survives a scene and a reload");
   await user.select("#scenario", "election_leader_killed");
-  await user.fill("#seed", "1");
+  await user.setSeed("1");
   await user.write(shared.download);
   expect((await user.share()).digests[0] === shared.digests[0], "a pasted download runs with its seed");
   await user.click("#share summary");
@@ -149,7 +148,7 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   expect(await user.at("#text").inputValue() === shared.download, "Undo interrupts a run that would take hours");
 
   // ---- bad input ----
-  await user.fill("#seed", "abc");
+  await user.setSeed("abc");
   expect(await user.at("#seed-error").isVisible() && (await user.share()).digests[0] === shared.digests[0],
          "a wrong seed gets a message, and changes nothing");
   expect(await user.follow(`${shared.link}.`) === "shared", "a link with a full stop opens");
@@ -211,9 +210,9 @@ await run(async ({open, expect, inspect, kraftsim, isFirefox, folder}) => {
   for (const [width, height, colorScheme] of [[390, 800, "light"], [1440, 900, "dark"], [2500, 1400, "light"]]) {
     const other = await open({viewport: {width, height}, colorScheme,
                               ...isFirefox || width > 500 ? {} : {isMobile: true, hasTouch: true}});
-    await other.fill("#seed", "x");
+    await other.setSeed("x");
     await inSight(`${width} pixels: the seed's error`, "#seed-error", other.page);
-    await other.fill("#seed", "1");
+    await other.setSeed("1");
     await other.goTo(12);
     await other.inject("pause", "broker 1", "never");
     await inSight(`${width} pixels: the fault's error`, "#fault-error", other.page);

@@ -55,6 +55,23 @@ export class User {
     await this.at(selector).blur();
     await this.settle();
   }
+  /// With keys, because in Firefox `fill` causes no change event.
+  async setSeed(text) {
+    await this.at("#seed").selectText();
+    await this.at("#seed").pressSequentially(text);
+    await this.at("#seed").press("Enter");
+    await this.settle();
+  }
+  /// Firefox's driver numbers both clicks of a double click 1, unlike a mouse.
+  async doubleClick(selector) {
+    if (this.page.context().browser().browserType().name() === "chromium") {
+      await this.at(selector).first().dblclick();
+    } else {
+      await this.at(selector).first().click();
+      await this.at(selector).first().dispatchEvent("click", {detail: 2});
+    }
+    await this.settle();
+  }
   async reload() {
     await this.page.reload();
     await this.settle();
