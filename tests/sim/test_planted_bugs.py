@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import re
 import shutil
+import signal
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
@@ -81,5 +82,6 @@ def test_the_property_finds(hunt, patch, tmp_path, libraries, compiled):
                              "-lfmt", "-lmbedcrypto", "-o", str(program)])
     done = subprocess.run([program, "-tc=property: whoever is elected*,property: whatever a controller decides*"],
                           capture_output=True, text=True)
-    assert done.returncode == 1, done.stdout
-    assert (head[1] or hunt.says) in done.stdout
+    # A failed ENSURE aborts the program, and only a patch that expects that assertion accepts it.
+    said = {1: done.stdout, -signal.SIGABRT: done.stderr}.get(done.returncode, "")
+    assert (head[1] or hunt.says) in said, done.stdout + done.stderr
