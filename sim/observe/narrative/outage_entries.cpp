@@ -52,7 +52,8 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
   for (const PartitionWait& wait : wave.waits)
     partitions += sampled.insert(wait.partition).second ? wait.partitions : 0;
   const PartitionWait& longest = wave.longest();
-  std::vector<Reason> reasons = stall_reasons(narrative, client, longest, causes_of_stall(narrative, client, longest));
+  std::vector<Reason> reasons =
+      stall_reasons(narrative, client, longest, causes_of_stalls(narrative, client, {longest}));
   const std::string why = because(reasons, seen.naming());
   std::string length = (partitions > 1 ? " for up to " : " for ") + about(longest.length());
   if (!longest.over) {
@@ -60,10 +61,7 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
   } else if (partitions > 1 && is_uneven(wave, longest.length())) {
     length = ", " + durations_text(narrative, wave);
   }
-  Causes causes;
-  for (const PartitionWait& wait : wave.waits) {
-    merge(causes, causes_of_stall(narrative, client, wait));
-  }
+  const Causes causes = causes_of_stalls(narrative, client, wave.waits);
   const Time at = narrative.not_before(causes, wave.from());
   narrative.add({.at = at,
                  .kind = clients.reads ? Kind::kReadingStood : Kind::kWritingStood,
@@ -101,7 +99,7 @@ void add_slow_period(Narrative& narrative, std::int32_t client, const cluster::S
   const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
   const PartitionWait whole{.from = period.from, .to = period.to, .over = !period.open, .partition = period.partition};
   if (whole.length() < kShortest || 10 * period.records < records_within(seen.clients, clients, whole.length())) return;
-  std::vector<PartitionWait> stalls;
+  std::vector<PartitionWait> stalls{whole};
   Duration longest{};
   for (const DataStandstill& outage : narrative.facts().data) {
     if (outage.client != client) continue;
@@ -113,8 +111,7 @@ void add_slow_period(Narrative& narrative, std::int32_t client, const cluster::S
   }
   const bool records_queue = !clients.reads && period.longest >= 2 * longest;
   if ((longest >= kShortest && !records_queue) || 2 * longest > whole.length()) return;
-  Causes causes = causes_of_stall(narrative, client, whole);
-  for (const PartitionWait& stall : stalls) merge(causes, causes_of_stall(narrative, client, stall));
+  const Causes causes = causes_of_stalls(narrative, client, stalls);
   std::vector<Reason> reasons = stall_reasons(narrative, client, whole, causes);
   const std::string progress =
       longest < kNoticed ? "no partition stalls" : "no partition stalls for more than " + about(longest);

@@ -80,8 +80,15 @@ class CauseTracker {
   // ---- the path of each kind of wait (wait_causes.cpp) ----
   [[nodiscard]] Causes behind_partition_outage(const Wave& wave) const;
   [[nodiscard]] Causes behind_acks_all_outage(const Wave& wave) const;
-  [[nodiscard]] Causes behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients,
-                                           NodeId host) const;
+  /// The causes that the stalls of one leader's partitions share, by that leader and the interval. They are valid only
+  /// while the tracker does not change.
+  struct SharedCauses {
+    using Known = std::map<std::tuple<NodeId, Time, Time>, Causes>;
+    Known of_request{};
+    Known of_controller{};
+  };
+  [[nodiscard]] Causes behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients, NodeId host,
+                                           SharedCauses& shared) const;
   /// Of a partition that clients use: the broker that had last begun to lead it.
   [[nodiscard]] std::optional<NodeId> leader_at(std::int32_t partition, Time at) const;
   [[nodiscard]] Causes behind_metadata_operations(Time from, Time to) const;

@@ -3,6 +3,8 @@
 #include "sim/observe/measure/causes/obstruction_log.hpp"
 
 #include <chrono>
+#include <map>
+#include <ranges>
 
 namespace kraftsim::measure {
 namespace {
@@ -14,7 +16,7 @@ constexpr Duration kDelayResolution = std::chrono::milliseconds(250);
 }  // namespace
 
 void ObstructionLog::add(const Track& track, EpisodeId cause, Time from, Time to) {
-  Intervals& intervals = tracks_[track];
+  Intervals& intervals = tracks_[track.node][track];
   if (!intervals.empty() && from <= intervals.back().to) {
     Interval& last = intervals.back();
     if (last.cause == cause) last.to = std::max(last.to, to);
@@ -24,7 +26,7 @@ void ObstructionLog::add(const Track& track, EpisodeId cause, Time from, Time to
 }
 
 void ObstructionLog::add_delay(const Track& track, EpisodeId cause, Time from, Time to) {
-  Intervals& intervals = tracks_[track];
+  Intervals& intervals = tracks_[track.node][track];
   const Duration delay = to - from;
   if (!intervals.empty()) {
     Interval& last = intervals.back();
@@ -38,11 +40,15 @@ void ObstructionLog::add_delay(const Track& track, EpisodeId cause, Time from, T
 }
 
 void ObstructionLog::end(const Track& track, Time at) {
-  const auto found = tracks_.find(track);
-  if (found == tracks_.end()) return;
-  Intervals& intervals = found->second;
+  if (!tracks_of(track.node).contains(track)) return;
+  Intervals& intervals = tracks_.at(track.node).at(track);
   while (!intervals.empty() && intervals.back().from >= at) intervals.pop_back();
   if (!intervals.empty()) intervals.back().to = std::min(intervals.back().to, at);
+}
+
+const ObstructionLog::Tracks& ObstructionLog::tracks_of(NodeId node) const {
+  const auto found = tracks_.find(node);
+  return found == tracks_.end() ? no_tracks_ : found->second;
 }
 
 ObstructionLog::Intervals::const_iterator ObstructionLog::first_ending_after(const Intervals& intervals, Time time) {
@@ -50,6 +56,7 @@ ObstructionLog::Intervals::const_iterator ObstructionLog::first_ending_after(con
 }
 
 /// In order of their start.
+[[gnu::flatten]]
 ObstructionLog::Intervals ObstructionLog::during(Time from, Time to, const Path& path,
                                                  std::initializer_list<NodeId> nodes) const {
   Intervals found;
@@ -60,21 +67,21 @@ ObstructionLog::Intervals ObstructionLog::during(Time from, Time to, const Path&
     }
   };
   if (nodes.size() == 0) {
-    for (const auto& [track, intervals] : tracks_) add(track, intervals);
+    for (const auto& [track, intervals] : tracks_ | std::views::values | std::views::join) add(track, intervals);
   }
-  const auto add_from = [&](const Track& first, auto continues) {
-    for (auto each = tracks_.lower_bound(first); each != tracks_.end() && continues(each->first); ++each)
-      add(each->first, each->second);
-  };
   for (const NodeId node : nodes) {
+    const Tracks& own = tracks_of(node);
+    const auto add_from = [&](const Track& first, auto continues) {
+      for (auto each = own.lower_bound(first); each != own.end() && continues(each->first); ++each)
+        add(each->first, each->second);
+    };
     for (const Blocked what : {Blocked::kMessageHeld, Blocked::kMessageDelayed, Blocked::kLinkCut}) {
       for (const NodeId peer : nodes) {
         if (peer == node) continue;
-        add_from({what, node, peer},
-                 [&](const Track& track) { return track.what == what && track.node == node && track.peer == peer; });
+        add_from({what, node, peer}, [&](const Track& track) { return track.what == what && track.peer == peer; });
       }
     }
-    add_from({Blocked::kDown, node}, [&](const Track& track) { return track.node == node; });
+    add_from({Blocked::kDown, node}, [](const Track&) { return true; });
   }
   if (found.size() > 1) std::ranges::stable_sort(found, {}, &Interval::from);
   return found;
@@ -82,7 +89,7 @@ ObstructionLog::Intervals ObstructionLog::during(Time from, Time to, const Path&
 
 void ObstructionLog::for_each(Time from, Time to, const Path& path,
                               const std::function<void(const Track&, EpisodeId, Time, Time)>& each) const {
-  for (const auto& [track, intervals] : tracks_) {
+  for (const auto& [track, intervals] : tracks_ | std::views::values | std::views::join) {
     if (intervals.empty() || intervals.back().to <= from || !path(track)) continue;
     for (auto next = first_ending_after(intervals, from); next != intervals.end() && next->from <= to; ++next) {
       each(track, next->cause, next->from, next->to);
@@ -91,8 +98,9 @@ void ObstructionLog::for_each(Time from, Time to, const Path& path,
 }
 
 Causes ObstructionLog::at(Time time, const Track& track) const {
-  const auto found = tracks_.find(track);
-  if (found == tracks_.end()) return {};
+  const Tracks& own = tracks_of(track.node);
+  const auto found = own.find(track);
+  if (found == own.end()) return {};
   const auto interval = first_ending_after(found->second, time);
   return interval != found->second.end() && interval->from <= time ? Causes{interval->cause} : Causes{};
 }

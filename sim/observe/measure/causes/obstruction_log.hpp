@@ -3,10 +3,10 @@
 #pragma once
 
 #include <algorithm>
+#include <boost/container/flat_map.hpp>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
-#include <map>
 #include <tuple>
 #include <vector>
 
@@ -96,11 +96,14 @@ class ObstructionLog {
     Duration delay{};  // the longest in the interval; zero if the track was blocked altogether
   };
   using Intervals = std::vector<Interval>;
+  using Tracks = boost::container::flat_map<Track, Intervals>;
 
+  [[nodiscard]] const Tracks& tracks_of(NodeId node) const;
   [[nodiscard]] static Intervals::const_iterator first_ending_after(const Intervals& intervals, Time time);
   [[nodiscard]] Intervals during(Time from, Time to, const Path& path, std::initializer_list<NodeId> nodes = {}) const;
 
-  std::map<Track, Intervals> tracks_;
+  boost::container::flat_map<NodeId, Tracks> tracks_;  // by Track::node
+  Tracks no_tracks_;  // stands for those of every other node
 };
 
 }  // namespace kraftsim::measure

@@ -186,8 +186,8 @@ std::optional<NodeId> CauseTracker::leader_at(std::int32_t partition, Time at) c
   return next == known->second.begin() ? std::nullopt : std::optional(next[-1].led.broker);
 }
 
-Causes CauseTracker::behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients,
-                                         NodeId host) const {
+Causes CauseTracker::behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients, NodeId host,
+                                         SharedCauses& shared) const {
   const bool needs_followers = clients.reads || clients.acks == cluster::Acks::kAll;
   const auto known = leaderships_.find(wait.partition);
   if (known == leaderships_.end() || known->second.empty()) return {};
@@ -198,8 +198,11 @@ Causes CauseTracker::behind_client_stall(const PartitionWait& wait, const cluste
 
   const Time onset = end_of_onset(wait.from, end_of(first));
   Causes causes = behind_leadership(*first, host, wait.from, onset, needs_followers);
-  if (causes.empty() && needs_followers && !clients.reads)
-    causes = behind_produce_request(first->led.broker, wait.from, onset);
+  if (causes.empty() && needs_followers && !clients.reads) {
+    const auto [of_request, is_new] = shared.of_request.try_emplace({first->led.broker, wait.from, onset});
+    if (is_new) of_request->second = behind_produce_request(first->led.broker, wait.from, onset);
+    causes = of_request->second;
+  }
   for (auto term = first; term != terms.end() && term->from < wait.to; ++term) {
     merge(causes, behind_leadership(*term, host, std::max(wait.from, term->from), end_of(term), needs_followers));
   }
@@ -218,19 +221,21 @@ Causes CauseTracker::behind_client_stall(const PartitionWait& wait, const cluste
   }
   // It also needs metadata from any broker, and the leader needs the controller to change the ISR.
   const auto last = std::ranges::upper_bound(first + 1, terms.end(), wait.to, {}, &Leadership::from) - 1;
-  const bool is_explained = !causes.empty();
-  merge(causes, log_.behind(last == first ? wait.from : last->from, wait.to, [&](const Track& track) {
-    if (!track.is_message() || (is_explained && (last == first || 10 * (wait.to - last->from) < wait.length())))
-      return false;
-    return track.touches(host);
-  }));
-  merge(causes, log_.behind(wait.from, wait.to, [&](const Track& track) {
-    namespace channel = cluster::channel;
-    return is_without_controller(track) ||
-           (is_on_channel(track, {channel::kRaft, channel::kAlterPartition, channel::kControllerToBroker,
-                                  channel::kBrokerToController}) &&
-            track.touches(last->led.broker));
-  }));
+  if (causes.empty() || (last != first && 10 * (wait.to - last->from) >= wait.length())) {
+    merge(causes, log_.behind(last == first ? wait.from : last->from, wait.to,
+                              [&](const Track& track) { return track.is_message() && track.touches(host); }));
+  }
+  const auto [of_controller, is_new] = shared.of_controller.try_emplace({last->led.broker, wait.from, wait.to});
+  if (is_new) {
+    of_controller->second = log_.behind(wait.from, wait.to, [&](const Track& track) {
+      namespace channel = cluster::channel;
+      return is_without_controller(track) ||
+             (is_on_channel(track, {channel::kRaft, channel::kAlterPartition, channel::kControllerToBroker,
+                                    channel::kBrokerToController}) &&
+              track.touches(last->led.broker));
+    });
+  }
+  merge(causes, of_controller->second);
   return causes;
 }
 

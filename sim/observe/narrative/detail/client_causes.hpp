@@ -8,7 +8,8 @@
 
 namespace kraftsim::measure {
 
-[[nodiscard]] Causes causes_of_stall(const Narrative& narrative, std::int32_t client, const PartitionWait& wait);
+[[nodiscard]] Causes causes_of_stalls(const Narrative& narrative, std::int32_t client,
+                                      const std::vector<PartitionWait>& waits);
 [[nodiscard]] Causes causes_of(const Narrative& narrative, const GroupOutage& outage);
 
 }  // namespace kraftsim::measure
