@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "sim/model/faults/health.hpp"
 #include "sim/model/spec/keys/keys.hpp"
@@ -99,7 +100,7 @@ std::vector<Pending> Run::pending(PendingScope scope) const {
     measure::Recording recording =
         up_to_date(completed).outages(cluster_.world().now(), recovery_.behind(cluster_.control()));
     recording.facts.actions = actions_.results(cluster_);
-    std::ranges::move(present_state(recording).degraded, std::back_inserter(pending));
+    std::ranges::move(present_state(recording, /*lists_healthy=*/false).degraded, std::back_inserter(pending));
     return pending;
   }
   const pending_nodes::Nodes nodes(cluster_.control(), *spec_);
@@ -121,13 +122,24 @@ std::vector<Pending> Run::pending(PendingScope scope) const {
   return pending;
 }
 
-measure::FinalState Run::present_state(const measure::Recording& recording) const {
+measure::FinalState Run::present_state(const measure::Recording& recording, bool lists_healthy) const {
   const pending_nodes::Nodes nodes(cluster_.control(), *spec_);
   measure::FinalState state;
   for (const kraft::NodeId node : nodes.all()) state.nodes.push_back(nodes.final_node(node));
   for (const auto& [name, level] : nodes.members().features) state.features.push_back({name, level});
-  state.partitions = measure::collect_partitions([&](const auto& each) { cluster_.control().visit_partitions(each); });
   state.degraded = pending(PendingScope::kNodes);
+  std::set<kraft::NodeId> listed;
+  for (const Pending& item : state.degraded) listed.insert(item.nodes.begin(), item.nodes.end());
+  const auto is_healthy = [&](const cluster::PartitionStatus& status) {
+    const auto is_listed = [&](kraft::NodeId replica) { return listed.contains(replica); };
+    return status.leader && status.isr.size() == status.replicas.size() && std::ssize(status.isr) >= status.min_isr &&
+           std::ranges::none_of(status.replicas, is_listed);
+  };
+  state.partitions = measure::collect_partitions([&](const cluster::PartitionVisitor& each) {
+    cluster_.control().visit_partitions([&](const auto& status, const auto& eligible) {
+      if (lists_healthy || !is_healthy(status)) each(status, eligible);
+    });
+  });
   std::erase_if(state.degraded, [](const Pending& item) { return item.kind == Pending::Kind::kFault; });
   if (const std::optional<kraft::NodeId> active = nodes.health().active_controller()) {
     const std::int64_t outdated = cluster_.control().outdated_partitions(*active);

@@ -507,7 +507,7 @@ measure::Measures Run::measures() const {
   note_state_gaps(*spec_, recording);
   // A failed assertion may have left an event half done.
   std::optional<measure::FinalState> state;
-  if (began_ && broken_assumption_.empty()) state = present_state(recording);
+  if (began_ && broken_assumption_.empty()) state = present_state(recording, /*lists_healthy=*/true);
   measure::Measures measures = measure::narrate(std::move(recording));
   if (state) add_final_state(std::move(*state), measures);
   return measures;

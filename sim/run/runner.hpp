@@ -137,8 +137,9 @@ class Run {
   void continue_release_upgrade(const cluster::OperationDone& done);
   void carry_out(const OperatorActions::Steps& steps);
   // pending.cpp
-  /// The nodes, the partitions and what is pending, without descriptions.
-  [[nodiscard]] measure::FinalState present_state(const measure::Recording& recording) const;
+  /// The nodes, the partitions and what is pending, without descriptions. Unless `lists_healthy`, it leaves out the
+  /// partitions that have nothing pending.
+  [[nodiscard]] measure::FinalState present_state(const measure::Recording& recording, bool lists_healthy) const;
   /// Describes that state, and adds it to measures that have their events.
   void add_final_state(measure::FinalState state, measure::Measures& measures) const;
   /// The recorder, or a copy in `completed` that also has what failed during skipped time.

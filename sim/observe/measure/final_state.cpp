@@ -8,6 +8,8 @@
 #include <span>
 #include <utility>
 
+#include "core/base/digest.hpp"
+
 namespace kraftsim::measure {
 
 std::size_t FinalPartitions::size() const {
@@ -50,8 +52,10 @@ std::int64_t FinalState::without_preferred_leader() const {
 FinalPartitions collect_partitions(const std::function<void(const cluster::PartitionVisitor&)>& source) {
   using Nodes = std::span<const kraft::NodeId>;
   FinalPartitions all;
-  std::map<std::string, std::int32_t> known;  // by the bytes of the set, which compare faster than its lists
-  std::string key;
+  // By the bytes of the set, which compare faster than its lists, after their hash, which mostly decides.
+  std::map<std::pair<std::uint64_t, std::string>, std::int32_t> known;
+  std::pair<std::uint64_t, std::string> hashed;
+  std::string& key = hashed.second;
   const auto add_to_key = [&](std::int32_t value) {
     key.append(std::bit_cast<std::array<char, sizeof value>>(value).data(), sizeof value);
   };
@@ -64,7 +68,10 @@ FinalPartitions collect_partitions(const std::function<void(const cluster::Parti
       key.push_back(static_cast<char>(nodes.size()));
       for (const kraft::NodeId node : nodes) add_to_key(node.value());
     }
-    const auto [set, is_new] = known.try_emplace(key, static_cast<std::int32_t>(all.sets.size()));
+    kraft::Digest digest;
+    digest.add(key);
+    hashed.first = digest.value();
+    const auto [set, is_new] = known.try_emplace(hashed, static_cast<std::int32_t>(all.sets.size()));
     if (is_new) {
       all.sets.push_back({.leader = status.leader,
                           .replicas = copy(status.replicas),
