@@ -26,7 +26,7 @@ Ledger::Lost Ledger::acknowledged(const ClientEffects::Acknowledged& records) {
   if (records.acks == Acks::kNone) return lost;  // nobody promised anything
   Entry entry{.epoch = records.epoch, .from = records.from, .to = records.from + records.records, .acks = records.acks};
   // Only an election can lose records. One that has overtaken the acknowledgement is judged by the log that it found.
-  auto& [skipped, entries, election] = history_of(records.partition);
+  auto& [entries, election, skipped] = history_of(records.partition);
   if (election && election->epoch > records.epoch) {
     if (const std::int64_t gone = lose(entry, election->log); gone > 0) lost[records.acks] += gone;
   }
@@ -51,8 +51,8 @@ void Ledger::add_skipped(PartitionIndex partition, Acks acks, std::int64_t recor
 }
 
 Ledger::Lost Ledger::begins(PartitionIndex partition, LeaderEpoch epoch, const PartitionLog& log) {
-  auto& [skipped, entries, election] = history_of(partition);
-  election = Election{epoch, log};
+  auto& [entries, election, skipped] = history_of(partition);
+  election = kraft::Boxed<Election>(std::in_place, Election{epoch, log});
   Lost lost;
   for (Entry& entry : entries) {
     if (const std::int64_t gone = lose(entry, log); gone > 0) lost[entry.acks] += gone;
@@ -62,7 +62,8 @@ Ledger::Lost Ledger::begins(PartitionIndex partition, LeaderEpoch epoch, const P
     lost[each.last.acks] += each.records;
     return true;
   });
-  std::erase_if(entries, [](const Entry& entry) { return entry.from == entry.to; });
+  const auto is_empty = [](const Entry& entry) { return entry.from == entry.to; };
+  entries.erase(std::remove_if(entries.begin(), entries.end(), is_empty), entries.end());
   return lost;
 }
 

@@ -4,9 +4,9 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <vector>
 
+#include "core/base/boxed.hpp"
 #include "sim/model/data/client_effects.hpp"
 #include "sim/model/data/message.hpp"
 #include "sim/model/data/partition_log.hpp"
@@ -41,9 +41,9 @@ class Ledger {
     std::int64_t records = 0;
   };
   struct History {
+    kraft::InlineVector<Entry, 1> entries{};  // what is still there
+    kraft::Boxed<Election> election{};        // the latest, if any
     std::vector<Skipped> skipped{};
-    std::vector<Entry> entries{};        // what is still there
-    std::optional<Election> election{};  // the latest
   };
   [[nodiscard]] static std::int64_t lose(Entry& entry, const PartitionLog& log);
   [[nodiscard]] History& history_of(PartitionIndex partition);

@@ -3,6 +3,7 @@
 #include "sim/model/data/producers.hpp"
 
 #include <algorithm>
+#include <boost/container/flat_map.hpp>
 
 namespace kraftsim::data {
 namespace {
@@ -49,6 +50,9 @@ Producers::Producers(std::int32_t client, const cluster::DataClients& these,
       buffer_(config_.buffer, these, load_, std::ssize(partitions.used)),
       partitioner_(partitions, config_.batch.avoids_long_queues),
       partitions_(partitions.indexes()),
+      deadlines_(partitions.indexes()),
+      unsent_(partitions.indexes()),
+      standing_(partitions.indexes()),
       pipelines_(brokers.size()) {
   const auto phase = static_cast<std::int64_t>(kraft::Rng::stream(seed, client, "client.records").below(kWholeRecord));
   for (const PartitionIndex index : used()) {
@@ -63,12 +67,25 @@ Producers::Producers(std::int32_t client, const cluster::DataClients& these,
 
 void Producers::created(Time now, PartitionIndex index) { at(index).expected_at = now + kDiscoveryAllowance; }
 
+void Producers::changed(PartitionIndex index) {
+  const Partition& partition = at(index);
+  const auto i = static_cast<std::size_t>(index.value());
+  const bool may_stall = partition.waiting_since && !partition.stands;
+  const Time stalls = may_stall ? *partition.waiting_since + kStallThreshold : kraft::kNever;
+  const Time expires = partition.queue.empty() ? kraft::kNever : partition.queue.front().at + config_.delivery_timeout;
+  deadlines_.set(i, std::min(stalls, expires));
+  unsent_[i] = partition.unsent > 0;
+  standing_[i] = partition.stands;
+}
+
 void Producers::tick(ClientStep& step) {
   const Time now = step.now;
   bool wakes_sender = now >= next_write_ && write(step);
   const bool probes = now >= next_probe_;
   if (probes) next_probe_ = now + kProbeInterval;
   for (const PartitionIndex index : used()) {
+    const auto i = static_cast<std::size_t>(index.value());
+    if (deadlines_.at(i) > now && !standing_[i]) continue;
     detect_stall(step, index);
     wakes_sender = expire(step, index) || wakes_sender;
     if (Partition& partition = at(index); probes && !blocked_since_ && partition.stands && partition.queue.empty()) {
@@ -128,6 +145,7 @@ void Producers::enqueue(PartitionIndex index, const Write& write) {
   at(index).queue.push_back(write);
   ++at(index).unsent;
   buffer_.add(write.records);
+  changed(index);
 }
 
 /// The writes of a stream take the age of each record of a batch in turn.
@@ -160,8 +178,8 @@ bool Producers::write(ClientStep& step) {
       if (partition.stands) succeeded(step, index);  // nothing waits for it any longer
       continue;
     }
-    enqueue(index, {.at = records == 0 ? now : now - next_age(), .records = records});
     if (!partition.waiting_since) partition.waiting_since = now + holds_;
+    enqueue(index, {.at = records == 0 ? now : now - next_age(), .records = records});
   }
   return true;
 }
@@ -175,6 +193,7 @@ void Producers::block(ClientStep& step) {
     Partition& partition = at(index);
     if (!partition.queue.empty() || (!partition.waiting_since && step.now < partition.expected_at)) continue;
     partition.waiting_since = partition.waiting_since.value_or(step.now);
+    changed(index);
     reasons_.buffer_full(index, buffer_.key(), step);
   }
   if (!config_.buffer.max_block) return;
@@ -211,6 +230,7 @@ std::int64_t Producers::remove(ClientStep& step, PartitionIndex index, WriteOutc
   }
   partition.queue.erase(first, last);
   buffer_.remove(records);
+  changed(index);
   if (outcome == WriteOutcome::kFailed) fail_records(step, records);
   return records;
 }
@@ -228,6 +248,7 @@ void Producers::detect_stall(ClientStep& step, PartitionIndex index) {
   Partition& partition = at(index);
   if (partition.stands || !partition.waiting_since || *partition.waiting_since + kStallThreshold > step.now) return;
   partition.stands = true;
+  changed(index);
   step.fx.facts.emplace_back(
       cluster::PartitionStands{.client = client_, .partition = index.value(), .since = *partition.waiting_since});
 }
@@ -242,7 +263,7 @@ bool Producers::has_room(NodeId broker) const {
 Time Producers::sends_at(PartitionIndex index) const {
   const Partition& partition = partitions_[static_cast<std::size_t>(index.value())];
   const auto& [leader, epoch] = metadata_.leadership(index);
-  if (partition.unsent == 0 || leader == kNobody || !has_room(leader)) return kraft::kNever;
+  if (leader == kNobody || !has_room(leader) || partition.unsent == 0) return kraft::kNever;
   const auto oldest = std::ranges::find_if(partition.queue, is_unsent);
   // RecordAccumulator.shouldStopDrainBatchesForPartition; rd_kafka_idemp_drain_toppar
   const bool has_others_in_flight = partition.unsent < partition.queue.size();
@@ -257,16 +278,18 @@ Time Producers::sends_at(PartitionIndex index) const {
 
 void Producers::send(ClientStep& step) {
   metadata_.refresh(step, connections_);  // before the requests below count as load, as in NetworkClient.poll
-  std::map<NodeId, std::vector<PartitionIndex>> ready;
-  for (const PartitionIndex index : used()) {
-    if (at(index).unsent == 0) continue;
+  boost::container::flat_map<NodeId, std::vector<PartitionIndex>> ready;
+  for (std::size_t i = unsent_.find_first(); i < unsent_.size(); i = unsent_.find_next(i)) {
+    const PartitionIndex index(static_cast<std::int32_t>(i));
     const NodeId leader = metadata_.leadership(index).leader;
     if (leader == kNobody) {
       metadata_.want();
       reasons_.leaderless(index, step);
     } else if (sends_at(index) > step.now) {
       continue;
-    } else if (ready.contains(leader) || connections_.connect(step, {leader})) {
+    } else if (const auto others = ready.find(leader); others != ready.end()) {
+      others->second.push_back(index);
+    } else if (connections_.connect(step, {leader})) {
       ready[leader].push_back(index);
     } else {
       metadata_.leader_unreachable(step.now);
@@ -334,6 +357,7 @@ std::pair<std::int64_t, Time> Producers::take_batch(PartitionIndex index, NodeId
     --partition.unsent;
     records += write->records;
   }
+  changed(index);
   return {records, oldest};
 }
 
@@ -509,6 +533,7 @@ void Producers::succeeded(ClientStep& step, PartitionIndex index) {
   // The backlog of one outage must not count as an outage per request.
   const bool has_backlog = partition.last_appended < partition.last_sent || !partition.queue.empty();
   partition.waiting_since = has_backlog ? std::optional(now + holds_) : std::nullopt;
+  changed(index);
 }
 
 /// The request with some of the partition's records has failed.
@@ -525,6 +550,7 @@ void Producers::retry(ClientStep& step, PartitionIndex index, std::int64_t reque
     write->request = 0;
     ++partition.unsent;
   }
+  changed(index);
   partition.retry_at = std::max(partition.retry_at, step.now + config_.backoff(failures));
 }
 
@@ -572,6 +598,7 @@ void Producers::crashed(ClientStep& step) {
     remove(step, index, WriteOutcome::kFailed, [](const Write&) { return true; });
     partition.waiting_since = partition.waiting_since.value_or(step.now);
     if (std::exchange(partition.stands, true)) continue;
+    changed(index);
     step.fx.facts.emplace_back(
         cluster::PartitionStands{.client = client_, .partition = index.value(), .since = *partition.waiting_since});
   }
@@ -583,16 +610,12 @@ void Producers::crashed(ClientStep& step) {
 }
 
 Time Producers::wake_at() const {
-  Time wake = std::min({next_write_, metadata_.wake_at(), timeouts_checked_at()});
-  for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    const Partition& partition = partitions_[i];
-    if (!partition.waiting_since) continue;
-    wake = std::min(wake, partition.stands ? next_probe_ : *partition.waiting_since + kStallThreshold);
-    if (partition.queue.empty()) continue;
-    wake = std::min(wake, partition.queue.front().at + config_.delivery_timeout);
+  Time wake = std::min({next_write_, metadata_.wake_at(), timeouts_checked_at(), deadlines_.earliest()});
+  if (standing_.any()) wake = std::min(wake, next_probe_);
+  for (std::size_t i = unsent_.find_first(); i < unsent_.size(); i = unsent_.find_next(i)) {
     const PartitionIndex index(static_cast<std::int32_t>(i));
-    if (partition.unsent == 0 || connections_.is_connecting({metadata_.leadership(index).leader})) continue;
-    wake = std::min(wake, sends_at(index));
+    const Time sends = sends_at(index);
+    if (sends < wake && !connections_.is_connecting({metadata_.leadership(index).leader})) wake = sends;
   }
   return wake;
 }

@@ -5,6 +5,7 @@
 // sent, until it is. With acks=0 the same is measured at the leader: until it appends a record again.
 #pragma once
 
+#include <boost/dynamic_bitset.hpp>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -17,6 +18,7 @@
 #include "sim/model/spec/write_size.hpp"
 #include "sim/model/data/client_metadata.hpp"
 #include "sim/model/data/client_reasons.hpp"
+#include "sim/model/data/deadlines.hpp"
 #include "sim/model/data/message.hpp"
 #include "sim/model/data/partitioner.hpp"
 #include "sim/model/data/produce_pipeline.hpp"
@@ -101,6 +103,8 @@ class Producers {
 
   [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_[static_cast<std::size_t>(index.value())]; }
   [[nodiscard]] const std::vector<PartitionIndex>& used() const { return metadata_.partitions(); }
+  /// Must follow every change of the partition's queue or of its stall, to update `deadlines_` and the two sets.
+  void changed(PartitionIndex index);
   bool write(ClientStep& step);
   /// The whole records that are due if the partition gets this share (WriteLoad).
   std::int64_t due(PartitionIndex index, std::int64_t share);
@@ -159,6 +163,9 @@ class Producers {
   ProducerBuffer buffer_;
   Partitioner partitioner_;
   std::vector<Partition> partitions_;  // by index
+  Deadlines deadlines_;                // of a partition's stall, or of its oldest record
+  boost::dynamic_bitset<> unsent_;     // the partitions with such writes
+  boost::dynamic_bitset<> standing_;
   std::map<std::int64_t, Request> requests_;
   std::vector<ProducePipeline> pipelines_;  // by broker
   std::optional<Time> blocked_since_;  // the application waits for space for its present record
