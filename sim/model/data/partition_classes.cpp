@@ -7,6 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/model/spec/recovery_spec.hpp"
+#include "sim/model/world/fingerprint.hpp"
 
 namespace kraftsim::data {
 namespace {
@@ -26,15 +27,13 @@ PartitionClasses::Key key_of(const PartitionState& state, std::int32_t min_insyn
   return key;
 }
 
-}  // namespace
-
-bool PartitionClasses::Key::operator<(const Key& other) const {
-  const auto numbers = [](const Key& key) {
-    return std::tie(key.leader, key.epoch, key.version, key.min_insync, key.directories, key.size, key.rate);
-  };
-  if (numbers(*this) != numbers(other)) return numbers(*this) < numbers(other);
-  return replicas == other.replicas ? isr < other.isr : replicas < other.replicas;
+std::uint64_t hash_of(const PartitionClasses::Key& key) {
+  engine::Fingerprint print;
+  for (const NodeId replica : key.replicas) print.add(replica.value());
+  return print.add(key.version).add(key.directories).add(key.size).add(key.rate).value();
 }
+
+}  // namespace
 
 PartitionClasses::PartitionClasses(const cluster::ClusterSpec& spec)
     : recovery_(spec.recovery), keeps_apart_(spec.kafka_replication) {
@@ -136,7 +135,7 @@ PartitionClasses::Move PartitionClasses::move(ClassId from, std::span<const Plac
     changes_.push_back(from);
     return move;
   }
-  const auto settled = from == kNoClass ? settled_.find(key) : settled_.end();
+  const auto settled = from == kNoClass ? find_settled(key) : settled_.end();
   move.is_new = settled == settled_.end();
   move.to = move.is_new ? end() : settled->second;
   if (move.is_new) classes_.push_back({.key = std::move(key)});
@@ -200,15 +199,22 @@ void PartitionClasses::update(const PartitionUpdates& updates, const MinInsync& 
   }
 }
 
+std::multimap<std::uint64_t, ClassId>::const_iterator PartitionClasses::find_settled(const Key& key) const {
+  const auto [first, last] = settled_.equal_range(hash_of(key));
+  const auto found = std::find_if(first, last, [&](const auto& each) { return at(each.second).key == key; });
+  return found == last ? settled_.end() : found;
+}
+
 ClassId PartitionClasses::settle(ClassId id) {
-  if (keeps_apart_) return kNoClass;
-  const ClassId settled = settled_.try_emplace(at(id).key, id).first->second;
-  at(id).is_settled = settled == id;
-  return settled == id ? kNoClass : settled;
+  if (keeps_apart_ || at(id).is_settled) return kNoClass;
+  if (const auto settled = find_settled(key(id)); settled != settled_.end()) return settled->second;
+  settled_.emplace(hash_of(key(id)), id);
+  at(id).is_settled = true;
+  return kNoClass;
 }
 
 void PartitionClasses::unsettle(ClassId id) {
-  if (std::exchange(at(id).is_settled, false)) settled_.erase(at(id).key);
+  if (std::exchange(at(id).is_settled, false)) settled_.erase(find_settled(key(id)));
 }
 
 PartitionClasses::Move PartitionClasses::merge(ClassId from, ClassId into) {

@@ -40,7 +40,6 @@ class PartitionClasses {
     std::int32_t rate = 0;       // the index in RecoverySpec::write_rates, unless it is empty
 
     friend bool operator==(const Key&, const Key&) = default;
-    [[nodiscard]] bool operator<(const Key& other) const;
   };
   /// Partitions have left one class for another, or a class has a new key if both are the same.
   struct Move {
@@ -114,6 +113,8 @@ class PartitionClasses {
   void erase(Place place);
   void delete_topic(std::int32_t topic, const Moved& moved);
   void reconfigure(const MinInsync& of_topic, const Moved& moved);
+  /// The entry of `settled_` with this key, or its end.
+  [[nodiscard]] std::multimap<std::uint64_t, ClassId>::const_iterator find_settled(const Key& key) const;
   [[nodiscard]] Move move(ClassId from, std::span<const Place> places, Key key);
 
   std::shared_ptr<const InitialTopics> initial_;
@@ -122,7 +123,7 @@ class PartitionClasses {
   std::map<std::string, std::int32_t> later_numbers_;
   std::vector<Topic> topics_;
   std::vector<Class> classes_;
-  std::map<Key, ClassId> settled_;
+  std::multimap<std::uint64_t, ClassId> settled_;  // by a hash of the key
   std::vector<ClassId> changes_;
   std::int64_t partitions_ = 0;
   bool keeps_apart_;  // Kafka's code replicates each partition by itself

@@ -56,7 +56,7 @@ class RecoveryModel::Replication {
     std::int64_t deepest = 0;        // the bytes that the leader has received since the oldest record of a backlog
     std::int64_t throttle = 0;       // the highest among the replicas that are behind; 0: none has one
     std::int64_t throttle_used = 0;  // by the in-sync followers of those partitions
-    std::vector<std::size_t> resources{};
+    kraft::InlineVector<std::size_t, 4> resources{};
   };
   struct Resource {
     NodeId broker{};
@@ -275,7 +275,8 @@ class RecoveryModel::Replication {
     for (const Resource& resource : resources_) capacities.push_back(resource.capacity() - resource.load);
     std::vector<std::vector<std::size_t>> paths;
     paths.reserve(transfers_.size());
-    for (const Transfer& transfer : transfers_) paths.push_back(transfer.resources);
+    for (const Transfer& transfer : transfers_)
+      paths.emplace_back(transfer.resources.begin(), transfer.resources.end());
     const std::vector<Share> shares = fair_shares(std::move(capacities), paths);
     for (std::size_t i = 0; i < transfers_.size(); ++i) drain(transfers_[i], shares[i]);
   }

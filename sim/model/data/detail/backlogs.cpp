@@ -33,7 +33,7 @@ void Backlogs::replace(std::int32_t id, std::int64_t partitions, std::span<const
 }
 
 Backlogs::Membership Backlogs::insert(std::int32_t id, std::int64_t partitions, const ReplicaState& state) {
-  std::map<std::uint64_t, Cohort>& cohorts = flows_[{state.broker, state.leader}].cohorts;
+  auto& cohorts = flows_[{state.broker, state.leader}].cohorts;
   auto cohort = std::ranges::find_if(cohorts, [&](const auto& each) { return each.second.state == state; });
   if (cohort == cohorts.end()) {
     cohort = cohorts.emplace(++last_cohort_, Cohort{.state = state, .was_behind = state.must_catch_up()}).first;
@@ -44,7 +44,7 @@ Backlogs::Membership Backlogs::insert(std::int32_t id, std::int64_t partitions, 
 }
 
 void Backlogs::erase(const Membership& membership, std::int64_t partitions) {
-  std::map<std::uint64_t, Cohort>& cohorts = flows_.at({membership.follower, membership.leader}).cohorts;
+  auto& cohorts = flows_.at({membership.follower, membership.leader}).cohorts;
   Cohort& cohort = cohorts.at(membership.cohort);
   const std::int32_t moved = cohort.classes.back();
   cohort.classes[membership.position] = moved;

@@ -4,6 +4,7 @@
 // therefore costs as much as there are pairs of brokers, and only metadata changes cost per class.
 #pragma once
 
+#include <boost/container/flat_map.hpp>
 #include <cstdint>
 #include <map>
 #include <span>
@@ -49,12 +50,12 @@ struct Cohort {
   [[nodiscard]] std::int64_t count() const { return partitions; }
 };
 
-/// The cohorts of the replicas of one class of partitions.
+/// The cohorts of the replicas of one class of partitions, until the next Backlogs::replace.
 using ReplicaCohorts = kraft::InlineVector<const Cohort*, 4>;
 
 /// The replicas that one broker fetches from one leader.
 struct ReplicaFlow {
-  std::map<std::uint64_t, Cohort> cohorts{};
+  boost::container::flat_map<std::uint64_t, Cohort> cohorts{};
   bool is_connected = false;
 };
 
