@@ -44,6 +44,10 @@ struct Canary {
   bool lacked_leader = false;      // when the canaries last wrote
   bool is_awake = false;
   bool has_woken = false;  // ever
+  // ---- sharing (data_plane_shared_canaries.cpp): a class lends its canary, borrows one, or does neither ----
+  Brokers path{};  // its key in DataPlane::lenders_; empty unless it lends
+  std::vector<cluster::ClassId> borrowers{};
+  cluster::ClassId lender = cluster::kNoClass;  // that class is awake, and this one sleeps
 
   [[nodiscard]] bool waits() const { return waits_since != kraft::kNever; }
   [[nodiscard]] bool has_leader() const { return stage >= Stage::kAccepted; }

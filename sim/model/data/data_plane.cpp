@@ -27,10 +27,6 @@ GroupCoordinator group_coordinator(const cluster::NodeSpec& broker, const std::s
   return {broker.id, broker.config, has_runtime};
 }
 
-world::PayloadRef of_canaries(Message&& message) {
-  return kraft::share<Payload>(std::move(message), Payload::OfClasses{});
-}
-
 }  // namespace
 
 void DataPlane::route(world::WorldOptions& options) {
@@ -562,6 +558,10 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
   for (const NodeId leader : fx.connected) {
     if (!at(leader).has_stopped) world.assume_connected(node, leader, cluster::channel::kReplicaFetch);
   }
+  const auto of_canaries = [&](Message&& message) -> world::PayloadRef {
+    const Payload::OfClasses size{size_with_borrowers(message)};
+    return kraft::share<Payload>(std::move(message), size);
+  };
   for (auto& [to, message] : fx.requests) {
     const bool of_classes = replicas.is_of_classes(message);
     if (!of_classes) traffic_.fetch_sent(world.now(), to, node);

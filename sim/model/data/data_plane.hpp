@@ -112,11 +112,15 @@ class DataPlane {
   [[nodiscard]] Place place_of(PartitionIndex index) const;
   /// Whether the class has members, and the broker has a replica of them or had one.
   [[nodiscard]] bool concerns(NodeId broker, ClassId id) const;
+  /// The classes that concern the broker, and those that did, in ascending order.
+  [[nodiscard]] const boost::container::flat_set<ClassId>& classes_on(NodeId broker) const {
+    return at(broker).classes;
+  }
 
   // ---- canaries (data_plane_canary.cpp) ----
   /// To be called whenever a link or a broker may have become impaired.
   void note_impairments(world::World& world);
-  /// For tests of the rules by which classes sleep and followers get direct copies.
+  /// For tests of the rules by which classes sleep or share a canary, and followers get direct copies.
   void never_sleep() { may_sleep_ = false; }
 
   // ---- Kafka's replication code (data_plane_engine.cpp) ----
@@ -190,6 +194,7 @@ class DataPlane {
     GroupCoordinator coordinator;
     RequestQueues requests;
     PageCache page_cache;
+    boost::container::flat_set<ClassId> classes{};  // see classes_on
     CanaryWrites writes{};
     std::vector<DirectAppend> direct{};
     std::vector<FetchRound> rounds{};  // by follower
@@ -304,16 +309,35 @@ class DataPlane {
   void enqueue(const world::World& world, ClassId id);
   void write_canaries(world::World& world, NodeId node);
   void acknowledge(world::World& world, NodeId broker, PartitionIndex partition);
+  void put_to_sleep(const world::World& world, ClassId id);
   bool sleep_if_steady(world::World& world, ClassId id);
   void report_wait(ClassId id);
   void tick_canaries(world::World& world);
   void schedule_canaries(world::World& world, Time at);
 
+  // ---- shared canaries (data_plane_shared_canaries.cpp) ----
+  /// The leader, and then the followers that send Fetch requests. None unless all replicas have the whole log.
+  [[nodiscard]] std::optional<Brokers> fetch_path(const world::World& world, ClassId id) const;
+  /// Classes begin to share a canary only while neither has a record in flight.
+  void share_canaries(const world::World& world);
+  /// Afterwards the class neither lends nor borrows.
+  void end_sharing(world::World& world, ClassId id);
+  /// The class wakes, and continues the wait of its lender.
+  void take_back_canary(world::World& world, ClassId id);
+  /// Of a Fetch request or response for classes.
+  [[nodiscard]] std::int64_t size_with_borrowers(const Message& message) const;
+
   // ---- direct copies (data_plane_direct.cpp) ----
+  [[nodiscard]] bool has_direct_copies() const {
+    return may_sleep_ && !has_engines_ && brokers_.size() > kMostBrokersWithoutDirectCopies;
+  }
   [[nodiscard]] bool is_healthy(const world::World& world, NodeId broker) const;
   [[nodiscard]] bool may_copy(const world::World& world, NodeId leader, NodeId follower) const;
   /// The leader has just handled this request of a follower.
   void begin_direct(const world::World& world, NodeId leader, const FetchRequest& request);
+  /// The class has just woken.
+  void begin_direct(const world::World& world, ClassId id);
+  void begin_direct_if_copy(NodeId leader, NodeId follower, PartitionIndex index);
   /// `ends` takes the leader and a follower.
   template <class Ends> void end_direct_if(const world::World& world, PartitionIndex index, Ends ends);
   void end_direct(const world::World& world, PartitionIndex index);
@@ -339,6 +363,7 @@ class DataPlane {
   PartitionClasses classes_;
   std::vector<Canary> canaries_;  // by class
   std::set<ClassId> awake_;
+  std::map<Brokers, ClassId> lenders_;  // by fetch_path
   std::vector<DirectFollowers> direct_;  // by index; may be shorter
   kraft::Rng rounds_rng_;
   engine::Handle canary_timer_{};

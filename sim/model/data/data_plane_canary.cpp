@@ -53,6 +53,7 @@ bool DataPlane::is_impaired(const world::World& world, NodeId one, NodeId other)
 void DataPlane::note_impairments(world::World& world) {
   if (recovery_) recovery_->wake_if_idle(world);
   if (!has_begun_) return;
+  while (!lenders_.empty()) end_sharing(world, lenders_.begin()->second);
   end_impaired_direct(world);
   std::vector<bool> of_broker;
   for (const auto& [id, broker] : brokers_) of_broker.push_back(is_impaired(world, id));
@@ -104,6 +105,7 @@ bool DataPlane::has_min_isr(NodeId leader, ClassId id) const {
 void DataPlane::wake_class(world::World& world, ClassId id) {
   if (!has_begun_ || !log_of(id)) return;
   resume(world);
+  end_sharing(world, id);
   Canary& its = canary(id);
   its.has_woken = true;
   if (!std::exchange(its.is_awake, true)) {
@@ -113,6 +115,7 @@ void DataPlane::wake_class(world::World& world, ClassId id) {
       at(replica).replicas.wake(clock_of(world, replica), index_of(id));
       stirred_.insert(replica);
     }
+    begin_direct(world, id);
     next_writes_ = std::min(next_writes_, world.now() + kCanaryInterval);
     schedule_canaries(world, next_writes_);
   }
@@ -121,7 +124,7 @@ void DataPlane::wake_class(world::World& world, ClassId id) {
 
 void DataPlane::wake_classes_on(world::World& world, NodeId broker) {
   end_impaired_direct(world);
-  for (ClassId id = 0; id < classes_.end(); ++id) {
+  for (const ClassId id : classes_on(broker)) {
     if (!concerns(broker, id)) continue;
     if (canary(id).leadership.leader == broker) canary(id).stage = Canary::Stage::kUnsent;
     wake_class(world, id);
@@ -172,12 +175,17 @@ bool DataPlane::is_steady(const world::World& world, ClassId id) const {
   });
 }
 
-bool DataPlane::sleep_if_steady(world::World& world, ClassId id) {
-  if (!may_sleep_ || !is_steady(world, id)) return false;
+void DataPlane::put_to_sleep(const world::World& world, ClassId id) {
   canary(id).is_awake = false;
   awake_.erase(id);
   for (const NodeId replica : hosts_of(id)) at(replica).replicas.sleep(index_of(id));
   end_direct(world, index_of(id));
+}
+
+bool DataPlane::sleep_if_steady(world::World& world, ClassId id) {
+  if (!may_sleep_ || !is_steady(world, id)) return false;
+  end_sharing(world, id);
+  put_to_sleep(world, id);
   if (!canary(id).waits()) merge_if_alike(world, id);
   return true;
 }
@@ -266,14 +274,21 @@ void DataPlane::acknowledge(world::World& world, NodeId broker, PartitionIndex p
   its.stage = Canary::Stage::kUnsent;
   its.waits_since = kraft::kNever;
   const bool was_reported = std::exchange(its.reported, std::nullopt).has_value();
-  if (was_reported) facts_.emplace_back(cluster::WritesResume{id});
+  if (was_reported) {
+    facts_.emplace_back(cluster::WritesResume{id});
+    for (const ClassId borrower : its.borrowers) facts_.emplace_back(cluster::WritesResume{borrower});
+  }
   if (!sleep_if_steady(world, id) && was_reported) submit(world, id);
 }
 
 void DataPlane::report_wait(ClassId id) {
   Canary& its = canary(id);
   if (std::exchange(its.reported, its.has_leader()) == its.has_leader()) return;
-  facts_.emplace_back(cluster::WritesWait{.id = id, .since = its.waits_since, .has_leader = its.has_leader()});
+  const auto report = [&](ClassId each) {
+    facts_.emplace_back(cluster::WritesWait{.id = each, .since = its.waits_since, .has_leader = its.has_leader()});
+  };
+  report(id);
+  std::ranges::for_each(its.borrowers, report);
 }
 
 // ---- time ----
@@ -291,6 +306,7 @@ void DataPlane::tick_canaries(world::World& world) {
   if (writes) next_writes_ = now + kCanaryInterval + (++intervals_ > kIntervalsBeforeDrift ? kCanaryDrift : Duration{});
   canary_timer_at_ = now;  // one timer is set for all, below
   Time next = kraft::kNever;
+  if (writes) share_canaries(world);
   for (auto each = awake_.begin(); each != awake_.end();) {
     const ClassId id = *each++;
     Canary& its = canary(id);

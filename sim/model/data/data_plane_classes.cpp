@@ -30,6 +30,7 @@ void DataPlane::host(NodeId broker, ClassId id) {
   if (replicas.hosts(index_of(id))) return;
   replicas.add_class(index_of(id), canary(id).is_awake, canary(id).behind);
   if (!contains(hosts_of(id), broker)) canary(id).hosts.push_back(broker);
+  if (!contains(classes_.key(id).replicas, broker)) at(broker).classes.insert(id);
 }
 
 void DataPlane::decided(world::World& world, NodeId controller, const PartitionUpdates& updates,
@@ -52,6 +53,10 @@ void DataPlane::decided(world::World& world, NodeId controller, const PartitionU
 void DataPlane::moved(world::World& world, const PartitionClasses::Move& move, cluster::ClassesChanged& changed) {
   const auto [from, to, partitions, is_new] = move;
   changed.moves.push_back(describe(move));
+  if (from != kNoClass) end_sharing(world, from);
+  if (is_new || from == to) {
+    for (const NodeId replica : classes_.key(to).replicas) at(replica).classes.insert(at(replica).classes.end(), to);
+  }
   if (recovery_) recovery_->moved(world, classes_, move, changed.moves.back().min_isr);
   if (is_new && from == kNoClass) {
     canaries_.push_back({.leadership = {classes_.key(to).leader, classes_.key(to).epoch}});
@@ -113,6 +118,7 @@ void DataPlane::split(world::World& world, ClassId from, ClassId to) {
   Canary& copy = canary(to);
   for (const NodeId broker : copy.hosts) {
     at(broker).replicas.copy_class(clock_of(world, broker), index_of(from), index_of(to));
+    at(broker).classes.insert(to);
     if (copy.is_awake) stirred_.insert(broker);
   }
   for (auto& [id, broker] : brokers_) {
@@ -142,6 +148,12 @@ void DataPlane::merge_if_alike(world::World& world, ClassId id) {
 /// A decision about a class holds for all its members, but one that clients use admits a follower by its own log.
 void DataPlane::request_isr(NodeId leader, PartitionIndex partition, Brokers isr) {
   const PartitionState& state = at(leader).replicas.state(partition);
+  const auto has_lagged = [&](NodeId member) { return contains(state.isr, member) && !contains(isr, member); };
+  for (const ClassId borrower : is_class(partition) ? canary(class_at(partition)).borrowers : std::vector<ClassId>()) {
+    Brokers its = at(leader).replicas.isr(index_of(borrower));
+    its.erase(std::remove_if(its.begin(), its.end(), has_lagged), its.end());
+    request_isr(leader, index_of(borrower), std::move(its));
+  }
   WantedIsr wanted{.isr = std::move(isr), .present = state.isr, .leader_epoch = state.now.epoch};
   if (!is_class(partition)) {
     wanted.partitions.push_back(place_of(partition));

@@ -1,7 +1,8 @@
 // The part of DataPlane that makes direct copies (direct_copies.hpp).
 //
-// A follower begins to get them when its Fetch request shows that it has the whole log. It returns to Fetch requests
-// when either broker or their link is impaired in any way, and when any replica applies a change of the partition.
+// A follower begins to get them when its Fetch request shows that it has the whole log, or when its class wakes. It
+// returns to Fetch requests when either broker or their link is impaired in any way, and when any replica applies a
+// change of the partition.
 #include <algorithm>
 #include <utility>
 
@@ -27,24 +28,33 @@ bool DataPlane::may_copy(const world::World& world, NodeId leader, NodeId follow
 }
 
 void DataPlane::begin_direct(const world::World& world, NodeId leader, const FetchRequest& request) {
-  if (!may_sleep_ || brokers_.size() <= kMostBrokersWithoutDirectCopies || !may_copy(world, leader, request.follower)) {
-    return;
-  }
-  ReplicaManager& leading = at(leader).replicas;
-  ReplicaManager& following = at(request.follower).replicas;
+  if (!has_direct_copies() || !may_copy(world, leader, request.follower)) return;
   for (const FetchFrom& fetch : request.partitions) {
-    const PartitionIndex index = fetch.partition;
     // The records of a stated rate load the links, and a consumer on a follower waits for its high watermark.
-    if (!is_class(index) && (traffic_.bytes_per_second() > 0 || has_follower_reads_)) return;
-    if (!leading.is_copy(index, following)) continue;
-    direct_.resize(std::max(direct_.size(), static_cast<std::size_t>(index.value()) + 1));
-    DirectFollowers& its = direct_[static_cast<std::size_t>(index.value())];
-    if (!its.followers.empty() && its.leader != leader) continue;  // one of the two has been replaced
-    leading.begin_direct(index, request.follower);
-    following.begin_direct(index, request.follower);
-    its.leader = leader;
-    its.followers.push_back(request.follower);
+    if (!is_class(fetch.partition) && (traffic_.bytes_per_second() > 0 || has_follower_reads_)) return;
+    begin_direct_if_copy(leader, request.follower, fetch.partition);
   }
+}
+
+void DataPlane::begin_direct(const world::World& world, ClassId id) {
+  const NodeId leader = canary(id).leadership.leader;
+  if (!has_direct_copies() || !leads(world, leader, id)) return;
+  for (const NodeId follower : hosts_of(id)) {
+    if (follower != leader && may_copy(world, leader, follower)) begin_direct_if_copy(leader, follower, index_of(id));
+  }
+}
+
+void DataPlane::begin_direct_if_copy(NodeId leader, NodeId follower, PartitionIndex index) {
+  ReplicaManager& leading = at(leader).replicas;
+  ReplicaManager& following = at(follower).replicas;
+  if (!leading.is_copy(index, following)) return;
+  direct_.resize(std::max(direct_.size(), static_cast<std::size_t>(index.value()) + 1));
+  DirectFollowers& its = direct_[static_cast<std::size_t>(index.value())];
+  if (!its.followers.empty() && its.leader != leader) return;  // one of the two has been replaced
+  leading.begin_direct(index, follower);
+  following.begin_direct(index, follower);
+  its.leader = leader;
+  its.followers.push_back(follower);
 }
 
 template <class Ends> void DataPlane::end_direct_if(const world::World& world, PartitionIndex index, Ends ends) {

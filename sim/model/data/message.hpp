@@ -176,9 +176,13 @@ namespace kraftsim::data {
 class Payload final : public world::Payload {
  public:
   explicit Payload(Message&& message) : message_(std::move(message)) {}
-  struct OfClasses {};
+  struct OfClasses {
+    std::int64_t bytes = 0;
+  };
   /// The message carries only the records of canaries.
-  Payload(Message&& message, OfClasses /*unused*/) : message_(std::move(message)) { only_observes_ = true; }
+  Payload(Message&& message, OfClasses size) : message_(std::move(message)), stream_{.bytes = size.bytes} {
+    only_observes_ = true;
+  }
   /// The message stands for the records of a stated rate.
   Payload(Message&& message, const world::Stream& stream) : message_(std::move(message)), stream_(stream) {
     is_stream_ = true;
@@ -186,7 +190,7 @@ class Payload final : public world::Payload {
   [[nodiscard]] const Message& message() const { return message_; }
   [[nodiscard]] std::string text() const override { return line(message_); }
   [[nodiscard]] std::int64_t size_bytes() const override {
-    return is_stream_ ? stream_.bytes : data::size_bytes(message_);
+    return is_stream_ || only_observes_ ? stream_.bytes : data::size_bytes(message_);
   }
   [[nodiscard]] world::Stream stream() const override { return is_stream_ ? stream_ : world::Payload::stream(); }
   [[nodiscard]] std::uint64_t fingerprint() const override { return engine::fingerprint(message_); }

@@ -19,6 +19,7 @@
 #include <boost/container/flat_set.hpp>
 #include <boost/container/small_vector.hpp>
 
+#include "core/base/boxed.hpp"
 #include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
 #include "sim/model/data/partition_state.hpp"
@@ -91,7 +92,7 @@ class ReplicaManager {
   [[nodiscard]] bool is_class(PartitionIndex index) const { return index.value() >= std::ssize(partitions_); }
   /// Whether it is a Fetch request for classes, or the response to one.
   [[nodiscard]] bool is_of_classes(const Message& message) const;
-  [[nodiscard]] bool hosts(PartitionIndex index) const { return !is_class(index) || classes_.contains(index); }
+  [[nodiscard]] bool hosts(PartitionIndex index) const { return !is_class(index) || find_class(index) != nullptr; }
   /// It must not host the class yet.
   void add_class(PartitionIndex index, bool is_awake, const Brokers& behind);
   /// The new class has the log and the state of the other. Both these functions do nothing unless it hosts that one.
@@ -99,6 +100,8 @@ class ReplicaManager {
   void remove_class(PartitionIndex index);
   void wake(Time now, PartitionIndex index);
   void sleep(PartitionIndex index);
+  /// As their leader: the followers that fetch both classes lag in `to` as they do in `from`.
+  void copy_lag(PartitionIndex from, PartitionIndex to);
   /// Its replicas of the two classes differ at most in their logs.
   [[nodiscard]] bool are_alike(PartitionIndex one, PartitionIndex other) const;
   /// The lanes whose Fetch request lacks a partition that must not wait for it, since the last call.
@@ -117,6 +120,8 @@ class ReplicaManager {
   // ---- direct copies (replica_manager_direct.cpp) ----
   /// It leads the partition, and the other broker is an in-sync replica with the same log and the same metadata.
   [[nodiscard]] bool is_copy(PartitionIndex index, const ReplicaManager& following) const;
+  /// As the leader, it sends direct copies to the follower.
+  [[nodiscard]] bool is_direct(PartitionIndex index, NodeId follower) const;
   /// Both the leader and the follower must be told.
   void begin_direct(PartitionIndex index, NodeId follower);
   /// Likewise. The follower has fetched until now, and `committed` is the leader's high watermark.
@@ -242,8 +247,11 @@ class ReplicaManager {
     return is_class(index) ? class_at(index) : partitions_[static_cast<std::size_t>(index.value())];
   }
   [[nodiscard]] Partition& at(PartitionIndex index) {
-    return is_class(index) ? classes_.at(index) : partitions_[static_cast<std::size_t>(index.value())];
+    return is_class(index) ? class_at(index) : partitions_[static_cast<std::size_t>(index.value())];
   }
+  [[nodiscard]] const Partition* find_class(PartitionIndex index) const;
+  [[nodiscard]] Partition& class_at(PartitionIndex index);
+  Partition& put_class(Partition&& replica);
   [[nodiscard]] const Partition& class_at(PartitionIndex index) const;
   /// Reasons name only the partitions that clients use.
   [[nodiscard]] std::optional<std::int32_t> number_of(PartitionIndex index) const {
@@ -252,7 +260,9 @@ class ReplicaManager {
   /// Visits the partitions that clients use, and then the classes.
   template <class Self, class Visit> static void for_partitions(Self& self, Visit visit) {
     for (auto& partition : self.partitions_) visit(partition);
-    for (auto& [index, partition] : self.classes_) visit(partition);
+    for (auto& [index, partition] : self.classes_) {
+      if (partition) visit(*partition);
+    }
   }
   /// These keep `followed_` up to date, around every change of what `follows` and of `is_awake`.
   void stop_following(const Partition& partition);
@@ -314,7 +324,7 @@ class ReplicaManager {
   NodeId self_;
   ReplicaConfig config_;
   std::vector<Partition> partitions_;  // that clients use, by index
-  std::map<PartitionIndex, Partition> classes_;
+  boost::container::flat_map<PartitionIndex, kraft::Boxed<Partition>> classes_;  // a removed one leaves an empty entry
   Partition not_hosted_{};  // stands for every class without a replica here
   std::vector<std::int64_t> fetch_limits_;
   ReplicaSelector selector_;

@@ -6,9 +6,27 @@
 
 namespace kraftsim::data {
 
-const ReplicaManager::Partition& ReplicaManager::class_at(PartitionIndex index) const {
+const ReplicaManager::Partition* ReplicaManager::find_class(PartitionIndex index) const {
   const auto found = classes_.find(index);
-  return found == classes_.end() ? not_hosted_ : found->second;
+  return found == classes_.end() || !found->second ? nullptr : &*found->second;
+}
+
+const ReplicaManager::Partition& ReplicaManager::class_at(PartitionIndex index) const {
+  const Partition* const found = find_class(index);
+  return found == nullptr ? not_hosted_ : *found;
+}
+
+ReplicaManager::Partition& ReplicaManager::class_at(PartitionIndex index) {
+  kraft::Boxed<Partition>& found = classes_.at(index);
+  ENSURE(found);
+  return *found;
+}
+
+ReplicaManager::Partition& ReplicaManager::put_class(Partition&& replica) {
+  kraft::Boxed<Partition>& place = classes_.try_emplace(classes_.end(), replica.index)->second;
+  ENSURE(!place);
+  place = kraft::Boxed<Partition>(std::in_place, std::move(replica));
+  return *place;
 }
 
 bool ReplicaManager::is_of_classes(const Message& message) const {
@@ -19,25 +37,24 @@ bool ReplicaManager::is_of_classes(const Message& message) const {
 }
 
 void ReplicaManager::add_class(PartitionIndex index, bool is_awake, const Brokers& behind) {
-  ENSURE(!hosts(index));
-  classes_.emplace_hint(classes_.end(), index, Partition{.index = index, .is_awake = is_awake, .behind = behind});
+  put_class({.index = index, .is_awake = is_awake, .behind = behind});
 }
 
 void ReplicaManager::copy_class(Time now, PartitionIndex from, PartitionIndex to) {
   if (!hosts(from)) return;
-  Partition& copy = classes_.emplace_hint(classes_.end(), to, at(from))->second;
+  Partition copy = at(from);
   copy.index = to;
   if (const auto delay = delayed_.find(from); delay != delayed_.end()) delayed_[to] = delay->second;
-  start_following(now, copy);
+  start_following(now, put_class(std::move(copy)));
 }
 
 void ReplicaManager::remove_class(PartitionIndex index) {
-  const auto removed = classes_.extract(index);
-  if (removed.empty()) return;
-  stop_following(removed.mapped());
+  if (!hosts(index)) return;
+  const kraft::Boxed<Partition> removed = std::exchange(classes_.at(index), {});
+  stop_following(*removed);
   delayed_.erase(index);
   for (DelayedFetch& fetch : fetches_) {
-    if (!fetch.of_classes || fetch.has_news || !contains(removed.mapped().state.replicas, fetch.from.node)) continue;
+    if (!fetch.of_classes || fetch.has_news || !contains(removed->state.replicas, fetch.from.node)) continue;
     const std::vector<FetchFrom>& asked = get<FetchRequest>(fetch.request.body).partitions;
     fetch.has_news = std::ranges::binary_search(asked, index, {}, &FetchFrom::partition);
   }
@@ -66,6 +83,16 @@ void ReplicaManager::sleep(PartitionIndex index) {
   Followed& followed = followed_.at(partition.state.now.leader);
   followed.awake.erase(index);
   followed.is_connected = followed.is_connected || !contains(partition.behind, self_);
+}
+
+void ReplicaManager::copy_lag(PartitionIndex from, PartitionIndex to) {
+  if (!hosts(from) || !hosts(to)) return;
+  for (auto& [node, follower] : at(to).followers) {
+    const auto other = at(from).followers.find(node);
+    if (other == at(from).followers.end() || other->second.is_direct) continue;
+    follower.caught_up = other->second.caught_up;
+    follower.fetched = other->second.fetched;
+  }
 }
 
 bool ReplicaManager::are_alike(PartitionIndex one, PartitionIndex other) const {

@@ -16,6 +16,12 @@ bool ReplicaManager::is_copy(PartitionIndex index, const ReplicaManager& followi
          other.log.last_epoch() == own.log.last_epoch() && !following.delayed_.contains(index);
 }
 
+bool ReplicaManager::is_direct(PartitionIndex index, NodeId follower) const {
+  const Followers& followers = at(index).followers;
+  const auto found = followers.find(follower);
+  return found != followers.end() && found->second.is_direct;
+}
+
 void ReplicaManager::begin_direct(PartitionIndex index, NodeId follower) {
   Partition& partition = at(index);
   if (follower != self_) {

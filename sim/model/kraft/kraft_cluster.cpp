@@ -365,8 +365,8 @@ void KraftCluster::lose_replicas(Host& host) {
     }
   };
   for (std::int32_t index = 0; index < std::ssize(data_->partitions()); ++index) look_at(data::PartitionIndex(index));
-  for (data::ClassId id = 0; !host.replicas && id < data_->classes().end(); ++id) {
-    if (data_->concerns(host.id, id)) look_at(data_->index_of(id));
+  for (const data::ClassId id : data_->classes_on(host.id)) {
+    if (!host.replicas && data_->concerns(host.id, id)) look_at(data_->index_of(id));
   }
   data_->lose(*world_, host.id, lost);
 }

@@ -2,6 +2,7 @@
 #include "sim/model/kraft/partition_feed.hpp"
 
 #include <algorithm>
+#include <boost/dynamic_bitset.hpp>
 #include <iterator>
 #include <span>
 #include <string_view>
@@ -121,12 +122,15 @@ void PartitionFeed::advance(world::World& world, data::DataPlane& data, NodeId c
   changes_until_.emplace_back(image->end_offset, data.classes().changes().size());
 }
 
-std::optional<data::PartitionState> PartitionFeed::state_in(const Image& image, data::Place place) const {
+std::optional<data::PartitionState> PartitionFeed::state_in(const Image& image, data::Place place) {
   const metadata::TopicPartition id = id_of(place);
   const metadata::Partition* const partition = image.partition(id);
   if (partition == nullptr) return std::nullopt;
   data::PartitionState state = placement(*partition);
-  state.min_insync = min_insync(image, id.topic_id);
+  min_insync_.resize(ids_.size());
+  KnownMinInsync& known = min_insync_[static_cast<std::size_t>(place.topic)];
+  if (known.history != image.history) known = {.history = image.history, .value = min_insync(image, id.topic_id)};
+  state.min_insync = known.value;
   for (const NodeId replica : state.replicas) {
     if (!image.can_serve(*partition, replica)) continue;
     state.active.push_back(replica);
@@ -135,19 +139,13 @@ std::optional<data::PartitionState> PartitionFeed::state_in(const Image& image, 
   return state;
 }
 
-data::News PartitionFeed::read(const data::DataPlane& data, NodeId broker, const Image& image,
-                               const boost::dynamic_bitset<>& classes) {
+template <class HasChanged>
+data::News PartitionFeed::read(const data::DataPlane& data, NodeId broker, const Image& image, HasChanged has_changed,
+                               bool reads_whole_sample) {
   const auto later =
       std::ranges::upper_bound(changes_until_, image.end_offset, {}, &decltype(changes_until_)::value_type::first);
   readers_[broker] = {.changes = later == changes_until_.begin() ? 0 : std::prev(later)->second,
                       .brokers = image.brokers};
-  std::vector<data::ClassId> own;
-  bool any_is_gone = false;  // the members of a class that has merged are in another one now
-  for (std::size_t bit = classes.find_first(); bit < classes.size(); bit = classes.find_next(bit)) {
-    const auto id = static_cast<data::ClassId>(bit);
-    any_is_gone = any_is_gone || data.classes().members(id).empty();
-    if (data.concerns(broker, id)) own.push_back(id);
-  }
   data::News news;
   const auto add = [&](data::PartitionIndex index, const std::optional<data::PartitionState>& state) {
     if (state && data.is_news(broker, index, *state)) news.emplace_back(index, *state);
@@ -157,18 +155,21 @@ data::News PartitionFeed::read(const data::DataPlane& data, NodeId broker, const
   sampled_.states.resize(places.size());
   for (std::size_t index = 0; index < places.size(); ++index) {
     const data::ClassId id = data.classes().class_of(places[index]);
-    if (!any_is_gone && (id == data::kNoClass || !classes.test(static_cast<std::size_t>(id)))) continue;
+    if (!reads_whole_sample && (id == data::kNoClass || !has_changed(id))) continue;
     std::optional<data::PartitionState>& state = sampled_.states[index];
     if (!state) state = state_in(image, places[index]);
     add(data::PartitionIndex(static_cast<std::int32_t>(index)), state);
   }
-  for (const data::ClassId id : own) add(data.index_of(id), state_in(image, data.place_of(data.index_of(id))));
+  for (const data::ClassId id : data.classes_on(broker)) {
+    if (!has_changed(id) || !data.concerns(broker, id)) continue;
+    add(data.index_of(id), state_in(image, data.place_of(data.index_of(id))));
+  }
   return news;
 }
 
 data::News PartitionFeed::read_all(const data::DataPlane& data, NodeId broker, const Image& image) {
   if (!data.has_begun()) return {};
-  return read(data, broker, image, boost::dynamic_bitset<>(static_cast<std::size_t>(data.classes().end())).set());
+  return read(data, broker, image, [](data::ClassId) { return true; }, /*reads_whole_sample=*/true);
 }
 
 data::News PartitionFeed::read_changes(const data::DataPlane& data, NodeId broker, const Image& image) {
@@ -179,12 +180,18 @@ data::News PartitionFeed::read_changes(const data::DataPlane& data, NodeId broke
   reader.brokers.diff(image.brokers, [&](NodeId id, const auto*, const auto*) { registered.push_back(id); });
   if (reader.changes == changes.size() && registered.empty()) return {};
   boost::dynamic_bitset<> classes(static_cast<std::size_t>(data.classes().end()));
-  for (const data::ClassId id : std::span(changes).subspan(reader.changes)) classes.set(static_cast<std::size_t>(id));
-  const auto is_registered = [&](NodeId replica) { return std::ranges::binary_search(registered, replica); };
-  for (data::ClassId id = 0; !registered.empty() && id < data.classes().end(); ++id) {
-    if (std::ranges::any_of(data.classes().key(id).replicas, is_registered)) classes.set(static_cast<std::size_t>(id));
+  bool reads_whole_sample = changes.size() - reader.changes > data.partitions().size();  // which is then quicker
+  for (const data::ClassId id : std::span(changes).subspan(reader.changes)) {
+    classes.set(static_cast<std::size_t>(id));
+    // The members of a class that has merged are in another one now.
+    reads_whole_sample = reads_whole_sample || data.classes().members(id).empty();
   }
-  return read(data, broker, image, classes);
+  const auto is_registered = [&](NodeId replica) { return std::ranges::binary_search(registered, replica); };
+  const auto has_changed = [&](data::ClassId id) {
+    return classes.test(static_cast<std::size_t>(id)) ||
+           (!registered.empty() && std::ranges::any_of(data.classes().key(id).replicas, is_registered));
+  };
+  return read(data, broker, image, has_changed, reads_whole_sample);
 }
 
 }  // namespace kraftsim::kraft_host

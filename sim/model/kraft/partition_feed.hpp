@@ -2,7 +2,6 @@
 // It only translates, and never decides a leader or an ISR.
 #pragma once
 
-#include <boost/dynamic_bitset.hpp>
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -51,11 +50,18 @@ class PartitionFeed {
     std::vector<std::optional<data::PartitionState>> states{};  // by index; none if it has not been read
   };
 
-  /// Reads the classes whose bits are set, and their members that clients use.
+  /// The min.insync.replicas of a topic in the image in which it was last read.
+  struct KnownMinInsync {
+    std::optional<std::uint64_t> history{};
+    std::int32_t value = 0;
+  };
+
+  /// Reads the classes for which `has_changed` is true, and their members that clients use, or else all of those.
+  template <class HasChanged>
   [[nodiscard]] data::News read(const data::DataPlane& data, kraft::NodeId broker, const Image& image,
-                                const boost::dynamic_bitset<>& classes);
+                                HasChanged has_changed, bool reads_whole_sample);
   /// None if the image lacks the partition.
-  [[nodiscard]] std::optional<data::PartitionState> state_in(const Image& image, data::Place place) const;
+  [[nodiscard]] std::optional<data::PartitionState> state_in(const Image& image, data::Place place);
   [[nodiscard]] data::PartitionState placement(const kraft::metadata::Partition& partition) const;
 
   kraft::Ref<Image> image_ = kraft::share<Image>();
@@ -64,6 +70,7 @@ class PartitionFeed {
   std::vector<std::pair<kraft::Offset, std::size_t>> changes_until_;
   std::map<kraft::NodeId, Reader> readers_;
   Sampled sampled_;
+  std::vector<KnownMinInsync> min_insync_;  // by the number of the topic
   kraft::NodeId last_broker_;
   bool has_several_log_dirs_;
   bool is_enabled_;

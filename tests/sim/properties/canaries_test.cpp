@@ -1,5 +1,5 @@
 // The answer for the whole cluster does not depend on what is simulated in detail: clients, sleeping classes,
-// direct copies, the sample of partitions, or the order of topics.
+// direct copies, shared canaries, the sample of partitions, or the order of topics.
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -139,6 +139,45 @@ TEST_CASE("direct copies give the latencies of Fetch requests, with fewer events
           CHECK(at(one) == doctest::Approx(at(other)).epsilon(0.1));
         }
       }
+    }
+  }
+}
+
+/// The time for which partitions could not acknowledge writes, summed over them and over some seeds.
+double partition_seconds(const Outcome& outcome) {
+  constexpr std::uint64_t kSeeds = 6;
+  double sum = 0;
+  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    const measure::Availability availability = outcome(seed).availability.value_or(measure::Availability{});
+    for (const measure::PartitionOutage& outage : availability.outages) {
+      sum += static_cast<double>(outage.group.partitions * outage.longest.count()) / kSecond;
+    }
+  }
+  return sum;
+}
+
+TEST_CASE("shared canaries give the waits of separate ones") {
+  for (const char* const changes : {
+           R"({"latency": "600ms"})", R"({"loss": 0.1})",
+           R"({"latency": "600ms", "then": {"at": "9s", "crash": {"node": "broker:2"}}})",
+           R"({"latency": "900ms", "then": {"at": "9s", "pause": {"node": "broker:1", "for": "4s"}}})",
+           R"({"loss": 0.4, "lag": 3000})",  // the lender's leader shrinks the ISRs
+       }) {
+    Document damage = Document::parse(changes);
+    Document document = Document::parse(R"({"version": 1, "description": "one bad link", "duration": "30s",
+      "cluster": {"brokers": {"count": 8}, "topics": [{"count": 20, "partitions": 12, "replication": 3}]},
+      "faults": [{"at": "2s", "bad_link": {"from": "broker:1", "to": "brokers", "both": true, "for": "20s"}}]})");
+    if (damage.contains("then")) document["faults"].push_back(damage["then"]);
+    if (damage.contains("lag")) document["cluster"]["brokers"]["config"]["replica.lag.time.max.ms"] = damage["lag"];
+    damage.erase("then");
+    damage.erase("lag");
+    document["faults"][0]["bad_link"].update(damage);
+    for (const Coordination mode : {Coordination::kKraft, Coordination::kZookeeper}) {
+      INFO(std::string(changes), " ", line(mode));
+      document["coordination"] = line(mode);
+      const double separate = partition_seconds(outcome_of(document, mode, /*sleeps=*/false));
+      CHECK(separate > 1000);
+      CHECK(partition_seconds(outcome_of(document, mode)) == doctest::Approx(separate).epsilon(0.1));
     }
   }
 }
