@@ -68,7 +68,6 @@ Reader selected_reader() {
       {"properties", read_cluster<kServerProperties, kZookeeperConfig>},
       {"compose", read_cluster<kCompose>},
       {"kubernetes", read_cluster<kKubernetes>},
-      {"helm", read_cluster<kHelmValues>},
       {"describe", read_cluster<kTopicsDescription, kConfigsDescription, kQuorumDescription>},
       {"gc_log", read_gc_log},
       {"samples", read_samples}};

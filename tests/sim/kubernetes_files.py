@@ -1,4 +1,4 @@
-"""Writes Kubernetes resources and Helm values for tests, and summarises the deployment that kraftsim reads."""
+"""Writes Kubernetes resources for tests, and summarises the deployment that kraftsim reads."""
 
 from __future__ import annotations
 

@@ -96,25 +96,6 @@ class Compose:
     PLACES = ("start", "healthcheck", "post_start", "pre_stop", "volumes", "volumes_from")
 
 
-class Values:
-    """Bitnami's chart, with the data volume mounted where the other formats have it."""
-
-    def __init__(self):
-        self.controller = {"replicaCount": 3}
-        self.values = {"controller": self.controller, "overrideConfiguration": {"default.replication.factor": 3}}
-
-    def run(self, place, script):
-        mounts = [{"name": "data", "mountPath": DATA}]
-        self.controller[place] = [
-            {"name": "extra", "image": "busybox", "command": ["sh", "-c", script], "volumeMounts": mounts}
-        ]
-
-    def text(self):
-        return yaml.safe_dump(self.values)
-
-    PLACES = ("initContainers", "sidecars")
-
-
 class Strimzi:
     def __init__(self):
         self.kafka = {"version": "4.1.1", "config": {"default.replication.factor": 3, "min.insync.replicas": 2}}

@@ -91,7 +91,7 @@ Command import_command() {
           "  .properties files of controllers and brokers\n"
           "  Docker Compose files\n"
           "  Kubernetes resources: Strimzi, Confluent for Kubernetes, StatefulSets and kubectl get lists\n"
-          "  values of the Bitnami Helm chart\n"
+          "  the output of helm template\n"
           "  the output of kafka-topics --describe, kafka-configs --describe, kafka-features describe and\n"
           "  kafka-metadata-quorum describe\n\n"
           "Writes a scenario with the same Kafka release, the same number of controllers, brokers, racks and\n"

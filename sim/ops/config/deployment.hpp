@@ -76,14 +76,6 @@ struct Deployment {
     bool uses_this_cluster = false;  // false: the input does not show which cluster it uses
   };
 
-  /// One way to read files whose meaning depends on something that they do not state, such as a chart's version.
-  /// The reader takes `number`, and sets the other members.
-  struct Reading {
-    std::size_t number = 0;  // 0: the likeliest
-    std::size_t count = 1;
-    std::string title{};  // "Bitnami's chart 24 to 31, which does not read replicaCount"; empty if nothing is in doubt
-  };
-
   /// The software that generates the nodes' configurations and restarts them.
   enum class Manager : std::uint8_t { kNone, kStrimzi, kConfluentOperator, kHelmChart };
 
@@ -100,10 +92,8 @@ struct Deployment {
   std::vector<Note> notes{};
   std::vector<Defect> defects{};
   std::vector<ApplicationTopics> application_topics{};
-  bool racks_are_hosts = false;  // the operator takes broker.rack from the name of the machine
-  Reading reading{};
-  std::vector<Deployment> other_readings{};  // of the same files; these have none of their own
-  std::set<std::string> conditions{};        // see scenario::DeploymentFacts
+  bool racks_are_hosts = false;        // the operator takes broker.rack from the name of the machine
+  std::set<std::string> conditions{};  // see scenario::DeploymentFacts
   /// Each file that was read, with its format ("Docker Compose file").
   std::vector<std::pair<std::string, std::string>> files{};
   /// Where a user sets a broker or controller setting, with no name from the input; empty if it is unknown.
@@ -125,12 +115,10 @@ struct Deployment {
       releases.push_back(std::move(release));
     }
   }
-  /// "3.9" for each release that is more than an upper bound.
+  /// "3.9" for each release.
   [[nodiscard]] std::set<std::string> release_series() const {
     std::set<std::string> series;
-    for (const Release& release : releases) {
-      if (!release.is_upper_bound) series.insert(release.series());
-    }
+    for (const Release& release : releases) series.insert(release.series());
     return series;
   }
 };

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "sim/ops/config/detail/joined_files.hpp"
-#include "sim/ops/config/detail/kubernetes/bitnami.hpp"
+#include "sim/ops/config/detail/kubernetes/helm.hpp"
 #include "sim/ops/config/detail/properties_format.hpp"
 #include "sim/ops/config/detail/readers.hpp"
 #include "sim/ops/config/detail/repeated_ids.hpp"
@@ -68,10 +68,7 @@ InputFormat document_format(const Yaml& document) {
   if (has("leaderEpoch") && has("data_version")) return InputFormat::kQuorumState;
   if (has("duration") || has("faults")) return InputFormat::kScenario;
   if (has("apiVersion") && has("name") && has("version")) return InputFormat::kHelmChart;
-  if (is_helm_values(document)) return InputFormat::kHelmValues;
-  const auto is_nested = [](const auto& entry) { return !entry.second.entries.empty(); };
-  if (operators::fits_bitnami_chart(document) && std::ranges::any_of(document.entries, is_nested))
-    return InputFormat::kUnidentifiedValues;
+  if (operators::is_helm_values(document)) return InputFormat::kHelmValues;
   return has("Configuration") ? InputFormat::kLoggingConfig : InputFormat::kOtherYaml;
 }
 
@@ -200,7 +197,7 @@ Inputs detect_section(InputText& file) {
   Inputs inputs = detect_syntax(file);
   InputFormat& format = inputs.front().format;
   for (const auto& [marker, platform] : kMarkers) {
-    const bool is_vague = format >= kUnidentifiedValues || (format == kPartialProperties && platform != kAnsible);
+    const bool is_vague = format >= kOtherYaml || (format == kPartialProperties && platform != kAnsible);
     if (is_vague && file.text.contains(marker)) format = platform;
   }
   return inputs;

@@ -30,11 +30,10 @@ struct DetectedInput {
 
 /// The same path for every name of a file.
 [[nodiscard]] std::filesystem::path identity_of(const std::filesystem::path& path);
-/// Replaces Helm values with a note if none is for a supported chart and another input may define the nodes.
-void ignore_other_charts(std::vector<DetectedInput>& inputs);
 
 /// Reads the parts as one cluster, except for quorum descriptions and metadata files, which are only listed. Throws
-/// FileError for an unsupported part or for more than one cluster; the result may have no node.
+/// FileError for an unsupported part or for more than one cluster; the result may have no node. Helm values are ignored
+/// if other parts define the nodes.
 [[nodiscard]] Deployment read_detected(std::vector<DetectedInput> inputs);
 
 }  // namespace kraftsim::tools

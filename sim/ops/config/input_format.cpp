@@ -16,8 +16,7 @@ struct InputFormatText {
 InputFormatText input_format_text(InputFormat format) {
   constexpr std::string_view kServerFile = "supply the server.properties of the brokers and controllers";
   constexpr std::string_view kAnyInput =
-      "supply a server.properties, zoo.cfg, Docker Compose file, Kubernetes manifest or Helm values file, or a log "
-      "directory";
+      "supply a server.properties, zoo.cfg, Docker Compose file or Kubernetes manifest, or a log directory";
   constexpr std::string_view kEachNode = "supply the server.properties of each node";
   using enum InputFormat;
   switch (format) {
@@ -25,7 +24,7 @@ InputFormatText input_format_text(InputFormat format) {
     case kZookeeperConfig: return {"a ", "ZooKeeper configuration"};
     case kCompose: return {"a ", "Docker Compose file"};
     case kKubernetes: return {"a ", "Kubernetes manifest"};
-    case kHelmValues: return {"a ", "Helm values file"};
+    case kHelmValues: return {"a ", "Helm values file", kSupplyRenderedChart, true};
     case kTopicsDescription: return {"", "output of kafka-topics --describe"};
     case kConfigsDescription: return {"", "output of kafka-configs --describe"};
     case kFeaturesDescription: return {"", "output of kafka-features describe"};
@@ -60,19 +59,15 @@ InputFormatText input_format_text(InputFormat format) {
       return {"a ", "single ZooKeeper snapshot or transaction log", "supply the dataDir that contains it"};
     case kBinary: return {"", "binary data", kAnyInput};
     case kEmpty: return {"a ", "file that is empty or has only comments", kAnyInput};
-    case kHelmChart:
-      return {"a ", "Chart.yaml", "supply the values file; a Chart.yaml next to it is read automatically"};
+    case kHelmChart: return {"a ", "Chart.yaml", kSupplyRenderedChart, true};
     case kAmazonMsk:
       return {"a ", "definition of an Amazon MSK cluster", "the service chooses most of its settings", true};
     case kTerraform: return {"a ", "Terraform configuration", kEachNode, true};
     case kAnsible: return {"an ", "Ansible inventory or playbook", kEachNode, true};
-    case kUnidentifiedValues:
-      return {"", "Helm values whose keys do not identify their chart",
-              "supply the output of `helm get values --all` or `helm template`", true};
     case kOtherYaml:
       return {"", "YAML or JSON of another kind",
-              "supply a Docker Compose file (with \"services\"), Kubernetes resources (with \"kind\"), the values of "
-              "Bitnami's Kafka chart, or the output of 'helm template' for another chart",
+              "supply a Docker Compose file (with \"services\"), Kubernetes resources (with \"kind\"), or for a Helm "
+              "chart the output of `helm template`",
               true};
     case kUnknown: break;
   }

@@ -12,8 +12,7 @@ enum class InputFormat : std::uint8_t {
   kServerProperties,
   kZookeeperConfig,
   kCompose,
-  kKubernetes,
-  kHelmValues,  // this and the formats above can define nodes
+  kKubernetes,  // this and the formats above can define nodes
   kTopicsDescription,
   kConfigsDescription,
   kFeaturesDescription,
@@ -21,6 +20,7 @@ enum class InputFormat : std::uint8_t {
   kMetadataFile,  // a snapshot or a log segment
 
   // These are recognised only to be refused.
+  kHelmValues,
   kServerLog,
   kGcLog,
   kClientProperties,
@@ -40,16 +40,23 @@ enum class InputFormat : std::uint8_t {
   kZookeeperDataFile,
   kBinary,
   kEmpty,
-  kHelmChart,
-  kAmazonMsk,  // from here on, the file may deploy a cluster
+  kHelmChart,  // from here on, the file may deploy a cluster
+  kAmazonMsk,
   kTerraform,
   kAnsible,
-  kUnidentifiedValues,
   kOtherYaml,
   kUnknown,
 };
 
 [[nodiscard]] constexpr bool is_supported(InputFormat format) { return format <= InputFormat::kMetadataFile; }
+
+/// Whether read_detected decides about the format. Values often lie beside the manifests of the cluster.
+[[nodiscard]] constexpr bool is_passed_on(InputFormat format) {
+  return is_supported(format) || format == InputFormat::kHelmValues;
+}
+
+inline constexpr std::string_view kSupplyRenderedChart =
+    "supply the output of `helm template NAME CHART --values FILE` or `helm get manifest NAME`";
 
 /// The advice for every deployment that is not supported.
 inline constexpr std::string_view kSupplyResolvedSettings =

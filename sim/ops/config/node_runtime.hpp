@@ -34,7 +34,7 @@ struct DeclaredProbe {
   std::int32_t failure_threshold = 3;
   std::int32_t grace_s = 0;  // 0: the pod's
   Origin origin{};
-  bool is_standard = false;  // the check is the chart's or the operator's own, so a running node passes it
+  bool is_standard = false;  // the check is the operator's own, so a running node passes it
 };
 
 /// The software that restarts a node in a rolling update.

@@ -30,7 +30,6 @@ using Documents = std::map<InputFormat, std::vector<Yaml>>;
 void read_orchestrated(std::map<InputFormat, Inputs>& by_format, const Documents& documents, Deployment& deployment) {
   using Reader = void (*)(const std::vector<Yaml>&, Deployment&);
   constexpr std::pair<InputFormat, Reader> kReaders[] = {{InputFormat::kCompose, read_compose},
-                                                         {InputFormat::kHelmValues, read_helm_values},
                                                          {InputFormat::kKubernetes, read_kubernetes}};
   std::string first;
   for (const auto& [format, read] : kReaders) {
@@ -143,28 +142,17 @@ std::filesystem::path identity_of(const std::filesystem::path& path) {
   return error ? path : canonical;
 }
 
-void ignore_other_charts(std::vector<DetectedInput>& inputs) {
-  const auto is_values = [](const DetectedInput& input) { return input.format == InputFormat::kHelmValues; };
-  const auto other =
-      std::ranges::find_if(inputs, [](const auto& input) { return input.format < InputFormat::kHelmValues; });
-  const auto is_kafka = [&](const DetectedInput& input) {
-    return is_values(input) && std::ranges::any_of(input.documents, identifies_kafka_chart);
-  };
-  if (other == inputs.end() || std::ranges::any_of(inputs, is_kafka)) return;
-  for (const DetectedInput& input : inputs) {
-    if (is_values(input))
-      other->notes.push_back({.text = "Helm values of another chart", .origin = Origin::file(input.file.name)});
-  }
-  std::erase_if(inputs, is_values);
-}
-
 Deployment read_detected(std::vector<DetectedInput> inputs) {
   using namespace deployment_reading;
   Deployment deployment;
-  ignore_other_charts(inputs);
+  std::vector<std::string> values;
   std::map<InputFormat, Inputs> by_format;
   Documents documents;
   for (DetectedInput& input : inputs) {
+    if (input.format == InputFormat::kHelmValues) {
+      values.push_back(input.file.name);
+      continue;
+    }
     if (!is_supported(input.format)) throw FileError(format_error(input.file.name, input.format));
     std::pair<std::string, std::string> file(input.file.name, format_name(input.format));
     if (deployment.files.empty() || deployment.files.back() != file) deployment.files.push_back(std::move(file));
@@ -172,15 +160,12 @@ Deployment read_detected(std::vector<DetectedInput> inputs) {
     std::ranges::move(input.documents, std::back_inserter(documents[input.format]));
     by_format[input.format].push_back(std::move(input));
   }
-  Deployment start = deployment;
   read_all(by_format, documents, deployment);
-  while (++start.reading.number < deployment.reading.count) {
-    try {
-      Deployment other = start;
-      read_all(by_format, documents, other);
-      deployment.other_readings.push_back(std::move(other));
-    } catch (const FileError&) {  // NOLINT(bugprone-empty-catch): read in this way, the files describe no cluster
-    }
+  for (const std::string& file : values) {
+    if (deployment.nodes.empty()) throw FileError(format_error(file, InputFormat::kHelmValues));
+    // Without manifests, nothing suggests that they were rendered, so they may describe the cluster that is meant.
+    deployment.ignore("Helm values, which are read only as the output of `helm template`", {}, Origin::file(file),
+                      /*withholds_pass=*/!documents.contains(InputFormat::kKubernetes));
   }
   return deployment;
 }

@@ -15,7 +15,6 @@ struct Release {
   int minor = 0;
   std::optional<int> patch{};  // of Apache Kafka; none for a distribution with its own patch numbers
   Origin origin{};
-  bool is_upper_bound = false;  // the deployment runs this release or an older one
 
   /// "3.9".
   [[nodiscard]] std::string series() const { return std::to_string(major) + "." + std::to_string(minor); }

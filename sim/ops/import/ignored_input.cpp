@@ -114,8 +114,15 @@ void Importer::report_ignored_settings() {
   std::vector<std::string> misspelled;
   std::erase_if(keys[KeyUse::kNotSimulated], [&](const std::string& key) {
     const std::string_view intended = ignored_input::intended_key(key);
-    if (!intended.empty()) misspelled.push_back(fmt::format("{} (did you mean {}?)", key, intended));
-    return !intended.empty();
+    // Beside the key that it resembles, it replaces nothing. Bitnami's chart writes both logs.dir and log.dir.
+    const auto has_both = [&](const QuorumNode& node) {
+      return node.settings.contains(key) && node.settings.contains(std::string(intended));
+    };
+    const auto has_it = [&](const QuorumNode& node) { return node.settings.contains(key); };
+    const auto beside = std::ranges::count_if(quorum_.nodes, has_both);
+    if (intended.empty() || (beside > 0 && beside == std::ranges::count_if(quorum_.nodes, has_it))) return false;
+    misspelled.push_back(fmt::format("{} (did you mean {}?)", key, intended));
+    return true;
   });
   ignored_input::StatedKeys of_servers;
   for (const Deployment::ZookeeperServer& server : deployment_.zookeeper) {

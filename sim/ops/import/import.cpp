@@ -39,7 +39,6 @@ void make_printable(scenario::Document& value) {
 }  // namespace printable_scenario
 
 Importer::Importer(ClusterFiles files, const fs::path& first, ImportOptions options) : options_(std::move(options)) {
-  keep_other_readings(files, first);
   read(std::move(files), first);
 }
 

@@ -1,55 +1,16 @@
-// Records the other clusters that the input may describe, as `deployment.alternatives`: other readings of a chart's
-// values, an older release, and the defaults of another node. An assessment simulates each of them.
+// Records the other clusters that the input may describe, as `deployment.alternatives`: an older release, and the
+// defaults of another node. An assessment simulates each of them.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <string>
-#include <utility>
-#include <vector>
 
 #include "sim/model/spec/keys/keys.hpp"
 #include "sim/model/spec/versions.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/import/detail/importer.hpp"
-#include "sim/support/json_text.hpp"
 
 namespace kraftsim::tools {
-namespace imported_alternatives {
-namespace {
-
-using scenario::Document;
-
-/// Adds the overrides that turn `from` into `to`.
-void add_differences(const Document& from, const Document& to, const std::string& pointer,
-                     std::vector<std::string>& overrides) {
-  if (from == to) return;
-  if (!from.is_object() || !to.is_object()) {
-    overrides.push_back(pointer + "=" + to.dump());
-    return;
-  }
-  for (const auto& item : from.items()) {
-    if (!to.contains(item.key())) overrides.push_back(scenario::pointer_to(pointer, item.key()) + "=null");
-  }
-  for (const auto& item : to.items()) {
-    add_differences(from.value(item.key(), Document()), item.value(), scenario::pointer_to(pointer, item.key()),
-                    overrides);
-  }
-}
-
-}  // namespace
-}  // namespace imported_alternatives
-
-void Importer::keep_other_readings(ClusterFiles& files, const std::filesystem::path& first) {
-  for (Deployment& reading : std::exchange(files.deployment.other_readings, {})) {
-    ClusterFiles other = files;
-    other.deployment = std::move(reading);
-    std::string title = other.deployment.reading.title;
-    try {
-      other_readings_.emplace_back(std::move(title), Importer(std::move(other), first, options_).scenario_document());
-    } catch (const FileError&) {  // NOLINT(bugprone-empty-catch): read in this way, the files describe no cluster
-    }
-  }
-}
 
 /// A topic gets the defaults of the broker that creates it automatically, or else of the active controller.
 void Importer::check_creation_defaults() {
@@ -99,7 +60,6 @@ void Importer::add_release_alternative(const Document& scenario) {
   if (!release_.may_be_older) return;
   const bool is_dynamic = scenario.contains(Document::json_pointer("/cluster/controllers/kraft_version"));
   std::string older = is_dynamic ? "3.9" : "3.4";
-  if (deployment_.manager == Deployment::Manager::kHelmChart) older = is_dynamic ? "4.0" : "3.5";  // charts 32 and 24
   if (with_zookeeper_) older = "2.4";
   if (cluster::version_number(older) >= cluster::version_number(release_.simulated)) return;
   alternatives_.push_back({.doubt = "the Kafka release is unknown",
@@ -109,17 +69,7 @@ void Importer::add_release_alternative(const Document& scenario) {
 }
 
 void Importer::write_alternatives(Document& scenario) {
-  std::vector<scenario::Alternative> readings;
-  for (const auto& [title, other] : other_readings_) {
-    scenario::Alternative& reading = readings.emplace_back(
-        scenario::Alternative{.doubt = "the values have keys of several versions of the chart, and do not state its "
-                                       "version (supply the output of `helm template`)",
-                              .assumed = deployment_.reading.title,
-                              .other = title});
-    imported_alternatives::add_differences(scenario, other, "", reading.set);
-  }
   add_release_alternative(scenario);
-  alternatives_.insert(alternatives_.begin(), readings.begin(), readings.end());
   for (const scenario::Alternative& each : alternatives_) {
     scenario["deployment"]["alternatives"].push_back(
         {{"doubt", each.doubt}, {"assumed", each.assumed}, {"other", each.other}, {"set", each.set}});

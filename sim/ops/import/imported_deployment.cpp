@@ -44,7 +44,6 @@ DeploymentFormat format_of(const Deployment& deployment) {
   using enum Deployment::Manager;
   if (deployment.manager == kStrimzi) return DeploymentFormat::kStrimzi;
   if (deployment.manager == kConfluentOperator) return DeploymentFormat::kConfluentOperator;
-  if (deployment.manager == kHelmChart) return DeploymentFormat::kHelm;
   if (!deployment.has_all_nodes || deployment.nodes.empty()) return DeploymentFormat::kProperties;
   const bool has_pods = deployment.nodes.front().runtime.manager.value == NodeRuntime::Manager::kKubernetes;
   return has_pods ? DeploymentFormat::kKubernetes : DeploymentFormat::kCompose;
@@ -230,7 +229,6 @@ std::vector<std::string> Importer::deployment_assumptions() const {
          "Nothing deletes files in /tmp, where the log directories are. Many systems do.");
   assume(release_.stated.empty(), fmt::format("The release is unknown; Kafka {} is simulated.", release_.simulated));
   assume(!release_.guess.empty(), fmt::format("Kafka {} is simulated: {}.", release_.simulated, release_.guess));
-  assume(!deployment_.reading.title.empty(), fmt::format("The values are for {}.", deployment_.reading.title));
   assume(!voters_.is_certain, fmt::format("The input does not list the voters; {} assumed.", voters_.value));
   assume(!broker_count_.is_certain,
          fmt::format("The input does not list the brokers; {} assumed.", broker_count_.value));

@@ -34,7 +34,7 @@ bool names_scenario(const std::string& path) {
   try {
     const InputFormat format = detect_file(path).front().format;
     if (format == InputFormat::kScenario) return true;
-    if (is_supported(format)) return false;
+    if (is_passed_on(format)) return false;
   } catch (const FileError&) {  // NOLINT(bugprone-empty-catch): the reader that is chosen below reports the error
   }
   return fs::path(path).extension() == ".json";

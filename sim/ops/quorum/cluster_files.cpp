@@ -51,7 +51,7 @@ class Collector {
     } else if (!seen_.contains(identity_of(path))) {
       std::vector<DetectedInput> detected = detect_file(path);
       const InputFormat format = detected.front().format;
-      if (!is_supported(format)) throw FileError(format_error(path.string(), format));
+      if (!is_passed_on(format)) throw FileError(format_error(path.string(), format));
       add_inputs(std::move(detected));
     }
   }

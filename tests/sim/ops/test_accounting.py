@@ -8,7 +8,7 @@ import random
 
 import pytest
 import yaml
-from sound_deployments import DATA, Compose, Manifests, Values
+from sound_deployments import DATA, Compose, Manifests
 
 TOOL = "/opt/kafka/bin/kafka-topics.sh --bootstrap-server kafka-0:9092"
 
@@ -83,7 +83,7 @@ def wrapped(draw, command):
     ).format(command)
 
 
-FORMATS = [Manifests, Compose, Values]
+FORMATS = [Manifests, Compose]
 
 
 @pytest.mark.long
@@ -127,7 +127,7 @@ def test_an_unknown_program_in_a_server_is_listed_without_its_arguments(facts):
     assert not withholds(found)
 
 
-@pytest.mark.parametrize(("form", "place"), [(Manifests, "Job"), (Compose, "volumes"), (Values, "sidecars")])
+@pytest.mark.parametrize(("form", "place"), [(Manifests, "Job"), (Compose, "volumes")])
 def test_a_topic_that_a_command_creates_is_simulated(form, place, facts):
     files = form()
     files.run(place, f"for t in a b; do {TOOL} --create --topic $t --partitions 6 --replication-factor 1; done")
@@ -250,17 +250,13 @@ CONSTRAINTS = [
 
 def test_a_scheduling_constraint_is_never_passed_in_silence(facts):
     for constraint in CONSTRAINTS:
-        manifests, values = Manifests(), Values()
+        manifests = Manifests()
         manifests.pod |= constraint
-        values.controller |= constraint
         assert withholds(facts(manifests)), constraint
-        assert withholds(facts(values)), constraint
     for constraint in POOLS:
-        manifests, values = Manifests(), Values()
+        manifests = Manifests()
         manifests.pod |= constraint
-        values.controller |= constraint
-        for files in (manifests, values):
-            assert "share a machine" in facts(files)["conditions"][0], constraint
+        assert "share a machine" in facts(manifests)["conditions"][0], constraint
     for constraint in ("node.hostname == big", "node.role == manager", "node.labels.rack==a"):
         files = Compose()
         for service in files.services.values():
@@ -313,14 +309,12 @@ def test_a_pass_says_that_a_volume_misses_the_log_directory(facts):
 
 def test_jvm_options(facts):
     options = {"name": "KAFKA_OPTS", "value": "-Xmx4g -Dsun.net.inetaddr.ttl=5 -Dvendor.flag=PLANTED"}
-    manifests, values = Manifests(), Values()
-    manifests.container["env"].append(options)
-    values.values["extraEnvVars"] = [options]
-    for files in (manifests, values):
-        found = facts(files)
-        assert found["scenario"]["network"] == {"dns": {"ttl": "5s"}}
-        assert "-Dvendor.flag" in found["report"]
-        assert "PLANTED" not in found["report"]
+    files = Manifests()
+    files.container["env"].append(options)
+    found = facts(files)
+    assert found["scenario"]["network"] == {"dns": {"ttl": "5s"}}
+    assert "-Dvendor.flag" in found["report"]
+    assert "PLANTED" not in found["report"]
 
 
 def test_no_value_under_an_unknown_key_is_printed(cli, write):
@@ -339,6 +333,13 @@ def test_no_value_under_an_unknown_key_is_printed(cli, write):
         assert "7311977" not in done.stdout + done.stderr, command
 
 
+def soon_ready():
+    """A StatefulSet whose update waits only for the controller's port."""
+    files = Manifests()
+    files.container["readinessProbe"] = {"tcpSocket": {"port": 9093}, "initialDelaySeconds": 5}
+    return files
+
+
 def roll(cli, *arguments):
     done = cli("assess", *arguments, "--only", "rolling_restart", "--format", "json")
     return json.loads(done.stdout)
@@ -346,27 +347,27 @@ def roll(cli, *arguments):
 
 @pytest.mark.parametrize("seeds", ["7", "3-5"])
 def test_a_roll_without_a_gate_does_not_pass_by_chance(seeds, cli, write):
-    result = roll(cli, write("values.yaml", Values().text()), "--seeds", seeds, "--no-suggestions")
+    result = roll(cli, write("kafka.yaml", soon_ready().text()), "--seeds", seeds, "--no-suggestions")
     assert result["verdict"] == "failed"
     assert "does not wait until a broker is in sync" in result["summary"]
 
 
 def test_the_suggested_wait_is_read_back_and_needs_no_condition(cli, write):
-    files = Values()
-    files.controller["podAntiAffinityPreset"] = "hard"
-    [mode] = roll(cli, write("values.yaml", files.text()), "--seeds", 1)["configurations"]
+    files = soon_ready()
+    files.pod["affinity"] = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": ON_ONE_HOST}}
+    [mode] = roll(cli, write("kafka.yaml", files.text()), "--seeds", 1)["configurations"]
     [change] = mode["suggestions"][0]["changes"]
     assert (change["kind"], mode["suggestions"][0]["verdict"]) == ("roll_wait", "passed")
-    files.controller["readinessProbe"] = {"initialDelaySeconds": int(change["value"])}
-    [mode] = roll(cli, write("values.yaml", files.text()), "--seeds", 1)["configurations"]
+    files.container["readinessProbe"]["initialDelaySeconds"] = int(change["value"])
+    [mode] = roll(cli, write("kafka.yaml", files.text()), "--seeds", 1)["configurations"]
     assert (mode["verdict"], mode["conditions"]) == ("passed", [])
 
 
 @pytest.mark.parametrize(("policy", "is_conditional"), [("Parallel", True), ("OrderedReady", False)])
 def test_a_pass_names_the_kubernetes_release_that_it_needs(policy, is_conditional, cli, write):
-    files = Values()
-    files.controller |= {"minReadySeconds": 60, "podManagementPolicy": policy}
-    result = roll(cli, write("values.yaml", files.text()), "--seeds", 1)
+    files = soon_ready()
+    files.spec |= {"minReadySeconds": 60, "podManagementPolicy": policy}
+    result = roll(cli, write("kafka.yaml", files.text()), "--seeds", 1)
     assert result["verdict"] == "passed"
     assert ("Kubernetes is 1.34 or later" in result["summary"]) == is_conditional
 

@@ -12,14 +12,6 @@ ZONE, HOST = "topology.kubernetes.io/zone", "kubernetes.io/hostname"
 OWN_PODS = {"labelSelector": {"matchLabels": {"strimzi.io/name": "shop-kafka"}}}
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 RANKS = {"passed": 0, "inconclusive": 1, "failed": 2}
-OLD_KEYS = {
-    "replicaCount": 3,
-    "defaultReplicationFactor": 3,
-    "offsetsTopicReplicationFactor": 3,
-    "transactionStateLogReplicationFactor": 3,
-    "zookeeper": {"enabled": True, "replicaCount": 3},
-}
-NEW_KEYS = {"kraft": {"enabled": False}, "controller": {"replicaCount": 0}, "broker": {"replicaCount": 3}}
 
 
 def strimzi(pod=None, rack=None, replicas=3, more=()):
@@ -46,26 +38,6 @@ def assess(cli, write):
         return result["configurations"][0] | {key: result[key] for key in ("summary", "reasons", "caveats")}
 
     return assessed
-
-
-def test_a_chart_version_that_decides_the_verdict_is_named_with_the_unread_keys(assess):
-    result = assess(yaml.safe_dump(OLD_KEYS | NEW_KEYS))
-    assert result["verdict"] == "inconclusive"
-    for text in ("chart 24 to 31", "defaultReplicationFactor", "passes with Bitnami's chart 21 or earlier"):
-        assert text in result["summary"]
-
-
-def test_a_chart_version_questions_a_pass(assess):
-    values = OLD_KEYS | NEW_KEYS | {"extraConfig": "default.replication.factor=3", "defaultReplicationFactor": 1}
-    result = assess(yaml.safe_dump(values))
-    assert result["verdict"] == "inconclusive"
-    assert "fails with Bitnami's chart 21 or earlier" in result["deciding_assumption"]
-
-
-def test_a_chart_version_that_decides_nothing_leaves_the_verdict(assess):
-    sound = OLD_KEYS | NEW_KEYS | {"extraConfig": "default.replication.factor=3"}
-    assert assess(yaml.safe_dump(sound))["verdict"] == "passed"
-    assert assess(yaml.safe_dump(sound | {"zookeeper": {"enabled": True}}))["verdict"] == "failed"
 
 
 def test_an_unknown_release_is_named_only_if_it_decides(assess, cli, write):

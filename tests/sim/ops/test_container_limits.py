@@ -1,7 +1,7 @@
 """A cluster does not pass if its heap exceeds the memory limit, or if it cannot write to its log directories."""
 
 import pytest
-from sound_deployments import DATA, Compose, Confluent, Manifests, Strimzi, Values
+from sound_deployments import DATA, Compose, Confluent, Manifests, Strimzi
 
 
 def limits(memory):
@@ -30,12 +30,6 @@ def strimzi(kafka, pool):
     return files
 
 
-def bitnami(**controller):
-    files = Values()
-    files.controller |= controller
-    return files
-
-
 def confluent(heap):
     files = Confluent()
     files.kafka |= {"configOverrides": {"jvm": [heap]}, "podTemplate": {"resources": limits("2Gi")}}
@@ -50,8 +44,6 @@ WITH_HEAP = {
     "node pool": lambda size: strimzi(
         {"jvmOptions": {"-Xmx": "8g"}, "resources": limits("2G")}, {"jvmOptions": {"-Xmx": size}}
     ),
-    "Bitnami": lambda size: bitnami(heapOpts=f"-Xmx{size}", resources=limits("2Gi")),
-    "preset": lambda size: bitnami(heapOpts=f"-Xmx{size}", resourcesPreset="medium"),
     "Confluent": lambda size: confluent(f"-Xmx{size}"),
 }
 
@@ -91,8 +83,7 @@ def test_every_spelling_of_read_only_counts(spelling, weaknesses):
 def test_a_claim_must_allow_writes(modes, weaknesses):
     files = Manifests()
     files.spec["volumeClaimTemplates"][0]["spec"] = {"accessModes": modes}
-    for each in (files, bitnami(persistence={"accessModes": modes})):
-        assert ("read-only volume" in weaknesses(each)) == (len(modes) == 1)
+    assert ("read-only volume" in weaknesses(files)) == (len(modes) == 1)
 
 
 @pytest.mark.parametrize("has_volume", [True, False])

@@ -72,7 +72,6 @@ CLUSTERS = [
     ("topics-describe.txt configs-describe.txt", kraft(3, 4, topics=DESCRIBED), []),
     ("configs-describe.txt", kraft(3, 3) | {"broker.heartbeat.interval.ms": 3000}, ["configs-describe.txt:4"]),
     ("confluent-operator.yaml", kraft(5, 6, kafka="3.8"), []),
-    ("helm-values.yaml", kraft(3, 5), []),
     ("debezium.yaml", combined(1, kafka="4.0"), ["inferred from the image"]),
     ("other-service-env-file.yaml", combined(3), []),
     ("server.properties.broker1", zookeeper(1, 3), ["may stand for a service"]),

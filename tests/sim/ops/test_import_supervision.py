@@ -79,39 +79,6 @@ def test_confluent_probe_is_not_guessed(cluster):
     assert "cannot be simulated, because the check and the defaults of Confluent for Kubernetes" in report
 
 
-def bitnami(version, values):
-    source = {"chart": "kafka", "repoURL": "https://charts.bitnami.com/bitnami", "targetRevision": version}
-    spec = {"source": source | {"helm": {"values": json.dumps(values)}}}
-    return resource("argoproj.io/v1alpha1", "Application", "kafka", spec)
-
-
-@pytest.mark.parametrize(
-    ("version", "expected"),
-    [
-        ("23.0.7", probe("port", 10, 10, 5)),
-        ("26.0.0", probe("port", 10, 10, 5, listener="controller")),
-        ("28.1.0", None),
-        ("32.0.0", probe("process", 10, 10, 5)),
-    ],
-)
-def test_bitnami_liveness_depends_on_the_chart_version(cluster, version, expected):
-    read, report = cluster(bitnami(version, {"kraft": {"enabled": True}}))
-    assert read["brokers"]["supervision"].get("liveness_probe") == expected
-    assert ("28.2.6" in report) == (expected is None)
-    assert not {"supervision", "disk"} & set(read["controllers"])
-
-
-def test_bitnami_values(cluster):
-    controller = {"controllerOnly": True, "livenessProbe": {"enabled": False}, "startupProbe": {"enabled": True}}
-    broker = {"replicaCount": 3, "customLivenessProbe": {"tcpSocket": {"port": "client"}}, "hostNetwork": True}
-    read, _ = cluster(bitnami("32.0.0", {"controller": controller, "broker": broker}))
-    assert read["controllers"]["supervision"] == KUBERNETES | {"startup_probe": probe("port", 30, threshold=15)}
-    assert read["controllers"]["disk"] == {"size": "8GiB"}
-    assert read["brokers"]["supervision"] == KUBERNETES | {"new_address": False, "liveness_probe": probe("port")}
-    read, _ = cluster(bitnami("20.0.6", {"replicaCount": 3}))
-    assert read["zookeeper"]["supervision"]["liveness_probe"] == probe("request", 30, 10, 5, 6)
-
-
 ENVIRONMENT = {
     "KAFKA_NODE_ID": "1",
     "KAFKA_PROCESS_ROLES": "broker,controller",

@@ -1,7 +1,7 @@
 """A scheduling rule removes the placement condition only if it can select the pods and separates machines."""
 
 import pytest
-from sound_deployments import Confluent, Strimzi, Values
+from sound_deployments import Confluent, Strimzi
 
 HOST = "kubernetes.io/hostname"
 
@@ -20,12 +20,6 @@ def strimzi(rule):
     files = Strimzi()
     files.pool["template"] = {"pod": rule | {"metadata": {"labels": {"team": "data"}}}}
     files.documents[0]["metadata"]["labels"]["tier"] = "gold"
-    return files
-
-
-def bitnami(rule):
-    files = Values()
-    files.controller |= rule | {"podLabels": {"team": "data"}}
     return files
 
 
@@ -50,13 +44,6 @@ def facts(imported, write):
         (strimzi, "app", "kafka", False),
         (strimzi, "team", "data", True),
         (strimzi, "tier", "gold", True),
-        (bitnami, "app.kubernetes.io/name", "kafka", True),
-        (bitnami, "app.kubernetes.io/name", "redis", False),
-        (bitnami, "app.kubernetes.io/name", "{{ .Chart.Name }}", True),
-        (bitnami, "app.kubernetes.io/instance", "any-release", True),
-        (bitnami, "app.kubernetes.io/component", "broker", False),
-        (bitnami, "app.kubernetes.io/part-of", "kafka", True),
-        (bitnami, "team", "data", True),
         (confluent, "app", "shop", True),
         (confluent, "app", "quorum", False),
         (confluent, "team", "data", True),
@@ -68,7 +55,7 @@ def test_a_selector_of_other_pods_leaves_the_condition(deployment, key, value, m
         assert ("share a machine" not in str(facts(deployment(rule)).get("conditions"))) == matches
 
 
-@pytest.mark.parametrize("deployment", [strimzi, bitnami, confluent])
+@pytest.mark.parametrize("deployment", [strimzi, confluent])
 @pytest.mark.parametrize("key", ["topology.kubernetes.io/region", "kubernetes.io/os"])
 def test_an_anti_affinity_over_a_shared_label_withholds_a_pass(deployment, key, facts):
     files = deployment(anti_affinity({"matchLabels": {"team": "data"}}, key))
@@ -78,14 +65,3 @@ def test_an_anti_affinity_over_a_shared_label_withholds_a_pass(deployment, key, 
 def test_an_unknown_topology_key_leaves_the_condition(facts):
     files = strimzi(anti_affinity({"matchLabels": {"team": "data"}}, "hostname"))
     assert "share a machine" in str(facts(files).get("conditions"))
-
-
-@pytest.mark.parametrize("chart_name", ["kafka", "zookeeper"])
-@pytest.mark.parametrize(("label", "matches"), [("name", True), ("part-of", False)])
-def test_only_bitnami_charts_with_role_sections_set_part_of(chart_name, label, matches, facts):
-    def rule(name):
-        return anti_affinity({"matchLabels": {f"app.kubernetes.io/{label if name == chart_name else 'name'}": name}})
-
-    files = Values()
-    files.values = rule("kafka") | {"replicaCount": 3, "zookeeper": rule("zookeeper") | {"replicaCount": 3}}
-    assert ("share a machine" not in str(facts(files).get("conditions"))) == matches

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from kubernetes_files import notes, refusal, releases, resource, shape
+from kubernetes_files import refusal, resource, shape
 from kubernetes_files import write as write_documents
 
 RESOLVED = "`kafka-configs --describe --all --entity-type brokers` and `kafka-topics --describe`"
@@ -56,80 +56,12 @@ def test_a_broker_id_must_be_a_number(cli, yaml, write):
         assert cli("quorum", "describe", file).returncode == code
 
 
-@pytest.mark.parametrize(
-    ("key", "dependency", "release"),
-    [
-        ("kafka", {"version": "27.1.2"}, "3.7"),
-        ("queue", {"version": "~30.0", "alias": "queue"}, "3.8"),
-        ("kafka", {"version": "32.x.x"}, "4.0"),
-        ("kafka", {"version": ">=26.0.0"}, "3.9"),
-        ("kafka", {"version": "27.1.2", "repository": "file://../kafka"}, "3.9"),
-    ],
-)
-def test_an_umbrella_chart_pins_the_release(imported, yaml, key, dependency, release):
-    pinned = {"name": "kafka", "repository": "https://charts.bitnami.com/bitnami"} | dependency
-    yaml({"apiVersion": "v2", "name": "app", "version": "0.1.0", "dependencies": [pinned]}, name="Chart.yaml")
-    values = yaml({key: {"controller": {"replicaCount": 3, "controllerOnly": False}}}, name="values.yaml")
-    for path in (values, values.parent):
-        scenario, report = imported(path)
-        assert scenario["kafka"] == release
-        assert "do not describe a cluster" not in report
-
-
-def test_the_assumed_chart_has_the_keys_and_the_release(imported, cli, yaml):
-    values = yaml({"replicaCount": 4, "kraft": {"enabled": False}, "zookeeper": {"enabled": True}})
-    scenario, report = imported(values)
-    assert "version 22 or 23" in report
-    assert "the Kafka release is unknown" in report
-    assert scenario["kafka"] == "3.5"
-    assert "Kafka 3.5" not in cli("plan", "migration", values).stdout
-
-
-def test_values_of_other_charts_are_ignored(deployment, yaml, tmp_path):
-    files = [
-        yaml(stateful_set("apache/kafka:3.9.0", VARIABLES)),
-        yaml({"watchAnyNamespace": True}, name="operator.yaml"),
-        yaml({"image": {"repository": "provectuslabs/kafka-ui"}}, name="ui.yaml"),
-    ]
-    for read in (deployment(tmp_path), deployment(*files)):
-        assert shape(read) == {"broker,controller": 1}
-        assert notes(read, "ignored").count("Helm values of another chart") == 2
-
-
 def test_a_missing_config_map_is_named(cli, yaml):
     roles = {"KAFKA_PROCESS_ROLES": {"configMapKeyRef": {"name": "topology", "key": "roles"}}}
     assert "ConfigMap topology" in refusal(cli, yaml(stateful_set("apache/kafka:3.9.0", VARIABLES | roles)))
     mounted = stateful_set("apache/kafka:3.9.0", {}, volumeMounts=[{"name": "c", "mountPath": "/mnt/shared/config"}])
     mounted["spec"]["template"]["spec"]["volumes"] = [{"name": "c", "configMap": {"name": "files"}}]
     assert "ConfigMap files" in refusal(cli, yaml(mounted))
-
-
-def flux_source(kind, name, **spec):
-    return resource("source.toolkit.fluxcd.io/v1", kind, name, spec, namespace="flux")
-
-
-REPOSITORY = flux_source("HelmRepository", "charts", url="https://charts.bitnami.com/bitnami")
-CHART = {"chart": "kafka", "version": "30.1.0", "sourceRef": {"kind": "HelmRepository", "name": "charts"}}
-
-
-@pytest.mark.parametrize(
-    ("reference", "sources"),
-    [
-        (
-            {"chartRef": {"kind": "OCIRepository", "name": "queue"}},
-            [flux_source("OCIRepository", "queue", url="oci://docker.io/bitnamicharts/kafka", ref={"semver": "30.x"})],
-        ),
-        (
-            {"chartRef": {"kind": "HelmChart", "name": "queue"}},
-            [flux_source("HelmChart", "queue", **CHART), REPOSITORY],
-        ),
-        ({"chart": {"spec": CHART}}, [REPOSITORY]),
-    ],
-)
-def test_flux_sources_identify_the_chart(deployment, yaml, reference, sources):
-    spec = reference | {"values": {"controller": {"replicaCount": 5}}}
-    read = deployment(yaml(*sources, resource("helm.toolkit.fluxcd.io/v2", "HelmRelease", "log", spec)))
-    assert (shape(read), releases(read)) == ({"broker,controller": 5}, ["3.8"])
 
 
 def test_an_own_image(deployment, cli, yaml):
@@ -156,7 +88,6 @@ def test_an_own_zookeeper_image(deployment, yaml, write, mounted_as):
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
-        ("metrics:\n  kafka: {enabled: true}\nrbac: {create: true}\n", "helm get values --all"),
         ('resource "aws_msk_serverless_cluster" "a" {\n  cluster_name = "a"\n}\n', "Amazon MSK"),
         ('resource "aws_msk_configuration" "a" {\n  p = <<E\nmin.insync.replicas=2\nE\n}\n', "Amazon MSK"),
         ("Resources:\n  Log:\n    Type: AWS::MSK::Cluster\n", "Amazon MSK"),

@@ -50,10 +50,6 @@ def strimzi(version, pool=None, status=None, **kafka):
     )
 
 
-def bitnami(**controller):
-    return {"controller": {"replicaCount": 1} | controller, "broker": {"replicaCount": 1}}
-
-
 def limit(value):
     return {"updateStrategy": {"rollingUpdate": {"maxUnavailable": value}}}
 
@@ -71,11 +67,6 @@ def limit(value):
         (workload(version="apps/v1beta1"), roll("unknown")),
         (workload(kind="Deployment"), roll("unknown")),
         (compose(), roll("unknown")),
-        (bitnami(minReadySeconds=20), roll("statefulset", ["controller", 5, 10], 20)),
-        (bitnami(readinessProbe={"enabled": False}), roll("statefulset")),
-        (bitnami(customReadinessProbe={"tcpSocket": {"port": "client"}}), roll("statefulset", ["broker", 0, 10])),
-        ({"cp-kafka": {"brokers": 3}}, roll("statefulset")),
-        ({"cp-kafka": {"updateStrategy": "OnDelete"}}, roll("unknown")),
     ],
 )
 def test_rolling_updates(read, document, expected):
@@ -83,9 +74,6 @@ def test_rolling_updates(read, document, expected):
 
 
 def test_readiness_of_each_role(read):
-    assert read(bitnami())["nodes"][1] == roll("statefulset", ["broker", 5, 10])
-    old = read({"replicaCount": 1, "numPartitions": 1, "zookeeper": {"replicaCount": 1}})
-    assert old["nodes"] + old["zookeeper"] == [roll("statefulset", [check, 5, 10]) for check in ("broker", "ruok")]
     nodes = read(*strimzi("4.0.0", readinessProbe={"periodSeconds": 3}))["nodes"]
     assert nodes == [roll("strimzi", [check, 15, 3]) for check in ("broker", "controller")]
 
@@ -102,10 +90,6 @@ def test_confluent_for_kubernetes(read):
     [
         (workload(), "the containers' environment", "KAFKA_"),
         (compose(image="bitnami/kafka:3.7"), "the containers' environment", "KAFKA_CFG_"),
-        (bitnami(), "extraConfig of the Helm values", ""),
-        (bitnami() | {"extraConfigYaml": {"num.partitions": 2}}, "extraConfigYaml of the Helm values", ""),
-        (bitnami() | {"kraftVersion": 1}, "overrideConfiguration of the Helm values", ""),
-        ({"numPartitions": 1, "zookeeper": {"replicaCount": 1}}, "extraEnvVars of the Helm values", "KAFKA_CFG_"),
         ({"process.roles": "broker", "node.id": 1}, "server.properties", ""),
     ],
 )
@@ -163,15 +147,12 @@ def from_source(name, kind):
     [
         ([workload(**limit(2))], "maxUnavailable"),
         ([workload(**limit("50%"))], "maxUnavailable"),
-        ([bitnami(replicaCount=3, **limit(3))], "maxUnavailable"),
         ([workload(env=[{"name": "KAFKA_BROKER_SESSION_TIMEOUT_MS", "value": "9s"}])], SESSION),
         ([from_source("KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR", "configMapKeyRef")], "ConfigMap"),
         ([workload({"envFrom": [{"configMapRef": {"name": "absent", "optional": True}}]})], "ConfigMap"),
         ([compose(env_file=[{"path": "absent.env", "required": False}])], "env_file"),
         ([compose(environment=VARIABLES | {"KAFKA_MIN_INSYNC_REPLICAS": None})], "without a value"),
         ([compose(command=["sh", "-c", "/setup.sh; /etc/kafka/docker/run"])], "script"),
-        ([bitnami(extraConfig="min.insync.replicas={{ .Values.isr }}")], "Helm template"),
-        ([bitnami(extraEnvVarsCM="more")], "extraEnvVarsCM"),
         (strimzi("4.0.0")[1:], "Kafka resource"),
     ],
 )
@@ -189,7 +170,6 @@ def test_gaps_that_withhold_a_pass(read, documents, gap):
         [workload({"livenessProbe": {"httpGet": {"port": 80}}, "envFrom": [{"secretRef": {"name": "absent"}}]})],
         [from_source("KAFKA_SSL_KEY_PASSWORD", "secretKeyRef")],
         [from_source("KAFKA_HEAP_OPTS", "configMapKeyRef")],
-        [bitnami(extraEnvVarsSecret="passwords", extraConfig="log.retention.hours={{ .Values.hours }}")],
         strimzi("3.9.0", config={SESSION: 5000}, rack={"topologyKey": "zone"}),
     ],
 )

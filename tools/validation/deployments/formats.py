@@ -4,7 +4,7 @@ import json
 
 from .kubernetes import pod_probes, resource, spread
 from .model import Cluster, Node, zone
-from .operators import bitnami, confluent, strimzi
+from .operators import confluent, strimzi
 from .settings import confluent_version, node_settings, peer_address, typed, version
 from .yaml_text import Tree, yaml_text
 
@@ -126,7 +126,7 @@ def scenario(c: Cluster) -> dict[str, str]:
     return {"cluster.json": json.dumps(document | {"kafka": version(c)}, indent=1) + "\n"}
 
 
-FORMATS = {write.__name__: write for write in (properties, compose, statefulset, strimzi, bitnami, confluent, scenario)}
+FORMATS = {write.__name__: write for write in (properties, compose, statefulset, strimzi, confluent, scenario)}
 
 
 def options(c: Cluster) -> list[str]:

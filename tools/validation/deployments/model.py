@@ -14,7 +14,6 @@ FEATURES = {
     "compose": "config placement racks image cluster_id storage grace",
     "statefulset": "config placement racks image cluster_id storage grace probes roll manifest",
     "strimzi": "declared racks zookeeper_racks storage grace",
-    "bitnami": "declared storage grace probes roll",
     "confluent": "declared racks zookeeper_racks grace",
     "scenario": "racks zookeeper_racks hosts cluster_id storage grace probes acks",
 }

@@ -1,6 +1,6 @@
-"""The formats in which an operator or a Helm chart configures the nodes and creates the topics."""
+"""The formats in which an operator configures the nodes and creates the topics."""
 
-from .kubernetes import ZONE, pod_probes, resource, spread
+from .kubernetes import ZONE, resource, spread
 from .model import Cluster, Topic
 from .settings import common_settings, confluent_version, typed, version
 from .yaml_text import Tree, yaml_text
@@ -53,30 +53,3 @@ def confluent(c: Cluster) -> dict[str, str]:
         size = {"partitionCount": topic.partitions, "replicas": topic.replication, "configs": config}
         documents.append(resource(api, "KafkaTopic", topic.name, size))
     return {"kafka.yaml": yaml_text(*documents)}
-
-
-def bitnami(c: Cluster) -> dict[str, str]:
-    values: Tree = {"image": {"repository": "bitnami/kafka", "tag": version(c)}}
-    values |= {"controller": {"replicaCount": 0}, "broker": {"replicaCount": 0}}
-    if c.release >= (4, 0):  # chart 32
-        values["overrideConfiguration"] = common_settings(c)
-    else:
-        values["extraConfig"] = "".join(f"{key}={value}\n" for key, value in common_settings(c).items())
-        values |= {"kraft": {"enabled": c.kraft}, "zookeeper": {"enabled": False}}
-    for name, nodes in c.pools().items():
-        values[name] = {
-            "replicaCount": len(nodes),
-            "persistence": {"enabled": not c.ephemeral(nodes[0]), "size": "100Gi"},
-        }
-        if name == "zookeeper":
-            values[name]["enabled"] = True
-            continue
-        values[name] |= {"terminationGracePeriodSeconds": c.grace, "minReadySeconds": c.min_ready}
-        values[name] |= {"podAntiAffinityPreset": "hard", "readinessProbe": {"enabled": c.readiness}}
-        values[name] |= {f"custom{key[0].upper()}{key[1:]}": probe for key, probe in pod_probes(c, nodes[0]).items()}
-    values["controller"]["controllerOnly"] = c.mode == "dedicated"
-    topics = [
-        {"name": topic.name, "partitions": topic.partitions, "replicationFactor": topic.replication, "config": config}
-        for topic, config in declared_topics(c)
-    ]
-    return {"values.yaml": yaml_text(values | {"provisioning": {"enabled": True, "topics": topics}})}

@@ -31,7 +31,7 @@ def peer_address(c: Cluster, node: Node) -> str:
 
 
 def common_settings(c: Cluster) -> dict[str, str]:
-    """The settings that do not depend on the node, which an operator or chart leaves to its user."""
+    """The settings that do not depend on the node, which an operator leaves to its user."""
     topics = {topic.name: topic for topic in c.topics}
     result = {"default.replication.factor": str(min(3, c.brokers))}
     for prefix, name in ("offsets.topic", OFFSETS), ("transaction.state.log", TRANSACTIONS):

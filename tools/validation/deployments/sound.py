@@ -6,7 +6,7 @@ from .model import OFFSETS, TRANSACTIONS, Cluster, Probe, Topic
 
 RELEASES = [(2, 8, 2), (3, 0, 2), (3, 2, 3), (3, 3, 2), (3, 4, 1), (3, 5, 2), (3, 6, 2), (3, 7, 2), (3, 8, 1)]
 RELEASES += [(3, 9, 1), (4, 0, 0), (4, 1, 1), (4, 2, 0), (4, 3, 0), (4, 4, 0)]
-FIRST_KRAFT = {"strimzi": (3, 7), "bitnami": (3, 5)}  # otherwise 3.3, the first for production
+FIRST_KRAFT = {"strimzi": (3, 7)}  # otherwise 3.3, the first for production
 FIRST_KRAFT |= dict.fromkeys(["confluent", "compose", "statefulset"], (3, 4))  # in Confluent's images
 SUPERVISORS = {"properties": ["systemd", "none"], "compose": ["docker"]}
 SUPERVISORS["scenario"] = ["kubernetes", "systemd", "docker", "none"]
@@ -15,8 +15,6 @@ SUPERVISORS["scenario"] = ["kubernetes", "systemd", "docker", "none"]
 def sound_cluster(form: str, random: Random) -> Cluster:
     mode = random.choice(["zookeeper", "dedicated", "dedicated" if form == "confluent" else "combined"])
     oldest, beyond = ((2, 8), (4, 0)) if mode == "zookeeper" else (FIRST_KRAFT.get(form, (3, 3)), (5, 0))
-    if form == "bitnami":  # the charts that have a `controller` section
-        oldest, beyond = (3, 5), min(beyond, (4, 1))
     release = random.choice([release for release in RELEASES if oldest <= release < beyond])
     voters = random.choice([3, 3, 5])
     c = Cluster(form, release, mode, voters, brokers=random.randint(voters if mode == "combined" else 3, 6))

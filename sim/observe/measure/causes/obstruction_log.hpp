@@ -103,7 +103,7 @@ class ObstructionLog {
   [[nodiscard]] Intervals during(Time from, Time to, const Path& path, std::initializer_list<NodeId> nodes = {}) const;
 
   boost::container::flat_map<NodeId, Tracks> tracks_;  // by Track::node
-  Tracks no_tracks_;  // stands for those of every other node
+  Tracks no_tracks_;                                   // stands for those of every other node
 };
 
 }  // namespace kraftsim::measure

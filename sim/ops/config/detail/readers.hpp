@@ -19,12 +19,6 @@ void read_compose(const std::vector<Yaml>& documents, Deployment& deployment);
 /// All resources of all files: Strimzi, Confluent for Kubernetes, plain workloads and `kubectl get` lists.
 void read_kubernetes(const std::vector<Yaml>& resources, Deployment& deployment);
 
-[[nodiscard]] bool is_helm_values(const Yaml& document);
-/// Whether the values are those of a supported chart.
-[[nodiscard]] bool identifies_kafka_chart(const Yaml& values);
-/// A later document overrides the earlier ones, as with several `helm -f` options.
-void read_helm_values(const std::vector<Yaml>& documents, Deployment& deployment);
-
 [[nodiscard]] bool is_topics_description(const InputText& file);
 /// The output of `kafka-topics --describe`.
 void read_topics_description(const InputText& file, Deployment& deployment);

@@ -152,7 +152,6 @@ class Importer {
   void add_placement_conditions();
 
   // imported_alternatives.cpp
-  void keep_other_readings(ClusterFiles& files, const std::filesystem::path& first);
   void check_creation_defaults();
   void add_release_alternative(const Document& scenario);
   void write_alternatives(Document& scenario);
@@ -180,8 +179,7 @@ class Importer {
   std::optional<Origin> racks_origin_;                // none: the scenario has no racks
   std::optional<RoleSettings> coordinator_settings_;  // of controllers or ZooKeeper servers
   std::optional<RoleSettings> broker_settings_;
-  Document exceptions_ = Document::object();                      // nodes that differ from their role
-  std::vector<std::pair<std::string, Document>> other_readings_;  // the title and scenario of each
+  Document exceptions_ = Document::object();  // nodes that differ from their role
   std::vector<scenario::Alternative> alternatives_;
   ImportReport report_;
   std::vector<Problem> problems_;

@@ -41,8 +41,7 @@ bool patch_differs_from_series(const Release& release, Coordination mode) {
   });
 }
 
-std::optional<Release> oldest_named(std::vector<Release> named, ImportReport& report) {
-  std::erase_if(named, [](const Release& release) { return release.is_upper_bound; });
+std::optional<Release> oldest_named(const std::vector<Release>& named, ImportReport& report) {
   if (named.empty()) return std::nullopt;
   const Release& oldest = *std::ranges::min_element(named, {}, [](const Release& release) {
     return std::tuple(release.major, release.minor, release.patch.value_or(std::numeric_limits<int>::max()));
@@ -124,12 +123,7 @@ ReleaseChoice choose_release(const ReleaseEvidence& evidence, cluster::Coordinat
     report.read(kRow, newest, Origin::assumed("the nearest that can be simulated"));
     return {newest, newest};
   }
-  std::optional<Release> shown = release_choice::shown_release(evidence, mode, report, problems);
-  if (!shown && !evidence.named.empty()) {
-    shown = evidence.named.front();
-    report.assume(
-        fmt::format("the Kafka release is unknown; simulating {}, {}", shown->series(), shown->origin.source));
-  }
+  const std::optional<Release> shown = release_choice::shown_release(evidence, mode, report, problems);
   if (!shown) {
     report.assume(
         fmt::format("the Kafka release is unknown; simulating {}, the newest {}. Set \"kafka\" in the "
@@ -145,8 +139,7 @@ ReleaseChoice choose_release(const ReleaseEvidence& evidence, cluster::Coordinat
     const std::string stated =
         release_choice::patch_differs_from_series(*shown, mode) ? shown->text() : shown->series();
     report.read(kRow, shown->text(), shown->origin);
-    return {stated, stated, shown->origin.kind == Origin::Kind::kAssumption ? shown->origin.source : "",
-            shown->is_upper_bound};
+    return {stated, stated, shown->origin.kind == Origin::Kind::kAssumption ? shown->origin.source : ""};
   }
   const char* const relation = later == supported.begin() ? "older than any"
                                : later == supported.end() ? "newer than any"

@@ -67,10 +67,8 @@ class Scanner {
                       "directory (with version-2), here or in a subdirectory, or configuration files here",
                       directory_.string(), kMetadataLog));
     }
-    ignore_other_charts(content_.inputs);
     choose_compose_files();
     expect_one_file(InputFormat::kCompose);
-    expect_one_file(InputFormat::kHelmValues);
     expect_distinct_nodes();
     for (const auto& [reason, names] : ignored_) {
       constexpr std::size_t kShown = 12;
@@ -116,11 +114,10 @@ class Scanner {
       return;
     }
     const InputFormat format = inputs.front().format;
-    if (format == InputFormat::kHelmChart) return;  // it is read with the values next to it
-    if (format >= InputFormat::kAmazonMsk && format < InputFormat::kOtherYaml)
+    if (format >= InputFormat::kHelmChart && format < InputFormat::kOtherYaml)
       refusal_ = format_error(file.string(), format);
     // A README quotes examples.
-    if (!is_supported(format) || support::lower(file.extension().string()) == ".md") {
+    if (!is_passed_on(format) || support::lower(file.extension().string()) == ".md") {
       ignore("files that do not describe a cluster", file);
     } else {
       std::ranges::move(inputs, std::back_inserter(content_.inputs));

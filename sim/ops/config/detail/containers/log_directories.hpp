@@ -16,7 +16,7 @@ namespace kraftsim::tools::containers {
 /// The containers must outlive this object.
 class LogDirectories {
  public:
-  /// `deployment` may have nodes that an operator or chart generates. Their claims are named after their pods.
+  /// `deployment` may have nodes that an operator generates. Their claims are named after their pods.
   explicit LogDirectories(const Deployment& deployment);
 
   void add(const Container& server, const Words& paths);

@@ -1,5 +1,5 @@
-// Adds the nodes that an operator or a Helm chart generates to a Deployment, with the settings that they all share.
-// Each reader supplies the pods and listeners; this class knows no operator or chart.
+// Adds the nodes that an operator generates to a Deployment, with the settings that they all share.
+// Each reader supplies the pods and listeners; this class knows no operator.
 #pragma once
 
 #include <cstdint>

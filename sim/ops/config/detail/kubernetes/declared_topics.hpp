@@ -1,4 +1,4 @@
-// Adds the topics that operator resources and Helm values declare to a Deployment.
+// Adds the topics that operator resources declare to a Deployment.
 // Their replica placement is unknown, because Kafka chooses it when it creates them.
 #pragma once
 

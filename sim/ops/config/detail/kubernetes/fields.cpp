@@ -1,4 +1,4 @@
-// Typed access to the fields of Kubernetes resources and Helm values.
+// Typed access to the fields of Kubernetes resources.
 #include "sim/ops/config/detail/kubernetes/fields.hpp"
 
 #include <algorithm>

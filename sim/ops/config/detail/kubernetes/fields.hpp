@@ -1,4 +1,4 @@
-// Typed access to the fields of Kubernetes resources and Helm values. A null field counts as absent.
+// Typed access to the fields of Kubernetes resources. A null field counts as absent.
 // Errors name the file, the line, and the expected and the actual value.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Passes Kubernetes resources to the reader of their operator, chart or workload, and checks that they describe one
+// Passes Kubernetes resources to the reader of their operator or workload, and checks that they describe one
 // cluster.
 #include <algorithm>
 #include <set>
@@ -110,16 +110,23 @@ class KubernetesReader {
     const std::size_t earlier_nodes = deployment_.nodes.size();
     for (const Resource& resource : resources_.all()) reject_if_unsupported(resource);
     for (const Resource& resource : resources_.all()) {
-      if (is_kafka_release(resource, resources_) || (resource.kind == "Kafka" && is_read_by_operator(resource)))
-        claim(&resource);
+      if (resource.kind == "Kafka" && is_read_by_operator(resource)) claim(&resource);
     }
-    if (cluster_ != nullptr && is_kafka_release(*cluster_, resources_))
-      read_kafka_release(*cluster_, resources_, deployment_);
     claim(read_strimzi(resources_, deployment_));
     claim(read_confluent(resources_, deployment_));
     read_other_resources();
-    if (deployment_.nodes.size() > earlier_nodes) return;
+    if (deployment_.nodes.size() > earlier_nodes) {
+      const bool is_chart =
+          cluster_ == nullptr && std::ranges::any_of(resources_.of("apps", "StatefulSet"),
+                                                     [](const Resource* each) { return is_rendered_by_helm(*each); });
+      if (is_chart) deployment_.manager = Deployment::Manager::kHelmChart;
+      return;
+    }
     for (const Resource& resource : resources_.all()) {
+      if (installs_kafka_chart(resource)) {
+        reject(resource.origin(), fmt::format("{} installs a Helm chart; {}. For a running cluster, {}",
+                                              resource.title(), kSupplyRenderedChart, kSupplyResolvedSettings));
+      }
       if (is_kustomization(*resource.yaml)) reject_kustomization(*resource.yaml);
       const bool is_kafka =
           resource.label("strimzi.io/kind") == "Kafka" || resource.label("platform.confluent.io/type") == "kafka";
@@ -147,7 +154,7 @@ class KubernetesReader {
     std::set<std::string> unrelated;
     bool has_workload = false;
     for (const Resource& resource : resources_.all()) {
-      if (&resource == cluster_ || is_read_by_operator(resource) || resource.group == kFluxSourceGroup) continue;
+      if (&resource == cluster_ || is_read_by_operator(resource)) continue;
       if (is_kustomization(*resource.yaml)) check_kustomization(*resource.yaml);
       const bool is_generated = belongs_to_operator(resource);
       if (!is_generated) plain.push_back(resource.yaml);
@@ -165,7 +172,7 @@ class KubernetesReader {
                        name_list(std::vector<std::string>(unrelated.begin(), unrelated.end())));
   }
 
-  /// Workloads beside an operator's or chart's cluster can act on it, but must not be a second cluster.
+  /// Workloads beside an operator's cluster can act on it, but must not be a second cluster.
   void read_helpers(const std::vector<const Yaml*>& workloads) {
     Deployment other;
     std::vector<Container> containers;

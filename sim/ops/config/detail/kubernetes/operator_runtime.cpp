@@ -1,15 +1,12 @@
-// The pods of operators and charts. Sources: Strimzi's ProbeUtils, KafkaPool, kafka_liveness.sh and
-// zookeeper_healthcheck.sh; the StatefulSet templates of bitnami/charts and confluentinc/cp-helm-charts.
+// The pods of operators. Sources: Strimzi's ProbeUtils, KafkaPool, kafka_liveness.sh and zookeeper_healthcheck.sh.
+// Confluent for Kubernetes does not publish its probes.
 #include "sim/ops/config/detail/kubernetes/operator_runtime.hpp"
 
 #include <string>
-#include <utility>
 
 #include "sim/ops/config/detail/jvm_options.hpp"
 #include "sim/ops/config/detail/kubernetes/fields.hpp"
-#include "sim/ops/config/detail/kubernetes/placement.hpp"
 #include "sim/ops/config/detail/kubernetes/pod_runtime.hpp"
-#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::operators {
 namespace generated_pods {
@@ -30,52 +27,6 @@ NodeRuntime strimzi_pod(const Yaml& pod_template, const PodLabels& labels, const
   runtime.roll = {.by = DeclaredRoll::By::kStrimzi, .origin = by_default};
   add_strimzi_jvm_options(runtime, spec);
   return runtime;
-}
-
-/// A custom probe replaces the chart's own, which `KEY.enabled` switches on or off.
-std::optional<DeclaredProbe> bitnami_probe(const Yaml& values, std::string_view key, std::string_view custom_key,
-                                           bool is_enabled, DeclaredProbe defaults, const NamedPorts& ports) {
-  if (is_set(values, {custom_key})) return read_probe(section(values, {custom_key}), ports);
-  const Yaml& stated = section(values, {key});
-  defaults.origin = is_set(values, {key}) ? stated.origin : bitnami_default();
-  const std::string enabled = support::lower(text_or(stated, {"enabled"}, is_enabled ? "true" : "false"));
-  if (enabled == "false" || enabled == "no" || enabled == "off") return std::nullopt;
-  if (enabled == "true" || enabled == "yes" || enabled == "on") return with_timing(std::move(defaults), stated);
-  return DeclaredProbe{.problem = "`enabled` is neither true nor false", .origin = stated.origin};
-}
-
-NodeRuntime bitnami_pod(const Yaml& values, const PodLabels& labels, DeclaredProbe liveness, Check port,
-                        const NamedPorts& ports) {
-  NodeRuntime runtime = pod_runtime(values, bitnami_default(), labels);
-  runtime.liveness = bitnami_probe(values, "livenessProbe", "customLivenessProbe", true, std::move(liveness), ports);
-  runtime.startup = bitnami_probe(values, "startupProbe", "customStartupProbe", false,
-                                  {.check = port, .initial_delay_s = 30, .failure_threshold = 15}, ports);
-  const Check ready = port == Check::kZookeeperPort ? Check::kZookeeperRequest : port;
-  runtime.readiness =
-      bitnami_probe(values, "readinessProbe", "customReadinessProbe", true,
-                    {.check = ready, .initial_delay_s = 5, .timeout_s = 5, .failure_threshold = 6}, ports);
-  return runtime;
-}
-
-/// `resources` replaces the preset.
-std::optional<std::int64_t> bitnami_memory_limit(const Yaml& values, std::string_view default_preset) {
-  constexpr std::pair<std::string_view, std::int64_t> kPresetMebibytes[] = {
-      {"nano", 192},   {"micro", 384},   {"small", 768},    {"medium", 1536},
-      {"large", 3072}, {"xlarge", 6144}, {"2xlarge", 12288}};
-  if (is_set(values, {"resources"})) return memory_limit(values);
-  for (const auto& [name, mebibytes] : kPresetMebibytes) {
-    if (name == text_or(values, {"resourcesPreset"}, default_preset)) return mebibytes << 20;
-  }
-  return std::nullopt;
-}
-
-/// Chart 28.2.6 replaced the TCP connection with pgrep.
-Check bitnami_liveness_check(const BitnamiChart& chart, Check port) {
-  constexpr int kChangedIn = 28;
-  if (!chart.has_role_sections()) return port;
-  if (chart.generation == ChartGeneration::kFrom32) return Check::kProcess;
-  if (chart.major.value_or(kChangedIn) == kChangedIn) return Check::kUnknown;
-  return *chart.major < kChangedIn ? port : Check::kProcess;
 }
 
 }  // namespace
@@ -142,72 +93,6 @@ NodeRuntime confluent_runtime(const Yaml& resource) {
     runtime.assume("pods without podTemplate.terminationGracePeriodSeconds have the Kubernetes default of 30 s");
   }
   add_volume(runtime, "/", section(spec, {"dataVolumeCapacity"}));
-  return runtime;
-}
-
-NodeRuntime confluent_chart_runtime(const Yaml& values, const std::string& chart_name) {
-  NodeRuntime runtime = pod_runtime(kAbsentValue, Origin::default_of("the cp-kafka chart"), {});
-  add_placement(runtime, values, /*has_one_pod_per_host=*/false, confluent_chart_labels(values, chart_name));
-  const Properties variables = settings_at(values, {"customEnv"});
-  read_jvm_variables(variables, runtime);
-  const Yaml& heap = section(values, {"heapOptions"});
-  check_heap(jvm_options_of(variables, {heap.text, heap.origin}), memory_limit(values), runtime);
-  add_stateful_roll(runtime, values, kAbsentValue, 1);  // the charts cannot set maxUnavailable
-  return runtime;
-}
-
-NodeRuntime bitnami_kafka_runtime(const BitnamiChart& chart, const Yaml& role, bool of_controllers) {
-  using Check = DeclaredProbe::Check;
-  const Check port = of_controllers && chart.has_role_sections() ? Check::kControllerPort : Check::kBrokerPort;
-  NamedPorts ports;
-  for (const char* name : {"client", "interbroker", "kafka-client", "kafka-internal"}) {
-    ports[name] = {.check = Check::kBrokerPort};
-  }
-  for (const char* name : {"controller", "kafka-ctlr"}) ports[name] = {.check = Check::kControllerPort};
-  DeclaredProbe liveness{.check = generated_pods::bitnami_liveness_check(chart, port),
-                         .initial_delay_s = 10,
-                         .timeout_s = 5,
-                         .is_standard = true};
-  if (liveness.check == Check::kUnknown) {
-    liveness.problem =
-        "Bitnami's chart checks a port before version 28.2.6 and the process since then; supply the output of `helm "
-        "template`";
-  }
-  NodeRuntime runtime = generated_pods::bitnami_pod(role, bitnami_kafka_labels(chart, role, of_controllers),
-                                                    std::move(liveness), port, ports);
-  add_stateful_roll(runtime, role, chart.has_role_sections() ? section(role, {"minReadySeconds"}) : kAbsentValue,
-                    of_controllers ? chart.layout.controllers : chart.layout.brokers);
-  runtime.roll.is_parallel = role.text_at({"podManagementPolicy"}) != "OrderedReady";
-  Properties variables = named_values(section(*chart.values, {"extraEnvVars"}));
-  variables.overlay(named_values(section(role, {"extraEnvVars"})));
-  read_jvm_variables(variables, runtime);
-  const Yaml& heap = section(is_set(role, {"heapOpts"}) ? role : *chart.values, {"heapOpts"});
-  constexpr int kDefaultPresetSince = 28;
-  const bool has_preset = chart.generation == ChartGeneration::kFrom32 || chart.major >= kDefaultPresetSince;
-  check_heap(jvm_options_of(variables, {heap.text, heap.origin}),
-             generated_pods::bitnami_memory_limit(role, has_preset ? "small" : "none"), runtime);
-  if (boolean_at(role, {"persistence", "enabled"}).value_or(true) && !is_set(role, {"persistence", "existingClaim"})) {
-    const Yaml default_size{.kind = Yaml::Kind::kText, .origin = bitnami_default(), .text = "8Gi"};
-    const Yaml* size = field(role, {"persistence", "size"});
-    add_volume(runtime, text_or(role, {"persistence", "mountPath"}, "/bitnami/kafka"),
-               size != nullptr ? *size : default_size);
-  }
-  return runtime;
-}
-
-NodeRuntime bitnami_zookeeper_runtime(const Yaml& values) {
-  using Check = DeclaredProbe::Check;
-  NodeRuntime runtime = generated_pods::bitnami_pod(
-      values, bitnami_zookeeper_labels(values),
-      {.check = Check::kZookeeperRequest, .initial_delay_s = 30, .timeout_s = 5, .failure_threshold = 6},
-      Check::kZookeeperPort, {{"client", {.check = Check::kZookeeperPort}}});
-  add_stateful_roll(runtime, values, kAbsentValue, node_count_at(values, {"replicaCount"}).value_or(1));
-  runtime.roll.is_parallel = values.text_at({"podManagementPolicy"}) != "OrderedReady";
-  const Sourced<std::string> flags{values.text_at({"jvmFlags"}), origin_or(values, {"jvmFlags"}, bitnami_default())};
-  read_jvm_options(flags.value, flags.origin, runtime);
-  const Yaml& heap = section(values, {"heapSize"});
-  check_heap({{"-Xmx" + heap.text + "m", heap.origin}, flags}, generated_pods::bitnami_memory_limit(values, "none"),
-             runtime);
   return runtime;
 }
 

@@ -1,10 +1,7 @@
-// The probes, grace periods and volumes of the pods that operators and Helm charts generate.
+// The probes, grace periods and volumes of the pods that operators generate.
 // Each function returns what all pods of one group have in common.
 #pragma once
 
-#include <string>
-
-#include "sim/ops/config/detail/kubernetes/bitnami.hpp"
 #include "sim/ops/config/detail/kubernetes/pod_labels.hpp"
 #include "sim/ops/config/node_runtime.hpp"
 #include "sim/ops/config/yaml.hpp"
@@ -22,11 +19,5 @@ void check_strimzi_heap(NodeRuntime& runtime, const Yaml& spec, const Yaml& pool
 
 /// `resource` is a Kafka, KRaftController or Zookeeper resource of Confluent for Kubernetes.
 [[nodiscard]] NodeRuntime confluent_runtime(const Yaml& resource);
-/// The charts cp-kafka and cp-zookeeper define no probes and no grace period.
-[[nodiscard]] NodeRuntime confluent_chart_runtime(const Yaml& values, const std::string& chart_name);
-
-/// `role` is the section `controller` or `broker`, or up to chart 23 the values themselves.
-[[nodiscard]] NodeRuntime bitnami_kafka_runtime(const BitnamiChart& chart, const Yaml& role, bool of_controllers);
-[[nodiscard]] NodeRuntime bitnami_zookeeper_runtime(const Yaml& values);
 
 }  // namespace kraftsim::tools::operators

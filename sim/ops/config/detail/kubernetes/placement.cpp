@@ -1,5 +1,5 @@
-// Sources: the Kubernetes API reference (PodSpec, Affinity, TopologySpreadConstraint), and the affinity presets of
-// Bitnami's common chart.
+// Sources: the Kubernetes API reference (PodSpec, Affinity, TopologySpreadConstraint).
+// A rule counts only if its selector can match the pods themselves.
 #include "sim/ops/config/detail/kubernetes/placement.hpp"
 
 #include <algorithm>
@@ -36,7 +36,6 @@ bool selects_own_pods(const Yaml& term, const PodLabels& labels) {
 }
 
 void read_anti_affinity(const Yaml& pod, const PodLabels& labels, NodeRuntime& runtime) {
-  if (!is_set(pod, {"affinity"}) && pod.text_at({"podAntiAffinityPreset"}) == "hard") runtime.spread = Spread::kHosts;
   for (const Yaml& term : section(pod, {"affinity", "podAntiAffinity", kRequiredRules}).items) {
     if (!selects_own_pods(term, labels)) continue;
     // Any other label may be absent from the machines, and the rule then has no effect.
@@ -99,7 +98,7 @@ std::vector<const Yaml*> concentrating_constraints(const Yaml& pod) {
     if (is_set(term, {"matchFields"}) || std::ranges::any_of(section(term, {"matchExpressions"}).items, names_host))
       found.push_back(&rule);
   }
-  // Helm renders a text, which may be a template.
+  // A text in their place is a template that was not rendered.
   for (const char* key : {"affinity", "nodeSelector"}) {
     if (!pod.text_at({key}).empty()) found.push_back(field(pod, {key}));
   }
@@ -111,7 +110,7 @@ std::vector<const Yaml*> concentrating_constraints(const Yaml& pod) {
 /// Whether a pod affinity can gather the pods in a failure domain over which nothing spreads them.
 bool gathers_pods(const Yaml& pod, Spread spread) {
   if (spread == Spread::kZones) return false;
-  bool gathers = spread == Spread::kNone && is_set(pod, {"podAffinityPreset"});
+  bool gathers = false;
   for (const auto& [kind, rules] : section(pod, {"affinity", "podAffinity"}).entries) {
     for (const Yaml& rule : rules.items) {
       const Yaml& term = kind == kRequiredRules ? rule : section(rule, {"podAffinityTerm"});
@@ -163,14 +162,9 @@ void add_placement(NodeRuntime& runtime, const Yaml& pod, bool has_one_pod_per_h
   }
   if (names_other_zone_label(pod))
     runtime.ignore("a node label confines the pods to zones whose loss is not simulated", pod.origin, kWithholdsPass);
-  const Yaml& preset = section(pod, {"nodeAffinityPreset"});
-  if (is_set(preset, {"type"}) && is_location_label(preset.text_at({"key"})))
-    runtime.ignore("a nodeAffinityPreset confines the pods to zones or hosts, whose loss is not simulated",
-                   preset.origin, kWithholdsPass);
   if (gathers_pods(pod, runtime.spread)) {
     runtime.ignore("a pod affinity may put several nodes on one machine or in one zone",
-                   origin_or(pod, {"affinity", "podAffinity"}, origin_or(pod, {"podAffinityPreset"}, pod.origin)),
-                   kWithholdsPass);
+                   origin_or(pod, {"affinity", "podAffinity"}, pod.origin), kWithholdsPass);
   }
 }
 

@@ -23,7 +23,7 @@ inline constexpr std::int32_t kAssumedZones = 3;
 [[nodiscard]] std::vector<const Yaml*> required_label_values(const Yaml& pod, const std::string& label);
 /// The only machine on which the pod can run; empty if there are several.
 [[nodiscard]] Sourced<std::string> pinned_host(const Yaml& pod);
-/// `pod` is a PodSpec, or the values of a chart with the same keys.
+/// `pod` is a PodSpec, or an operator's template with the same keys.
 void add_placement(NodeRuntime& runtime, const Yaml& pod, bool has_one_pod_per_host, const PodLabels& labels);
 
 }  // namespace kraftsim::tools::operators

@@ -1,5 +1,5 @@
-// Sources: the Kubernetes API reference (LabelSelector), Strimzi's Labels, the examples of Confluent for Kubernetes,
-// and the StatefulSet templates of bitnami/charts and confluentinc/cp-helm-charts.
+// Sources: the Kubernetes API reference (LabelSelector), Strimzi's Labels, and the examples of Confluent for
+// Kubernetes.
 #include "sim/ops/config/detail/kubernetes/pod_labels.hpp"
 
 #include <algorithm>
@@ -60,17 +60,6 @@ PodLabels strimzi_labels(const StrimziCluster& cluster, const std::string& compo
                         *cluster.kafka);
 }
 
-/// `own` are the labels that the chart sets beside the standard ones.
-PodLabels bitnami_labels(const Yaml& values, const Yaml& role, const std::string& chart_name, PodLabels own) {
-  const std::string name = is_set(values, {"nameOverride"}) ? values.text_at({"nameOverride"}) : chart_name;
-  own.insert({{"app.kubernetes.io/instance", std::nullopt},
-              {"app.kubernetes.io/managed-by", "Helm"},
-              {"app.kubernetes.io/name", literal(name)},
-              {"app.kubernetes.io/version", std::nullopt},
-              {"helm.sh/chart", std::nullopt}});
-  return with_stated(std::move(own), {&section(values, {"commonLabels"}), &section(role, {"podLabels"})});
-}
-
 }  // namespace
 }  // namespace pod_labels
 
@@ -112,21 +101,6 @@ PodLabels confluent_labels(const Yaml& resource) {
                             {"platform.confluent.io/type", type},
                             {"type", type}};
   return pod_labels::with_stated(generated, {&section(resource, {"spec", "podTemplate", "labels"})});
-}
-
-PodLabels confluent_chart_labels(const Yaml& values, const std::string& chart_name) {
-  return {{"app", pod_labels::literal(text_or(values, {"nameOverride"}, chart_name))}, {"release", std::nullopt}};
-}
-
-PodLabels bitnami_kafka_labels(const BitnamiChart& chart, const Yaml& role, bool of_controllers) {
-  const char* component = of_controllers ? "controller-eligible" : "broker";
-  PodLabels own{{"app.kubernetes.io/component", chart.has_role_sections() ? component : "kafka"}};
-  if (chart.has_role_sections()) own["app.kubernetes.io/part-of"] = "kafka";
-  return pod_labels::bitnami_labels(*chart.values, role, "kafka", std::move(own));
-}
-
-PodLabels bitnami_zookeeper_labels(const Yaml& values) {
-  return pod_labels::bitnami_labels(values, values, "zookeeper", {{"app.kubernetes.io/component", "zookeeper"}});
 }
 
 }  // namespace kraftsim::tools::operators

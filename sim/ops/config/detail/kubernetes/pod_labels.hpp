@@ -1,12 +1,11 @@
-// The labels of pods, including those that operators and charts generate, and the selectors that can match them.
-// A value that the input does not show, such as the name of a Helm release, matches any selector.
+// The labels of pods, including those that operators generate, and the selectors that can match them.
+// A value that the input does not show, such as a cluster id, matches any selector.
 #pragma once
 
 #include <map>
 #include <optional>
 #include <string>
 
-#include "sim/ops/config/detail/kubernetes/bitnami.hpp"
 #include "sim/ops/config/yaml.hpp"
 
 namespace kraftsim::tools::operators {
@@ -25,8 +24,5 @@ using PodLabels = std::map<std::string, std::optional<std::string>>;
 [[nodiscard]] PodLabels strimzi_kafka_labels(const StrimziCluster& cluster, const StrimziPool& pool, const Yaml& pod);
 [[nodiscard]] PodLabels strimzi_zookeeper_labels(const StrimziCluster& cluster);
 [[nodiscard]] PodLabels confluent_labels(const Yaml& resource);
-[[nodiscard]] PodLabels confluent_chart_labels(const Yaml& values, const std::string& chart_name);
-[[nodiscard]] PodLabels bitnami_kafka_labels(const BitnamiChart& chart, const Yaml& role, bool of_controllers);
-[[nodiscard]] PodLabels bitnami_zookeeper_labels(const Yaml& values);
 
 }  // namespace kraftsim::tools::operators

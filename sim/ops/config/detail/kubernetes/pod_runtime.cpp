@@ -93,7 +93,7 @@ DeclaredProbe read_probe(const Yaml& probe, const NamedPorts& ports) {
 
 void add_stateful_roll(NodeRuntime& runtime, const Yaml& spec, const Yaml& min_ready, std::int32_t replicas) {
   const Yaml& strategy = section(spec, {"updateStrategy"});
-  if (strategy.text == "OnDelete" || strategy.text_at({"type"}) == "OnDelete") return;
+  if (strategy.text_at({"type"}) == "OnDelete") return;
   runtime.roll = {DeclaredRoll::By::kStatefulSet, pod_fields::whole_number(min_ready).value_or(0),
                   origin_or(spec, {"updateStrategy"}, runtime.manager.origin),
                   spec.text_at({"podManagementPolicy"}) == "Parallel"};

@@ -30,7 +30,7 @@ using NamedPorts = std::map<std::string, DeclaredProbe>;
 /// A complete Probe object, with its handler.
 [[nodiscard]] DeclaredProbe read_probe(const Yaml& probe, const NamedPorts& ports);
 
-/// Reads the `updateStrategy` in `spec`, which is a StatefulSet's spec or a chart's values.
+/// Reads the `updateStrategy` in a StatefulSet's spec.
 void add_stateful_roll(NodeRuntime& runtime, const Yaml& spec, const Yaml& min_ready, std::int32_t replicas);
 
 /// The exec commands of a container's probes and of the hooks under `hooks_key`.

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/ops/config/detail/kubernetes/fields.hpp"
+#include "sim/ops/config/detail/kubernetes/helm.hpp"
 #include "sim/ops/limits.hpp"
 
 namespace kraftsim::tools::operators {
@@ -23,8 +24,7 @@ bool is_same_yaml(const Yaml& a, const Yaml& b) {
 }
 
 bool determines_nodes(const Resource& resource) {
-  constexpr std::array<std::string_view, 6> kKinds{"Kafka",           "KafkaNodePool", "Zookeeper",
-                                                   "KRaftController", "StatefulSet",   "HelmRelease"};
+  constexpr std::string_view kKinds[] = {"Kafka", "KafkaNodePool", "Zookeeper", "KRaftController", "StatefulSet"};
   return std::ranges::count(kKinds, resource.kind) > 0;
 }
 
@@ -70,6 +70,12 @@ std::string Resource::namespace_option() const {
 
 ResourceSet::ResourceSet(const std::vector<Yaml>& documents, Deployment& deployment) {
   for (const Yaml& document : documents) add(document, nullptr, 0, deployment);
+  Resources hooks;
+  for (const Resource& resource : resources_) {
+    if (is_test_hook(resource)) hooks.push_back(&resource);
+  }
+  ignore_resources(hooks, "Helm's test hooks, which only `helm test` creates", deployment);
+  std::erase_if(resources_, is_test_hook);
   remove_duplicates(deployment);
 }
 
@@ -113,10 +119,11 @@ void ResourceSet::add(const Yaml& document, const Yaml* list, int depth, Deploym
 
 void ResourceSet::remove_duplicates(Deployment& deployment) {
   std::vector<Resource> distinct;
+  std::map<std::array<std::string, 4>, std::size_t> positions;  // by group, kind, name and namespace
   std::vector<std::string> replaced;
   for (Resource& resource : resources_) {
     const auto [position, is_new] =
-        positions_.try_emplace({resource.group, resource.kind, resource.name, resource.name_space}, distinct.size());
+        positions.try_emplace({resource.group, resource.kind, resource.name, resource.name_space}, distinct.size());
     if (is_new || resource.name.empty()) {
       distinct.push_back(std::move(resource));
       continue;
@@ -147,15 +154,6 @@ Resources ResourceSet::of(std::string_view group, std::string_view kind) const {
     if (resource.group == group && resource.kind == kind) found.push_back(&resource);
   }
   return found;
-}
-
-const Resource* ResourceSet::find(std::string_view group, const std::string& kind, const std::string& name,
-                                  const std::string& name_space) const {
-  auto found = positions_.find({std::string(group), kind, name, name_space});
-  if (found == positions_.end()) found = positions_.lower_bound({std::string(group), kind, name, ""});
-  const Resource* resource = found == positions_.end() ? nullptr : &resources_[found->second];
-  return resource != nullptr && resource->group == group && resource->kind == kind && resource->name == name ? resource
-                                                                                                             : nullptr;
 }
 
 void reject_two_clusters(const Origin& origin, std::string_view first, std::string_view second) {

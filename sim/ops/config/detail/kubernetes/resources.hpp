@@ -2,9 +2,7 @@
 // The group matters because several operators define a kind named Kafka.
 #pragma once
 
-#include <array>
 #include <deque>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +14,6 @@ namespace kraftsim::tools::operators {
 
 inline constexpr std::string_view kStrimziGroup = "kafka.strimzi.io";
 inline constexpr std::string_view kConfluentGroup = "platform.confluent.io";
-inline constexpr std::string_view kFluxSourceGroup = "source.toolkit.fluxcd.io";
 
 struct Resource {
   const Yaml* yaml = nullptr;
@@ -43,7 +40,8 @@ struct Resource {
 
 using Resources = std::vector<const Resource*>;
 
-/// Expands lists and OpenShift templates, and keeps one copy of each resource. Refers to the documents.
+/// Expands lists and OpenShift templates, leaves out Helm's test hooks, and keeps one copy of each resource.
+/// Refers to the documents.
 class ResourceSet {
  public:
   /// Throws FileError if a resource that determines the nodes has two different definitions.
@@ -53,9 +51,6 @@ class ResourceSet {
 
   [[nodiscard]] const std::vector<Resource>& all() const { return resources_; }
   [[nodiscard]] Resources of(std::string_view group, std::string_view kind) const;
-  /// Prefers the given namespace; nullptr if no namespace has such a resource.
-  [[nodiscard]] const Resource* find(std::string_view group, const std::string& kind, const std::string& name,
-                                     const std::string& name_space) const;
 
  private:
   void add(const Yaml& document, const Yaml* list, int depth, Deployment& deployment);
@@ -64,7 +59,6 @@ class ResourceSet {
   std::deque<Yaml> instantiated_;  // the objects of templates
   std::int64_t instantiated_bytes_ = 0;
   std::vector<Resource> resources_;
-  std::map<std::array<std::string, 4>, std::size_t> positions_;  // by group, kind, name and namespace
 };
 
 /// Throws FileError. The arguments name the clusters, with their origins.
