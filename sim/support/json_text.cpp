@@ -35,9 +35,12 @@ std::size_t utf8_length(std::string_view text) {
 
 bool is_space(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
 
-/// The text with a space for every byte of a comment, so that positions stay the same.
+constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
+
+/// The text with a space for every byte of a comment or a byte order mark, so that positions stay the same.
 std::string without_comments(std::string_view original) {
   std::string text(original);
+  if (text.starts_with(kByteOrderMark)) std::fill_n(text.begin(), kByteOrderMark.size(), ' ');
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (text[at] == '"') {
       for (++at; at < text.size() && text[at] != '"'; ++at) {
@@ -68,9 +71,6 @@ std::optional<NotText> not_text(std::string_view text) {
   if (std::all_of(text.begin(), text.end(), is_space)) return NotText{0, "expected a JSON object, got an empty file"};
   if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
     return NotText{0, "the file is UTF-16; save it as UTF-8"};
-  }
-  if (text.starts_with("\xef\xbb\xbf")) {
-    return NotText{0, "the file begins with a byte order mark; save it as UTF-8 without one"};
   }
   for (std::size_t at = 0; at < text.size();) {
     const auto byte = static_cast<unsigned char>(text[at]);
@@ -327,7 +327,9 @@ JsonTree parse_json(std::string_view text, std::uint32_t number) {
 
 LineColumn line_column(std::string_view text, std::size_t byte) {
   LineColumn result;
-  for (const char c : text.substr(0, byte)) {
+  text = text.substr(0, byte);
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+  for (const char c : text) {
     if (c == '\n') {
       ++result.line;
       result.column = 1;

@@ -45,6 +45,11 @@ SCRIPTS = [
     ("cat > f.txt <<EOF\na=$HOSTNAME\nb=1\nEOF\nsed -i -e '/^a=/d' -e '$a c=2' f.txt; cat f.txt", "b=1 c=2"),
     ("export Q_A=1 Q_B=2; env | grep ^Q_A | while read l; do echo $l | cut -d= -f2; done; echo ${!Q_@}", "1 Q_A Q_B"),
     (r"""d=$'\001'; echo ab | sed "s${d}a${d}/${d}g" """, "/b"),
+    ("echo $HOSTNAME | sed -E 's/(k|kafka)//'; echo $HOSTNAME | grep -oE 'kafka|kafka-b'", "-broker-12 kafka-b"),
+    ("[[ $HOSTNAME =~ (1|12) ]] && echo ${BASH_REMATCH[1]}; [[ aa =~ ^a{1,3}$ ]] && echo y", "12 y"),
+    (r"printf 'a\tt\n' | sed 's/[ \t]/-/g'; echo a-b | sed 's/-/\t/' | cut -f2", "a-t b"),
+    (r"echo 10.0.0.12 | sed -E 's/^([0-9]{1,3}\.){3}//'; echo '[a' | sed 's/\[\w\+/x/'", "12 x"),
+    ("x='[a'; echo ${x#[} r{a} '{a,b}'; [[ a1 == [[:alpha:]][[:xdigit:]] ]] && echo y", "a r{a} {a,b} y"),
     ("seq 3 | while read l; do echo $l | rev; done", "1 2 3"),
     ("x=1; (x=2); y=3 sh -c 'echo $x$y'; printf '%s-%d\\n' a $x \"b c\" 2 # comment", "3 a-1 b c-2"),
 ]
@@ -91,6 +96,26 @@ def test_script_gives_the_result_of_bash(manifest, deployment, tmp_path, script,
             command, cwd=tmp_path, env={"PATH": os.environ["PATH"]}, capture_output=True, text=True, check=True
         )
         assert real.stdout.split() == expected.split()
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "echo r{1,2}",
+        "echo r{1..3}",
+        "x=1; echo r{$x,{2,3}}s",
+        r"echo ab | sed 's/a/\U&/'",
+        r"echo aab | sed 's/\(a\)\1/x/'",
+        "echo ab | grep -oP 'a|ab'",
+        "echo aab | grep -oP 'a+?'",
+        "echo a | sed -E 's/((a{200}){200}){200}/x/'",
+        "echo a | sed -E 's/(^|$){40}/x/'",
+    ],
+)
+def test_what_is_not_evaluated_exactly_is_a_placeholder(manifest, deployment, script):
+    wrapped = f'export KAFKA_BROKER_RACK="$( {script} )"; {RUN}'
+    [rack] = values(deployment(manifest(workload(wrapped, KRAFT | {"KAFKA_NODE_ID": "0"}, replicas=1))), "broker.rack")
+    assert "${" in rack
 
 
 def test_ordinal_selects_id_and_roles(manifest, deployment):

@@ -410,7 +410,7 @@ TEST_CASE("what is no JSON text gets one clear message") {
   using namespace std::string_view_literals;
   CHECK(only("") == "1:1: error: expected a JSON object, got an empty file");
   CHECK(only(" \n ") == "1:1: error: expected a JSON object, got an empty file");
-  CHECK(only("\xef\xbb\xbf{}") == "1:1: error: the file begins with a byte order mark; save it as UTF-8 without one");
+  CHECK(only("\xef\xbb\xbf{'a': 1}") == "1:2: error: JSON strings require double quotes");
   CHECK(only("\xff\xfe{\0}\0"sv) == "1:1: error: the file is UTF-16; save it as UTF-8");
   CHECK(only("{\"a\": \"\xc3\x28\"}") == "1:8: error: expected UTF-8 text, got the invalid byte 0xc3");
   CHECK(only("\x7f" "ELF\x02\x01\0\0"sv) == "1:5: error: expected a text file, got the control byte 0x02");

@@ -18,7 +18,8 @@ struct SedCommand {
   std::string flags{};
 };
 
-/// Removes the text up to the next unescaped `delimiter` from `script`.
+/// Removes the text up to the next unescaped `delimiter` from `script`. As in GNU sed, `\n`, `\r` and `\t` become their
+/// characters. None for the escapes that change the case, or that give a character by its number.
 std::optional<std::string> take_delimited(std::string_view& script, char delimiter) {
   std::string text;
   for (std::size_t i = 0; i < script.size(); ++i) {
@@ -27,7 +28,13 @@ std::optional<std::string> take_delimited(std::string_view& script, char delimit
       return text;
     }
     if (script[i] == '\\' && i + 1 < script.size()) {
-      if (script[++i] != delimiter) text += '\\';
+      const std::string_view escaped = script.substr(++i, 1);
+      if (script[i] != delimiter && contains("ELUacdfloux", escaped)) return std::nullopt;
+      if (script[i] != delimiter && contains("nrt", escaped)) {
+        text += unescape(script.substr(i - 1, 2));
+        continue;
+      }
+      if (script[i] != delimiter) text += '\\';
     }
     text += script[i];
   }
@@ -80,7 +87,7 @@ void append_replacement(std::string& result, std::string_view text, const Patter
     if (text[i] == '\\' && i + 1 < text.size()) {
       const char c = text[++i];
       const auto group = static_cast<std::size_t>(c - '0');
-      part = is_digit(c) && group < groups.size() ? groups[group] : c == 'n' ? "\n" : text.substr(i, 1);
+      part = is_digit(c) && group < groups.size() ? groups[group] : text.substr(i, 1);
     }
     work.spend(part.size() + 1);
     result += part;

@@ -9,6 +9,25 @@
 
 namespace kraftsim::tools::containers {
 
+namespace {
+
+/// The word with a placeholder from its first `{a,b}` or `{1..3}` on, which only some shells expand.
+std::string without_brace_expansions(std::string word) {
+  std::size_t open = std::string::npos;
+  bool is_list = false;
+  for (std::size_t at = word.contains('{') ? 0 : word.size(); at < word.size(); at = end_of_word_part(word, at)) {
+    if (word[at] == '{' && !is_list) open = at;
+    if (open == std::string::npos) continue;
+    is_list = is_list || word[at] == ',' || word.compare(at, 2, "..") == 0;
+    if (word[at] != '}') continue;
+    if (is_list) return word.erase(open) + "'" + placeholder("BRACE_EXPANSION") + "'";
+    open = std::string::npos;
+  }
+  return word;
+}
+
+}  // namespace
+
 class Shell::Expansion {
  public:
   enum class Context : std::uint8_t { kUnquoted, kDoubleQuotes, kDocument };
@@ -223,12 +242,11 @@ class Shell::Expansion {
     operation.remove_prefix(is_doubled ? 2 : 1);
     if (op == '/') return replaced(value, operation, is_doubled);
     const std::string glob = shell_.expand_pattern(operation);
-    const auto pattern = Pattern::compile(glob, Pattern::Syntax::kGlob, shell_.work_);
-    if ((op != '#' && op != '%') || !pattern || contains(glob, "$\\{") || is_unknown(glob)) return std::nullopt;
+    if ((op != '#' && op != '%') || contains(glob, "$\\{") || is_unknown(glob)) return std::nullopt;
     for (std::size_t i = 0; i <= value.size(); ++i) {
       const std::size_t length = is_doubled ? value.size() - i : i;
       const std::size_t start = op == '#' ? 0 : value.size() - length;
-      if (pattern->search(std::string_view(value).substr(start, length), shell_.work_))
+      if (matches_glob(std::string_view(value).substr(start, length), glob, shell_.work_))
         return std::string(value).erase(start, length);
     }
     return value;
@@ -248,14 +266,13 @@ class Shell::Expansion {
   std::optional<std::string> replaced(std::string_view value, std::string_view operation, bool replaces_all) {
     std::size_t slash = 0;
     while (slash < operation.size() && operation[slash] != '/') slash = end_of_word_part(operation, slash);
-    const auto pattern =
-        Pattern::compile(shell_.expand_pattern(operation.substr(0, slash)), Pattern::Syntax::kGlob, shell_.work_);
-    if (!pattern || operation.starts_with('#') || operation.starts_with('%')) return std::nullopt;
+    const std::string glob = shell_.expand_pattern(operation.substr(0, slash));
+    if (operation.starts_with('#') || operation.starts_with('%')) return std::nullopt;
     const std::string replacement = shell_.expand_text(operation.substr(std::min(slash + 1, operation.size())));
     std::string result;
     while (!value.empty()) {
       std::size_t length = value.size();
-      while (length > 0 && !pattern->search(value.substr(0, length), shell_.work_)) --length;
+      while (length > 0 && !matches_glob(value.substr(0, length), glob, shell_.work_)) --length;
       shell_.work_.spend(replacement.size());
       result += length > 0 ? std::string_view(replacement) : value.substr(0, 1);
       value.remove_prefix(std::max<std::size_t>(length, 1));
@@ -270,7 +287,7 @@ class Shell::Expansion {
 
 Words Shell::expand_fields(const Words& words) {
   Words fields;
-  for (const std::string& word : words) Expansion(*this, word).append_fields(fields);
+  for (const std::string& word : words) Expansion(*this, without_brace_expansions(word)).append_fields(fields);
   return fields;
 }
 

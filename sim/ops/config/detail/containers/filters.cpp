@@ -94,8 +94,10 @@ Filtered grep_lines(const Words& lines, const std::string& expression, const Opt
                              : options.has('P') ? replace_all(expression, "\\d", "[0-9]")
                                                 : expression;
   const auto pattern = Pattern::compile(source, is_basic ? Pattern::Syntax::kBasic : Pattern::Syntax::kExtended, work);
-  if (!pattern || !options.has_only("EPFeoqsv") || is_unknown(expression) || contains(source, "(?"))
-    return std::nullopt;
+  // Perl takes the first alternative where POSIX takes the longest, and has lazy and possessive quantifiers.
+  const bool needs_perl = options.has('P') && (contains_any(source, {"(?", "*?", "+?", "??", "}?", "*+", "++"}) ||
+                                               (options.has('o') && contains(source, "|")));
+  if (!pattern || !options.has_only("EPFeoqsv") || is_unknown(expression) || needs_perl) return std::nullopt;
   std::string text;
   for (const std::string& line : lines) {
     auto match = pattern->search(line, work);

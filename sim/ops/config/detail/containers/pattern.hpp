@@ -1,44 +1,41 @@
-// Regular expressions and shell patterns, matched within a work limit.
-// The patterns come from untrusted scripts, so matching is iterative and every step is counted.
+// Regular expressions and shell patterns, matched by the C library as in Bash, sed and grep.
+// The patterns come from untrusted scripts, so their size is limited and every match is charged to a work limit.
 #pragma once
 
-#include <bitset>
+#include <regex.h>
+
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/ops/config/detail/containers/text.hpp"
 
 namespace kraftsim::tools::containers {
 
-/// A backtracking matcher. It prefers the first alternative where POSIX prefers the longest.
+/// A compiled POSIX regular expression, which matches bytes in any locale.
 class Pattern {
  public:
-  enum class Syntax : std::uint8_t { kBasic, kExtended, kGlob };  // a glob matches the whole text
+  enum class Syntax : std::uint8_t { kBasic, kExtended };
   /// The match and its groups, as views of the searched text.
   using Groups = std::vector<std::string_view>;
 
-  /// Nothing if the pattern is invalid or uses an unsupported construct.
+  /// Nothing if the pattern is invalid or too large, or if it has an escape whose meaning depends on the program.
   [[nodiscard]] static std::optional<Pattern> compile(std::string_view source, Syntax syntax, WorkLimit& work);
   /// The first match at or after `from`.
   [[nodiscard]] std::optional<Groups> search(std::string_view text, WorkLimit& work, std::size_t from = 0) const;
 
  private:
-  class Compiler;
-  struct Instruction {
-    enum class Kind : std::uint8_t { kCharacter, kFork, kJump, kSave, kStart, kEnd };
-    Kind kind = Kind::kCharacter;
-    int argument = 0;  // the distance of a jump or of a fork's second choice, or the slot to save into
-    std::bitset<256> accepted{};
-  };
-  using Program = std::vector<Instruction>;
+  Pattern(std::shared_ptr<const regex_t> compiled, std::size_t size) : compiled_(std::move(compiled)), size_(size) {}
 
-  Program program_;
-  int groups_ = 1;
+  std::shared_ptr<const regex_t> compiled_;
+  std::size_t size_;  // with its repetitions written out
 };
 
+/// Whether the whole text matches.
 [[nodiscard]] bool matches_glob(std::string_view text, std::string_view glob, WorkLimit& work);
 /// A pattern that matches `text` literally, as a glob or an extended regular expression.
 [[nodiscard]] std::string quote_pattern(std::string_view text);
