@@ -416,19 +416,27 @@ std::string BadLinkFault::text() const {
 }
 
 std::string BadLinkFault::told(const Telling& of) const {
-  const std::string where = of.between(from, to, both);
-  if (damage.unreachable) return "new connections cannot be established " + where;
-  if (damage.connect != engine::Quantiles()) {
-    return fmt::format("new connections {} take {} longer", where, about(damage.connect.quantile(500'000)));
+  std::string where = " " + of.between(from, to, both);
+  std::string effects;
+  const auto add = [&](std::string_view before, const std::string& after) {
+    effects += fmt::format("{}{}{}{}", effects.empty() ? "" : " and ", before, std::exchange(where, {}), after);
+  };
+  if (damage.unreachable) {
+    add("new connections cannot be established", "");
+  } else if (damage.connect != engine::Quantiles()) {
+    add("new connections", " take " + about(damage.connect.quantile(500'000)) + " longer");
   }
   if (damage.loss_millionths > 0) {
-    return fmt::format("{}.{} % of the packets {} are lost", damage.loss_millionths / 10'000,
-                       damage.loss_millionths / 1'000 % 10, where);
+    std::string percent = fmt::format("{}.{:04}", damage.loss_millionths / 10'000, damage.loss_millionths % 10'000);
+    percent.erase(std::max(percent.find_last_not_of('0'), percent.find('.') + 1) + 1);
+    add(percent + " % of the packets", " are lost");
   }
   if (damage.latency != engine::Quantiles()) {
-    return fmt::format("network latency {} increases by {}", where, about(damage.latency.quantile(500'000)));
+    add("network latency", " increases by " + about(damage.latency.quantile(500'000)));
   }
-  return "the network " + where + " is degraded";
+  if (damage.bandwidth_bytes_per_s > 0) add("the bandwidth", " is limited");
+  if (effects.empty()) add("the network", " is degraded");
+  return effects;
 }
 
 void BadLinkFault::randomize(kraft::Rng& rng) {
