@@ -27,6 +27,13 @@ bool delays_fetches(const world::World& world, NodeId from, NodeId to, std::int6
          link.tail_latency >= kHarmlessDelay || is_narrow || 2 * in_flight >= kSmallestWindow;
 }
 
+bool isr_has_record(const ReplicaManager& leading, PartitionIndex index, const Canary& canary) {
+  return leading.leadership(index) == canary.leadership && leading.has_min_isr(index) &&
+         std::ranges::all_of(leading.isr(index), [&](NodeId member) {
+           return member == canary.leadership.leader || leading.has_whole_log(index, member);
+         });
+}
+
 }  // namespace
 
 // ---- what is impaired ----
@@ -315,8 +322,11 @@ void DataPlane::tick_canaries(world::World& world) {
     if (writes && std::exchange(its.lacked_leader, !its.has_leader()) && its.reported) report_wait(id);
     const bool is_idle = !its.waits() || its.stage == Canary::Stage::kRejected;
     if (writes && is_idle && !sleep_if_steady(world, id)) submit(world, id);
-    // Kafka's code stops waiting for a follower outside the ISR only when it next handles a record.
-    if (writes && has_engines_ && its.stage == Canary::Stage::kAppended && its.reported) enqueue(world, id);
+    // A leader stops waiting for a follower outside the ISR only when it next handles a record or a Fetch request.
+    if (writes && its.stage == Canary::Stage::kAppended && its.reported &&
+        (has_engines_ || isr_has_record(replicas(its.leadership.leader), index_of(id), its))) {
+      enqueue(world, id);
+    }
     if (its.is_awake && its.waits() && !its.reported) next = std::min(next, its.waits_since + kStallThreshold);
   }
   if (awake_.empty()) {

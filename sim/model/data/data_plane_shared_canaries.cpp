@@ -65,14 +65,33 @@ void DataPlane::take_back_canary(world::World& world, ClassId id) {
   its.waits_since = lent.waits_since;
   its.reported = lent.reported;
   its.lacked_leader = lent.lacked_leader;
-  if (lent.has_leader() && leads(world, leader, id)) {
+  ReplicaManager& leading = at(leader).replicas;
+  const auto is_awaited = [&](NodeId follower) {
+    return follower != leader && contains(leading.isr(index_of(lender)), follower) &&
+           !leading.is_direct(index_of(lender), follower) && !leading.has_whole_log(index_of(lender), follower);
+  };
+  const bool is_in_flight = lent.stage == Canary::Stage::kAppended && leads(world, leader, id) &&
+                            std::ranges::any_of(leading.isr(index_of(id)), is_awaited);
+  if (is_in_flight) {
+    its.stage = Canary::Stage::kAppended;
+  } else if (lent.has_leader() && leads(world, leader, id)) {
     CanaryWrites& writes = at(leader).writes;
     its.stage = Canary::Stage::kAccepted;
     if (writes.accepted.empty()) writes.due = clock_of(world, leader);
     writes.accepted.push_back(id);
   }
   wake_class(world, id);
-  at(leader).replicas.copy_lag(index_of(lender), index_of(id));
+  if (is_in_flight) {
+    // The messages under way do not name this class, so the followers get its record now, and report it when they can.
+    end_direct(world, index_of(id));
+    its.end = leading.log(index_of(id)).end() + 1;
+    for (const NodeId replica : hosts_of(id)) {
+      if (!at(replica).replicas.hosts(index_of(id))) continue;
+      PartitionLog& log = at(replica).replicas.log(index_of(id));
+      if (log.end() + 1 == its.end) log.append(its.leadership.epoch, 1);
+    }
+  }
+  leading.copy_lag(index_of(lender), index_of(id));
 }
 
 /// The records of the borrowers would have been in it too.

@@ -87,9 +87,12 @@ void ReplicaManager::sleep(PartitionIndex index) {
 
 void ReplicaManager::copy_lag(PartitionIndex from, PartitionIndex to) {
   if (!hosts(from) || !hosts(to)) return;
-  for (auto& [node, follower] : at(to).followers) {
+  Partition& partition = at(to);
+  for (auto& [node, follower] : partition.followers) {
     const auto other = at(from).followers.find(node);
-    if (other == at(from).followers.end() || other->second.is_direct) continue;
+    const bool fetches_both = other != at(from).followers.end() && !other->second.is_direct;
+    if (!fetches_both || has_whole_log(from, node)) follower.end = partition.log.end();
+    if (!fetches_both) continue;
     follower.caught_up = other->second.caught_up;
     follower.fetched = other->second.fetched;
   }

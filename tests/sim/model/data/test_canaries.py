@@ -220,3 +220,27 @@ def test_a_long_run_with_packet_loss_does_not_depend_on_the_phase_of_its_produce
     }
     totals = [run(case, "--seed", str(seed))["metrics"]["unavailable_acks_all"] for seed in range(1, 7)]
     assert 0 < max(totals) < 4 * min(totals)
+
+
+@pytest.mark.parametrize(
+    ("damage", "phrases"),
+    [
+        ({"latency": "2s", "loss": 0.001}, ["0.1 % of the packets", "are lost and network latency increases by 2 s"]),
+        ({"loss": 0.0005, "bandwidth": "1MB/s"}, ["0.05 % of the packets", "and the bandwidth is limited"]),
+        ({"loss": 0.2}, ["20.0 % of the packets"]),
+    ],
+)
+def test_a_bad_link_is_described_with_all_its_effects(damage, phrases):
+    result = json.dumps(run(scenario([], [{"at": "3s", "bad_link": LINK | damage | {"for": "5s"}}], 12)))
+    assert [phrase for phrase in phrases if phrase not in result] == []
+
+
+def test_no_class_waits_for_a_follower_that_has_lagged_for_too_long():
+    """It is removed from the ISRs of classes that share a canary too, and is not awaited outside the ISR."""
+    lag = 4
+    brokers = {"count": 8, "config": {"replica.lag.time.max.ms": lag * 1000}}
+    case = scenario([], [{"at": "2s", "bad_link": LINK | {"loss": 0.4, "for": "40s"}}], 45, coordination="kraft")
+    case["cluster"] |= {"brokers": brokers, "topics": [{"count": 20, "partitions": 12, "replication": 3}]}
+    [found] = longest(case, DERIVED)
+    # The leader checks twice in each replica.lag.time.max.ms.
+    assert lag < min(found) <= max(found) < 1.5 * lag + 2, found
