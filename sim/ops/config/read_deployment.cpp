@@ -164,8 +164,10 @@ Deployment read_detected(std::vector<DetectedInput> inputs) {
   for (const std::string& file : values) {
     if (deployment.nodes.empty()) throw FileError(format_error(file, InputFormat::kHelmValues));
     // Without manifests, nothing suggests that they were rendered, so they may describe the cluster that is meant.
+    const bool has_manifests = documents.contains(InputFormat::kKubernetes);
     deployment.ignore("Helm values, which are read only as the output of `helm template`", {}, Origin::file(file),
-                      /*withholds_pass=*/!documents.contains(InputFormat::kKubernetes));
+                      /*withholds_pass=*/!has_manifests);
+    if (has_manifests) deployment.conditions.insert("the manifests agree with the Helm values, which were not read");
   }
   return deployment;
 }

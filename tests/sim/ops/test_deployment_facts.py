@@ -107,7 +107,7 @@ def test_weaknesses_of_pods(imported, tmp_path, sound, weak, text):
     [
         ("controller.quorum.fetch.timeout.ms=-1\n", "controller.quorum.fetch.timeout.ms"),
         ("unclean.leader.election.enable=true\n", "unclean.leader.election.enable"),
-        ("min.insync.replica=2\n", "did you mean min.insync.replicas"),
+        ("broker.session.timeouts.ms=9000\n", "did you mean broker.session.timeout.ms"),
         ("offsets.topic.replication.factor=1\n", "offsets.topic.replication.factor is 1"),
         ("inter.broker.listener.name=NONE\n", "inter.broker.listener.name"),
     ],

@@ -51,7 +51,8 @@ def test_the_sources_of_a_rendered_chart_may_lie_beside_it(assess, deployment, t
     paths = saved(tmp_path, Manifests()), write(tmp_path, document)
     for inputs in (paths, [tmp_path]):
         assert shape(deployment(*inputs)) == {"broker,controller": 3}
-        assert assess(*inputs).returncode == 0
+        done = assess(*inputs)
+        assert (done.returncode, "Helm values" in " ".join(done.stdout.split())) == (0, document is VALUES)
 
 
 def test_values_beside_another_kind_of_deployment_withhold_a_pass(assess, tmp_path):

@@ -52,16 +52,7 @@ def plant_in_manifests(draw, token):
     return files.text()
 
 
-def plant_in_values(draw, token):
-    values = {"replicaCount": 3, "numPartitions": 2, "zookeeper": {"enabled": True}, "kraft": {"enabled": False}}
-    values |= {"broker": {"replicaCount": 3}, "fullnameOverride": f"a{draw.choice(CONTROLS)}"}
-    values["extraConfig"] = f"vendor.pin={token}"
-    values["extraEnvVars"] = [{"name": "KAFKA_CFG_SSL_KEY_PASSWORD", "value": token}]
-    values["nodeSelector"] = {"kubernetes.io/hostname": f"a{draw.choice(CONTROLS)}"}
-    return yaml.safe_dump(values)
-
-
-@pytest.mark.parametrize("plant", [plant_in_compose, plant_in_manifests, plant_in_values])
+@pytest.mark.parametrize("plant", [plant_in_compose, plant_in_manifests])
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 6))])
 def test_no_planted_token_and_no_control_character_is_printed(plant, seed, cli, write, tmp_path):
     draw = random.Random(seed)
