@@ -261,8 +261,9 @@ std::string no_fix_text(const Explanation& explanation, const Effect& effect) {
     const auto is_open = [](const Tried* tried) {
       return tried->what == Tried::What::kSetting && (tried->verdict == Tried::Verdict::kUnknown || tried->is_cause());
     };
-    return std::ranges::any_of(all, is_open) || explanation.interrupted ? "No change of a setting is confirmed to help."
-                                                                        : "No setting that was tried helps.";
+    if (explanation.interrupted) return "The reruns were stopped before any change of a setting was confirmed to help.";
+    return std::ranges::any_of(all, is_open) ? "No change of a setting is confirmed to help."
+                                             : "No setting that was tried helps.";
   }
   if (std::ranges::none_of(all, [](const Tried* tried) { return tried->search.has_value(); })) {
     return "No setting was searched for a value that passes.";

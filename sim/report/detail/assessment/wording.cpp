@@ -176,7 +176,7 @@ std::string reason_of(const assess::ModeAssessment& mode) {
 }
 
 std::string_view verdict_with_change(Verdict verdict) {
-  if (verdict == Verdict::kPass) return "PASS, confirmed by a rerun of every failure";
+  if (verdict == Verdict::kPass) return "PASS, confirmed by a rerun of the same failures";
   return verdict == Verdict::kFail ? "still FAIL, for other causes"
                                    : "INCONCLUSIVE until the remaining problems or assumptions are resolved";
 }

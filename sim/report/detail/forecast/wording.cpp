@@ -183,9 +183,10 @@ std::string label_of(const Report& report, std::size_t configuration) {
 std::string provisional_text(const forecast::RoughYear& year) {
   return fmt::format(
       "the likeliest {} of {} kinds of failure add roughly {} a year without writes, and {} without a "
-      "controller; rarer ones can add much more",
+      "controller; {} can add much more",
       year.sources, year.all_sources, time_text(1e9 * year.values[forecast::kAcksAll]),
-      time_text(1e9 * year.values[forecast::kController]));
+      time_text(1e9 * year.values[forecast::kController]),
+      year.sources < year.all_sources ? "rarer ones" : "failures that overlap");
 }
 
 std::string provisional_text(const forecast::Forecast& so_far, std::size_t episodes) {
