@@ -266,8 +266,7 @@ std::vector<ValidationError> PartitionFault::mistakes() const {
     all.insert(all.end(), groups[i].begin(), groups[i].end());
   }
   if (groups.size() < 2) {
-    found.push_back(
-        {"groups", "expected at least two groups; use \"*\" for the nodes that are in no other group"});
+    found.push_back({"groups", "expected at least two groups; use \"*\" for the nodes that are in no other group"});
   }
   return found;
 }
@@ -305,7 +304,7 @@ std::string PartitionFault::told(const Telling& of) const {
 }
 
 void PartitionFault::settle(FaultContext& context) {
-  const auto become = [this](Groups made, Groups PartitionFault::*shape) {
+  const auto become = [this](Groups made, Groups PartitionFault::* shape) {
     if (made.empty()) return;  // too few nodes for it: nothing is cut
     PartitionFault settled{.length = length};
     settled.*shape = std::move(made);

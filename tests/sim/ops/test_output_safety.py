@@ -5,7 +5,6 @@ import random
 import re
 
 import pytest
-import yaml
 from sound_deployments import Compose, Manifests
 
 CONTROLS = ["\x1b[31m", "\x07", "\x7f", "\x9b", "\u202e", "\u2066", "\r"]

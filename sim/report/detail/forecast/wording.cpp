@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <set>
 
+#include "sim/analysis/experiment/summary.hpp"
 #include "sim/analysis/swarm/saved_part.hpp"
 
 namespace kraftsim::report::year {
