@@ -49,7 +49,7 @@ def test_a_loss_without_producers_ranks_above_an_outage():
 def test_slow_producers_are_a_symptom():
     found = explain(NARROW_LINK)
     assert found["symptom"]["kind"] == "clients_slow" and found["symptom"]["text"].startswith("producers")
-    assert any("degraded" in text for text in causes(found))
+    assert any("bandwidth" in text for text in causes(found))
 
 
 def test_the_chain_accounts_for_a_stall_with_a_full_buffer():
