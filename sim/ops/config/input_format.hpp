@@ -55,8 +55,9 @@ enum class InputFormat : std::uint8_t {
   return is_supported(format) || format == InputFormat::kHelmValues;
 }
 
+/// `helm get manifest` would omit the hooks that create topics.
 inline constexpr std::string_view kSupplyRenderedChart =
-    "supply the output of `helm template NAME CHART --values FILE` or `helm get manifest NAME`";
+    "supply the output of `helm template NAME CHART --values FILE`";
 
 /// The advice for every deployment that is not supported.
 inline constexpr std::string_view kSupplyResolvedSettings =
