@@ -20,6 +20,13 @@ def tally_of(runs, trials):
     return tally, lines
 
 
+def test_a_trial_is_predicted_with_the_latency_of_the_harness_and_of_the_loopback_interface():
+    assert tool.latency_options({"profile": "loopback-cold"}) == []
+    option, setting = tool.latency_options({"profile": "loopback-cold", "network": {"latency": "10ms"}})
+    pointer, value = setting.split("=")
+    assert (option, pointer, json.loads(value)["p50"]) == ("--set", "/network/latency", "11.800ms")
+
+
 @pytest.mark.parametrize("first", [1, 101, 1000])
 def test_half_of_the_scenarios_use_zookeeper_and_a_third_have_delay(first):
     scenarios = [tool.generate(first + i) for i in range(24)]

@@ -24,7 +24,7 @@ STUDIES: dict[str, list[str]] = {
     ],
     "gray_failures": [
         f"client_stalls report data/kafka_client_gray{name}.json"
-        for name in ("", "_generated", "_brokers", "_held_out", "_loads")
+        for name in ("", "_generated", "_brokers", "_held_out", "_loads", "_overlapping")
     ],
     "leader_kills": ["leader_kills report data/kafka_leader_kills.json"],
     "recovery": ["compare_recovery.py"],

@@ -9,6 +9,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from harness_latency import latency_options
+
 from .outcome import PERCENTILES, Json, Stall, is_gray, outcome
 
 KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(Path(__file__).resolve().parents[3] / "build/release/sim/cli/kraftsim"))
@@ -17,6 +19,7 @@ KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(Path(__file__).resolve().parents[3
 def _table(file: Path, seeds: int, name: str) -> dict[int, list[Json]]:
     """The rows of each seed. The runs are saved, so a second table does not repeat them."""
     sweep = [KRAFTSIM, "sweep", str(file), "--seeds", f"1-{seeds}", "--save", f"{file}.runs", "--quiet"]
+    sweep += latency_options(json.loads(file.read_text()))
     done = subprocess.run([*sweep, "--table", name], capture_output=True, text=True)
     reader = csv.DictReader(done.stdout.splitlines())
     if "seed" not in (reader.fieldnames or ()):
