@@ -1125,7 +1125,7 @@ class Weakness(SpecObject):
     """A problem of the real cluster that no run can show.
 
     - text: Its description.
-    - fix: The settings that remove it, each as "KEY=VALUE".
+    - fix: The settings that remove it, each as "KEY=VALUE". It no longer counts once `--set` applies them all.
     - certain: The cluster certainly fails or loses data because of it, so the verdict is FAIL. Default: false.
     - code: Its problem code. A part of the input that was not read has none.
     - kind: Its description without names. `assess --baseline` recognises an existing weakness by it.

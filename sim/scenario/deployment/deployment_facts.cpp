@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "sim/model/spec/spec.hpp"
@@ -19,10 +20,37 @@ bool sets_voter_count(const Override& override) {
   });
 }
 
+/// Whether `value` or anything within it has a member `key` other than `wanted`.
+bool states_another_value(const Value& value, std::string_view key, std::string_view wanted) {
+  const auto has_another = [&](const Value& inner) { return states_another_value(inner, key, wanted); };
+  return std::ranges::any_of(value.items, has_another) || std::ranges::any_of(value.members, [&](const Member& member) {
+           return member.name == key ? member.value.text != wanted : has_another(member.value);
+         });
+}
+
+/// Whether the overrides apply the whole fix to every node, and the cluster has enough brokers for it.
+bool is_fixed(const Weakness& weakness, const ObjectView& scenario, std::span<const Override> overrides) {
+  const auto is_applied = [&](const std::string& setting) {
+    const std::string key = setting.substr(0, setting.find('='));
+    const std::string value = setting.substr(std::min(key.size() + 1, setting.size()));
+    const auto sets_it = [&](const Override& override) {
+      return override.pointer.starts_with("/cluster/") && override.pointer.ends_with("/config/" + key) &&
+             !override.pointer.starts_with("/cluster/nodes/") && override.value == value;
+    };
+    const Value* const cluster = scenario.find("cluster");
+    if (cluster == nullptr || std::ranges::none_of(overrides, sets_it)) return false;
+    if (states_another_value(*cluster, key, value)) return false;
+    return !key.ends_with(".replication.factor") ||
+           std::strtoll(value.c_str(), nullptr, 10) <= scenario.object("cluster").object("brokers").integer("count");
+  };
+  return !weakness.fix.empty() && std::ranges::all_of(weakness.fix, is_applied);
+}
+
 void weakness_keys(Keys& keys, Weakness& weakness) {
   keys.type("weakness", "A problem of the real cluster that no run can show.");
   keys.text({.name = "text", .required = true}, weakness.text, "Its description.");
-  keys.texts({.name = "fix"}, weakness.fix, "The settings that remove it, each as \"KEY=VALUE\".");
+  keys.texts({.name = "fix"}, weakness.fix,
+             "The settings that remove it, each as \"KEY=VALUE\". It no longer counts once `--set` applies them all.");
   keys.boolean({.name = "certain", .fallback = "false"}, weakness.is_certain,
                "The cluster certainly fails or loses data because of it, so the verdict is FAIL.");
   keys.text({.name = "code"}, weakness.code, "Its problem code. A part of the input that was not read has none.");
@@ -104,6 +132,7 @@ std::vector<ObjectType> deployment_objects() {
 DeploymentFacts read_deployment_facts(const ObjectView& scenario, std::span<const Override> overrides) {
   DeploymentFacts facts = read(scenario.object("deployment"), deployment_keys);
   std::erase_if(facts.alternatives, [&](const Alternative& each) { return each.is_settled_by(overrides); });
+  std::erase_if(facts.weaknesses, [&](const Weakness& each) { return is_fixed(each, scenario, overrides); });
   if (std::ranges::any_of(overrides, sets_voter_count)) facts.voters_assumed = false;
   return facts;
 }

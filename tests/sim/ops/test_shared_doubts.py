@@ -88,6 +88,31 @@ def test_a_run_passes_once_its_alternative_is_settled(cli: Cli, tmp_path: Path) 
     assert cli("run", path, "--set", '/kafka="3.9"').returncode == 0
 
 
+OFFSETS_FACTOR = "offsets.topic.replication.factor"
+
+
+@pytest.mark.parametrize(
+    ("settings", "remains"),
+    [
+        ([], True),
+        ([f"/cluster/brokers/config/{OFFSETS_FACTOR}=3"], False),
+        ([f"{OFFSETS_FACTOR}=3"], False),
+        ([f"{OFFSETS_FACTOR}=2"], True),
+        ([f"/cluster/nodes/broker:1/config/{OFFSETS_FACTOR}=3"], True),
+        ([f"{OFFSETS_FACTOR}=3", f"/cluster/nodes/broker:1/config/{OFFSETS_FACTOR}=1"], True),
+        ([f"{OFFSETS_FACTOR}=3", "/cluster/brokers/count=2"], True),
+    ],
+)
+def test_a_weakness_no_longer_counts_once_its_fix_is_set(cli, tmp_path, settings, remains):
+    weakness = {"text": "one replica of the offsets", "fix": [f"{OFFSETS_FACTOR}=3"], "certain": True}
+    cluster = {"brokers": {"config": {OFFSETS_FACTOR: 1}}, "topics": [{"partitions": 3, "replication": 2}]}
+    path = saved(tmp_path, {"weaknesses": [weakness]}, cluster=cluster)
+    for command in (["run"], ["assess", "--only", "crash", "--seeds", "1", "--no-suggestions"]):
+        done = cli(*command, path, *(f"--set={setting}" for setting in settings))
+        assert (weakness["text"] in words(done)) == remains, done.stderr
+        assert (done.returncode == 0) != remains
+
+
 @pytest.mark.parametrize(("min_isr", "code"), [(1, 0), (3, 4)])
 def test_a_forecast_simulates_the_alternatives(cli: Cli, tmp_path: Path, min_isr: int, code: int) -> None:
     done = cli(*FORECAST, saved(tmp_path, alternative(f"/cluster/topics/0/min_insync_replicas={min_isr}")))
