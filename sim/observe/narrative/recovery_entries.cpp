@@ -77,6 +77,9 @@ std::string outlook_text(const Narrative& narrative, const cluster::CatchUp& las
 void add_catch_up(Narrative& narrative, const Episode& episode) {
   const auto& [updated, first, last, bottlenecks] = episode.as<Progress<cluster::CatchUp>>();
   const Duration length = episode.length(narrative.facts().end);
+  const bool never_fetched =
+      last.copied == 0 && last.bottleneck.kind == cluster::Bottleneck::Kind::kFollowerUnregistered;
+  if (last.stage == RecoveryStage::kAborted && never_fetched) return;  // the start failed, which has its own entry
   const std::string behind =
       about_bytes(last.backlog) + " behind in " + plural(last.partitions, "partition", "partitions");
   std::string text;

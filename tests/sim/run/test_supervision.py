@@ -180,6 +180,12 @@ def test_a_zookeeper_mode_broker_loops_until_its_old_session_expires():
     assert not loop["lower_bound"]
 
 
+def test_a_broker_that_exits_before_it_registers_is_not_said_to_catch_up():
+    result = run(scenario({"manager": "docker"}, [crash(1)], "14s", recovery=SLOW_START, coordination="zookeeper"))
+    assert len(times(result, "log_loading")) > 0
+    assert times(result, "catch_up") == []
+
+
 # ---- a broker that cannot register ----
 
 
