@@ -202,11 +202,6 @@ scenario::Scenario load(const Arguments& arguments, const std::vector<std::strin
   return load_text(arguments, input.text, input.path);
 }
 
-std::string said_coordination(const Arguments& arguments) {
-  if (arguments.count("coordination") == 0) return {};
-  return " --coordination " + arguments["coordination"].as<std::string>();
-}
-
 std::string page_text(const Arguments& arguments, const report::doc::Page& page) {
   const std::size_t when = choice("color", arguments["color"].as<std::string>(), kColours);
   const char* no_color = std::getenv("NO_COLOR");  // https://no-color.org: set and not empty

@@ -60,8 +60,6 @@ void add_budget_option(Options& options);
 /// The same for text at hand, which `path` names.
 [[nodiscard]] scenario::Scenario load_text(const Arguments& arguments, const std::string& text,
                                            const std::string& path);
-/// " --coordination kraft", if that was said.
-[[nodiscard]] std::string said_coordination(const Arguments& arguments);
 
 /// The text of a page, as --verbose and --color ask for it.
 [[nodiscard]] std::string page_text(const Arguments& arguments, const report::doc::Page& page);
