@@ -24,7 +24,7 @@ std::string advice_for(const VerdictReason& reason) {
     case kExemption: return "Remove the fault that breaks the assumption, or let it hit fewer voters.";
     case kUnrecoverable: return "Let a majority of the voters keep their disks and return.";
     case kEpochLockout: return "Restart the ZooKeeper leader after the faults, or try other seeds.";
-    case kNotSettled: return "End the faults earlier, or raise /duration.";
+    case kNotSettled: return "Give the cluster more time to recover with --settle, or correct what it waits for.";
     case kNoSample:
     case kNeverMeasured: return "Add a fault or a workload that produces this metric, or remove the expectation.";
     case kMissingInput: return "Add the clients, topics or workload that the metric measures.";

@@ -66,11 +66,11 @@ class Checks {
 
   [[nodiscard]] bool caps_min_isr() const { return cluster_.release >= kFirstWithCappedMinIsr; }
   [[nodiscard]] std::string effect_of_high_min_isr() const {
-    const std::string capped =
-        "caps the minimum at the replication factor, so acks=all writes fail when one broker stops";
-    if (caps_min_isr()) return "Kafka " + capped;
+    if (caps_min_isr()) {
+      return "Kafka caps the minimum at the replication factor, so acks=all writes fail when one broker stops";
+    }
     if (cluster_.release) return "acks=all writes always fail";
-    return "acks=all writes always fail before Kafka 3.7; since then, Kafka " + capped;
+    return "acks=all writes fail when one broker stops, and before Kafka 3.7 they always fail";
   }
 
   Problem& add(ProblemCode code, std::string message, Severity severity = Severity::kWarning) {

@@ -230,7 +230,8 @@ std::optional<NextStep> next_step(const IncidentReport& report) {
       last - incident.faults.front().at < kHour
           ? command_of(report.request, false)
           : command_since(report, incident.faults.back().earliest.value_or(last) - 10 * kMinute);
-  return NextStep{"Replay the faults in the simulator", command + " --out incident.json"};
+  return NextStep{report.replay ? "Save the replayed scenario" : "Replay the faults in the simulator",
+                  command + " --out incident.json"};
 }
 
 }  // namespace kraftsim::incident::wording

@@ -229,6 +229,7 @@ def test_a_run_that_does_not_settle_names_what_is_pending():
     slow = {"recovery": {"process_start": "90s"}}
     report = explore(scenario(**slow), "crash", "--settle", "5s")
     assert any("a node was not serving (controller 1)" in runs["text"] for runs in report["inconclusive_runs"])
+    assert any("--settle" in reason["advice"] for reason in report["reasons"])
 
 
 def generated(seed):

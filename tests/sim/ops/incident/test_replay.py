@@ -63,5 +63,10 @@ def test_a_slower_cluster_is_reproduced_only_with_its_settings(incidents, tmp_pa
     assert replay(logs)["finding"] == "reproduced"
 
 
+def test_only_a_report_without_a_replay_suggests_one(incidents):
+    assert "Replay the faults" in command(incidents / PAUSE).stdout
+    assert "Replay the faults" not in command(incidents / PAUSE, "--replay", "--seeds", "1").stdout
+
+
 def test_logs_without_a_fault_reproduce_nothing(incidents):
     assert replay(incidents / "4.4.0-dedicated-no-fault")["finding"] == "nothing_to_compare"
