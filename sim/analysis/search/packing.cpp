@@ -92,10 +92,12 @@ std::optional<Document> unpacked(std::string_view line) {
   std::from_chars(line.data(), line.data() + line.size(), size);
   const auto bytes = kraft::protocol::from_base64(line.substr(line.find(' ') + 1));
   if (!bytes || size > kHighestRatio * bytes->size()) return std::nullopt;
-  std::vector<std::uint8_t> plain(size);
+  std::string plain(size, '\0');  // libc++ has no char_traits for the bytes of a vector, which the parser needs
+  // tidy: allow(pointer-cast) because zlib has its own type for a byte
+  auto* const target = reinterpret_cast<Bytef*>(plain.data());
   // tidy: allow(pointer-cast) because zlib has its own type for a byte
   const auto* const compressed = reinterpret_cast<const Bytef*>(bytes->data());
-  if (uncompress(plain.data(), &size, compressed, bytes->size()) != Z_OK) return std::nullopt;
+  if (uncompress(target, &size, compressed, bytes->size()) != Z_OK) return std::nullopt;
   plain.resize(size);
   Document document = Document::from_cbor(plain);
   restore_lists(document);

@@ -45,8 +45,7 @@ std::vector<LabelColumn> label_columns(const std::vector<report::Side>& sides, b
 }  // namespace
 
 SweepReport::SweepReport(const SweepSearch& sweep, report::SweepFacts facts)
-    : sweep_(&sweep),
-      facts_(std::move(facts)),
+    : facts_(std::move(facts)),
       sides_(sweep.sides()),
       summaries_(summarise(sides_)),
       comparison_(sweep.comparison(summaries_)) {

@@ -34,7 +34,6 @@ class SweepReport {
   [[nodiscard]] report::Frame table(const measure::TableCard& card) const;
 
  private:
-  const SweepSearch* sweep_;
   report::SweepFacts facts_;
   std::vector<report::Side> sides_;
   std::vector<report::Summary> summaries_;
