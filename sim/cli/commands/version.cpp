@@ -5,6 +5,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/support/build.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -19,7 +19,7 @@ void KraftCluster::apply_phases(cluster::TimerPhases& phases) {
       world_->set_timer({host.id, kMainThread}, controller->wake_at());
     } else if (auto* const threads = get_if<BrokerThreads>(&host.process.above)) {
       threads->loader.reschedule(now, next_run);
-      const Duration interval = keys::kBrokerHeartbeatInterval.duration(host.spec->config);
+      const kraft::Duration interval = keys::kBrokerHeartbeatInterval.duration(host.spec->config);
       const auto delay = phases.heartbeat({host.id, 0}, interval, threads->broker.heartbeat_at() - now);
       if (delay) threads->broker.align_heartbeats(now + *delay);
       world_->set_timer({host.id, kMainThread}, threads->broker.wake_at());
