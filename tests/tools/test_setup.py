@@ -108,4 +108,4 @@ def test_a_quick_target_installs_no_browser_or_llvm(system, target):
     system.with_apt(user=0)
     assert system.setup(group).returncode == 0
     packages = set(system.calls("apt-get")[-1])
-    assert "ccache" in packages and not packages & {"chromium", "llvm-19"}
+    assert "ccache" in packages and not packages & {"chromium", "llvm-22"}
