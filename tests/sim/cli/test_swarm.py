@@ -28,7 +28,7 @@ def test_what_a_swarm_draws_is_a_scenario(tmp_path):
     assert kraftsim("check", path).returncode == 0
     swarm = json.loads(kraftsim("swarm", "--seeds", "9", "--format", "json").stdout)
     replay = kraftsim("replay", path)
-    assert replay.returncode == 0 and swarm["runs"] == 1 and "seed 9, " in replay.stdout
+    assert replay.returncode == 0 and swarm["runs"] == 1 and "seed 9, " in " ".join(replay.stdout.split())
 
 
 def test_shrinking_and_replaying(write, tmp_path):
