@@ -65,8 +65,10 @@ std::string_view usual_client_key(std::string_view name) {
       {"queue.buffering.max.ms", keys::kLinger.name},
       {"message.send.max.retries", keys::kRetries.name},
   });
-  const auto* const alias = std::ranges::find(kAliases, name, [](const auto& each) { return each.first; });
-  return alias == kAliases.end() ? name : alias->second;
+  for (const auto& [alias, key] : kAliases) {
+    if (alias == name) return key;
+  }
+  return name;
 }
 
 std::string usual_reset_policy(std::string_view value) {
